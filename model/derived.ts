@@ -13,6 +13,15 @@ export function readOnce<T extends object, R>(read: (object: T) => R): (object: 
   };
 }
 
+/** Like `readOnce`, but keeps only the last object. That is faster for objects that live for one round only. */
+export function readLast<T extends object, R>(read: (object: T) => R): (object: T) => R {
+  let last: { readonly object: T; readonly result: R } | undefined;
+  return (object) => {
+    if (last?.object !== object) last = { object, result: read(object) };
+    return last.result;
+  };
+}
+
 /** Returns `read` with its last result kept for as long as `version` stays the same. */
 export function readAgain<R>(version: () => number, read: () => R): () => R {
   let last: { readonly version: number; readonly result: R } | undefined;

@@ -15,6 +15,8 @@ export const masterSelector = (cluster: string, instance: string): Record<string
  * too: Kubernetes selects only pods that have every label, so the Service may then select no pod.
  */
 export function selectorDifference(selector: Labels, cluster: string, instance: string): string | undefined {
+  const isComplete = selector[LABEL.cluster] === cluster && selector[LABEL.instance] === instance;
+  if (isComplete && Object.keys(selector).length === 2) return undefined;
   const wanted = masterSelector(cluster, instance);
   const present = Object.entries(selector);
   if (present.length === 0) return "no selector";

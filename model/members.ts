@@ -1,5 +1,5 @@
 /** Which members of a group answer, how many votes they have, and what they are called. Pure functions on the facts. */
-import { readOnce } from "./derived.ts";
+import { readLast } from "./derived.ts";
 import type { Address, GroupFacts, MemberFact, Monitored, PodFact, RedisUp, SentinelUp } from "./facts.ts";
 import type { Memory } from "./memory.ts";
 
@@ -43,7 +43,7 @@ export function ownRedis({ pod, redis }: MemberFact): RedisUp | undefined {
 }
 
 /** Members whose own Redis answered. */
-export const redisUp = readOnce((facts: GroupFacts): readonly RedisMember[] => {
+export const redisUp = readLast((facts: GroupFacts): readonly RedisMember[] => {
   return facts.members.flatMap((member) => {
     const redis = ownRedis(member);
     return redis === undefined ? [] : [{ member, redis }];
@@ -51,12 +51,12 @@ export const redisUp = readOnce((facts: GroupFacts): readonly RedisMember[] => {
 });
 
 /** Pods that run, or will run, a Redis of the group. */
-export const redisMembers = readOnce((facts: GroupFacts): readonly MemberFact[] => {
+export const redisMembers = readLast((facts: GroupFacts): readonly MemberFact[] => {
   return facts.members.filter((member) => member.pod.hasRedis && !member.pod.ended);
 });
 
 /** Pods that run, or will run, a sentinel of the group. */
-export const sentinelMembers = readOnce((facts: GroupFacts): readonly MemberFact[] => {
+export const sentinelMembers = readLast((facts: GroupFacts): readonly MemberFact[] => {
   return facts.members.filter((member) => member.pod.hasSentinel && !member.pod.ended && !member.pod.orphan);
 });
 
@@ -65,7 +65,7 @@ export const sentinelMembers = readOnce((facts: GroupFacts): readonly MemberFact
  * sentinelHandleRedisInstance), so it counts too. It does not count if its pod `isOver`: the address may belong to
  * another pod.
  */
-export const sentinelsUp = readOnce((facts: GroupFacts): readonly SentinelMember[] => {
+export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember[] => {
   const found: SentinelMember[] = [];
   for (const member of facts.members) {
     const { sentinel } = member;
@@ -88,7 +88,7 @@ export function silentSentinels(facts: GroupFacts): MemberFact[] {
 }
 
 /** Sentinels that answered, are not in TILT and watch this group. */
-export const monitoring = readOnce((facts: GroupFacts): readonly MonitoringMember[] => {
+export const monitoring = readLast((facts: GroupFacts): readonly MonitoringMember[] => {
   const found: MonitoringMember[] = [];
   for (const { member, sentinel } of sentinelsUp(facts)) {
     if (sentinel.master !== undefined) found.push({ member, sentinel, master: sentinel.master });

@@ -13,7 +13,7 @@ export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"]
  * server with 10,000 databases has as many lines. A list of peers has every replica that the sentinel has seen since
  * its last reset.
  */
-const MOST = { text: 1024, infoLines: 20_000, peers: 1000 } as const;
+const MOST = { text: 1024, infoLines: 20_000, peers: 1000, flags: 20, masters: 16 } as const;
 
 /**
  * The text of a scalar reply; empty for a list, an error or any other object (String() of a foreign object may throw).
@@ -42,6 +42,7 @@ function byText<R>(read: (text: string) => R): (text: string) => R {
 }
 
 const readable = byText((text) => text.replace(/[^\x20-\x7e]/g, "?"));
+const flagsOf = byText((text): readonly string[] => text.split(",", MOST.flags));
 const bootReport = byText(parseBootReport);
 
 /** A printable copy of limited length. */
@@ -76,6 +77,13 @@ export function flatFields(reply: unknown): Map<string, string> {
   for (let at = 0; at + 1 < reply.length; at += 2)
     fields.set(text(reply[at]).slice(0, MOST.text), text(reply[at + 1]).slice(0, MOST.text));
   return fields;
+}
+
+/** One value of a flat reply; empty if it is missing. Faster than `flatFields` if few values are needed. */
+function flatField(reply: unknown, key: string): string {
+  if (!Array.isArray(reply)) return "";
+  for (let at = 0; at + 1 < reply.length; at += 2) if (reply[at] === key) return text(reply[at + 1]).slice(0, MOST.text);
+  return "";
 }
 
 /** The number in a text; 0 if it is no number, or too large for exact arithmetic. */
@@ -174,15 +182,12 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
 
 function peers(reply: unknown): PeerSeen[] {
   if (!Array.isArray(reply)) return [];
-  return reply.slice(0, MOST.peers).map((entry) => {
-    const fields = flatFields(entry);
-    return {
-      runId: kept(fields.get("runid")),
-      ip: kept(fields.get("ip")),
-      port: number(fields.get("port")),
-      flags: (fields.get("flags") ?? "").split(","),
-    };
-  });
+  return reply.slice(0, MOST.peers).map((entry) => ({
+    runId: kept(flatField(entry, "runid")),
+    ip: kept(flatField(entry, "ip")),
+    port: number(flatField(entry, "port")),
+    flags: flagsOf(flatField(entry, "flags")),
+  }));
 }
 
 /**
@@ -221,7 +226,7 @@ export function sentinelFact(
   name?: string,
 ): SentinelUp {
   const fields = flatFields(master);
-  const reported = (fields.get("flags") ?? "").split(",");
+  const reported = flagsOf(fields.get("flags") ?? "");
   const promoted = promotedBySentinel(fields, current);
   // `s_down` and `o_down` describe the old master, not the new one.
   const flags = promoted === undefined ? reported : reported.filter((flag) => flag !== "s_down" && flag !== "o_down");
@@ -242,7 +247,12 @@ export function sentinelFact(
         };
   const periods = new Map([...flatFields(debug)].map(([key, value]) => [key.toLowerCase(), number(value)]));
   const infos = infoFields(info);
-  const others = name === undefined ? [] : mastersOf(infos).filter((one) => one.name !== name);
+  const others =
+    name === undefined
+      ? []
+      : mastersOf(infos)
+          .filter((one) => one.name !== name)
+          .slice(0, MOST.masters);
   const [pingPeriodMs, infoPeriodMs] = [periods.get("ping-period"), periods.get("info-period")];
   return {
     state: "up",

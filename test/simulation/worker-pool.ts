@@ -17,6 +17,9 @@ interface PoolWorker {
   busy: boolean;
 }
 
+/** Most objects of a run end with it. With this much room they are not copied to the old generation before. */
+const MEMORY = { maxYoungGenerationSizeMb: 384 } as const;
+
 export class WorkerPool {
   readonly #workers: PoolWorker[];
   readonly #waiting: (() => void)[] = [];
@@ -28,7 +31,7 @@ export class WorkerPool {
 
   constructor(jobs: number, changes: readonly Change[] = []) {
     this.#workers = Array.from({ length: jobs }, () => {
-      const thread = new Worker(new URL("./worker.ts", import.meta.url), { workerData: changes });
+      const thread = new Worker(new URL("./worker.ts", import.meta.url), { workerData: changes, resourceLimits: MEMORY });
       const worker = { thread, busy: false };
       thread.on("message", (result: TaskResult) => this.#finish(result));
       thread.on("error", (error) => this.#fail(worker, error instanceof Error ? error : new Error(String(error))));

@@ -64,7 +64,8 @@ export class ApiServer {
   slowMs = 0;
   /** delay of the handlers' watches, in ms */
   staleMs = 0;
-  readonly #things = new Map<string, Thing>();
+  /** by plural, then by NAMESPACE/NAME */
+  readonly #things = new Map<string, Map<string, Thing>>();
   readonly #watchers = new Set<Watcher>();
   readonly #removed: { plural: string; thing: Thing }[] = [];
   #version = 1000;
@@ -78,13 +79,11 @@ export class ApiServer {
   // For the simulated controllers and kubelets: immediate, without failures.
 
   get<T extends Thing = Thing>(plural: string, namespace: string, name: string): T | undefined {
-    return this.#things.get(`${plural}/${namespace}/${name}`) as T | undefined;
+    return this.#things.get(plural)?.get(`${namespace}/${name}`) as T | undefined;
   }
 
   list(plural: string): Thing[] {
-    const found: Thing[] = [];
-    for (const [key, thing] of this.#things) if (key.startsWith(`${plural}/`)) found.push(thing);
-    return found;
+    return [...(this.#things.get(plural)?.values() ?? [])];
   }
 
   put(
@@ -92,28 +91,26 @@ export class ApiServer {
     thing: Omit<Thing, "metadata"> & { metadata: Omit<Meta, "uid" | "resourceVersion"> & { uid?: string } },
   ): Thing {
     const { namespace = "", name } = thing.metadata;
-    const key = `${plural}/${namespace}/${name}`;
-    const known = this.#things.get(key);
+    const known = this.get(plural, namespace, name);
     this.#version += 1;
     const stored: Thing = {
       ...thing,
       metadata: {
-        creationTimestamp: this.wallTime(),
+        creationTimestamp: thing.metadata.creationTimestamp ?? this.wallTime(),
         ...thing.metadata,
         uid: thing.metadata.uid ?? known?.metadata.uid ?? this.world.random.hex(12),
         resourceVersion: String(this.#version),
       },
     };
-    this.#things.set(key, stored);
+    this.#things.set(plural, (this.#things.get(plural) ?? new Map<string, Thing>()).set(`${namespace}/${name}`, stored));
     this.#notify(plural, known, stored);
     return stored;
   }
 
   remove(plural: string, namespace: string, name: string): void {
-    const key = `${plural}/${namespace}/${name}`;
-    const known = this.#things.get(key);
+    const known = this.get(plural, namespace, name);
     if (known === undefined) return;
-    this.#things.delete(key);
+    this.#things.get(plural)?.delete(`${namespace}/${name}`);
     this.#version += 1;
     const last: Thing = { ...known, metadata: { ...known.metadata, resourceVersion: String(this.#version) } };
     this.#removed.push({ plural, thing: last });

@@ -2,10 +2,12 @@
  * Implements the product's interface `Kube` for one simulated process: every request goes through the simulated network
  * to the simulated API server.
  */
+
 import type { Kube, KubeRequest, Query, RequestOptions } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { LineStream } from "../../../kube/stream.ts";
 import type { KubeList } from "../../../kube/types.ts";
+import { readOnce } from "../../../model/derived.ts";
 import type { Network } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
 import { type ApiServer, type Call, selector, type Thing } from "./api.ts";
@@ -105,7 +107,7 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
             silence.cancel();
             silence = proc.after(silentMs, silent);
             try {
-              onLine(JSON.stringify({ type, object: thing }));
+              onLine(`{"type":"${type}","object":${jsonOf(thing)}}`);
             } catch (error) {
               finish(error instanceof KubeError ? error : noAnswer("error", String(error)));
             }
@@ -160,6 +162,9 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
     close: () => undefined,
   };
 }
+
+/** Several watches get the same version of an object. */
+const jsonOf = readOnce((thing: Thing) => JSON.stringify(thing));
 
 function asParameters(query: Query = {}): URLSearchParams {
   const parameters = new URLSearchParams();

@@ -77,7 +77,7 @@ export class Redis extends EventEmitter {
     // Commands of the same moment go into one packet.
     if (!this.#flushing) {
       this.#flushing = true;
-      queueMicrotask(() => this.#flush());
+      void Promise.resolve().then(() => this.#flush());
     }
     return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }));
   }

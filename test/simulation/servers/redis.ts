@@ -285,11 +285,13 @@ export class RedisServer extends Server {
   #config(command: readonly string[]): unknown {
     const [, sub = "", ...rest] = command;
     if (sub.toUpperCase() === "GET") {
-      return rest.flatMap((name) => {
+      const found: string[] = [];
+      for (const name of rest) {
         const value =
           name === "requirepass" ? (this.password ?? "") : name === "save" ? this.#savePoints : this.parameters.get(name);
-        return value === undefined ? [] : [name, value];
-      });
+        if (value !== undefined) found.push(name, value);
+      }
+      return found;
     }
     for (let at = 0; at + 1 < rest.length; at += 2) this.parameters.set(rest[at] ?? "", rest[at + 1] ?? "");
     this.followers.refresh();

@@ -106,6 +106,7 @@ export class Network {
   readonly sites = new Map<string, Site>();
   /** probability that a message is lost, and sent again after TCP's first interval */
   loss = 0;
+  /** only the paths that a fault has changed */
   readonly #paths = new Map<Host, Map<Host, Path>>();
   #stalled: Stalled[] = [];
   readonly #random: Random;
@@ -137,7 +138,7 @@ export class Network {
   }
 
   blocked(from: Host, to: Host): boolean {
-    return from !== to && this.#path(from, to).cuts > 0;
+    return from !== to && (this.#paths.get(from)?.get(to)?.cuts ?? 0) > 0;
   }
 
   /**
@@ -158,7 +159,8 @@ export class Network {
   latency(from: Host, to: Host): number {
     const base = from === to ? 0.05 : 0.1 + this.#random.next() * 0.6;
     const lost = this.loss > 0 && from !== to && this.#random.chance(this.loss) ? 200 + this.#random.next() * 20 : 0;
-    return base + lost + (from === to ? 0 : this.#path(from, to).delayMs * (0.7 + 0.6 * this.#random.next()));
+    const delayMs = this.#paths.get(from)?.get(to)?.delayMs ?? 0;
+    return base + lost + (from === to ? 0 : delayMs * (0.7 + 0.6 * this.#random.next()));
   }
 
   cut(from: Host, to: Host): void {
