@@ -174,6 +174,27 @@ test("preStop asks for a failover only if every replica has every write, because
   expect(await newMaster?.call("get", "last")).toEqual(["word"]);
 });
 
+test("preStop does not let Sentinel promote a replica with a higher offset of another history", async () => {
+  const [master, replica] = await group();
+  const other = await sandbox.pod("2");
+  other.startRedis([]);
+  await other.up();
+  await other.call("replicaof", master.ip, "6379");
+  await until("its priority", async () => (await other.call("config", "get", "replica-priority"))[1] === "100");
+  await replica.callSentinel("sentinel", "debug", "info-period", "200");
+  const listed = async (): Promise<string> => (await replica.callSentinel("sentinel", "replicas", GROUP)).join(" ");
+  await until("the sentinel to know it", async () => (await listed()).includes(`${other.ip}:6379`));
+  // Like a former master: it has writes of its own, and waits for a full copy.
+  await master.call("config", "set", "repl-diskless-sync", "yes", "repl-diskless-sync-delay", "60");
+  await other.call("replicaof", "no", "one");
+  await other.call("set", "own", "x".repeat(100_000));
+  await other.call("replicaof", master.ip, "6379");
+  await master.call("set", "last", "word");
+  const { log } = await master.preStop({ REDIS_HA_GRACE_S: "8", REDIS_HA_PRESTOP_HANDLERS_S: "0" });
+  expect(log).toContain("not every replica caught up");
+  expect([await master.role(), await master.call("get", "last")]).toEqual(["master", ["word"]]);
+});
+
 test("preStop waits longer for connected handlers, and does not interfere if another process has paused the writes", async () => {
   const pods = await group();
   const [master] = pods;

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
-import { askSentinels, bestAnswer, call, info, infoValue, roleOf } from "./answers.ts";
+import { askSentinels, bestAnswer, call, info, infoValue, replicasOf, roleOf } from "./answers.ts";
 import type { Pod } from "./boot.ts";
 
 /**
@@ -30,6 +30,7 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
   while (elapsed() < bound) {
     const [role] = await roleOf(pod, pod.ip);
     if (role === "slave") {
+      silentTries = 0;
       followingSince ??= Date.now();
       if (Date.now() - followingSince >= ROUTED_MS) return;
     } else if (role === "master") {
@@ -71,6 +72,14 @@ async function goodReplicas(pod: Pod, maxLagS: number): Promise<string[]> {
     const [, ip, state, lag] = /ip=([^,]*),.*state=([^,]*),.*lag=(\d+)/.exec(value) ?? [];
     return /^slave\d/.test(key) && ip !== undefined && state === "online" && Number(lag) <= maxLagS ? [ip] : [];
   });
+}
+
+async function eligibleReplicas(pod: Pod, sentinel: string): Promise<string[]> {
+  const eligible = new Set(await goodReplicas(pod, 6));
+  for (const { ip, flags } of await replicasOf(pod, sentinel)) {
+    if (!/s_down|disconnected/.test(flags) && Number(await infoValue(pod, ip, "slave_priority")) > 0) eligible.add(ip);
+  }
+  return [...eligible];
 }
 
 interface Named {
@@ -117,13 +126,16 @@ async function demote(pod: Pod, ip: string): Promise<boolean> {
  * The replicas that Sentinel may choose, as soon as each of them has every byte; undefined if that takes longer than a
  * second.
  */
-async function caughtUp(pod: Pod): Promise<string[] | undefined> {
-  const offset = Number(await infoValue(pod, pod.ip, "master_repl_offset"));
+async function caughtUp(pod: Pod, sentinel: string): Promise<string[] | undefined> {
+  const own = await info(pod, pod.ip);
+  const hasEveryByte = (replica: ReadonlyMap<string, string>): boolean =>
+    replica.get("master_replid") === own.get("master_replid") &&
+    Number(replica.get("slave_repl_offset")) >= Number(own.get("master_repl_offset"));
   const from = Date.now();
   while (Date.now() - from <= 1000) {
-    const replicas = await goodReplicas(pod, 6);
+    const replicas = await eligibleReplicas(pod, sentinel);
     let behind = replicas.length === 0;
-    for (const ip of replicas) if (!(Number(await infoValue(pod, ip, "slave_repl_offset")) >= offset)) behind = true;
+    for (const ip of replicas) if (!hasEveryByte(await info(pod, ip))) behind = true;
     if (!behind) return replicas;
     await sleep(100);
   }
@@ -151,7 +163,7 @@ async function handOver(pod: Pod, mayGoOn: () => boolean): Promise<boolean> {
     if (now.ip === undefined || now.ip === pod.ip) await own("CLIENT", "UNPAUSE");
     return false;
   };
-  const replicas = await caughtUp(pod);
+  const replicas = await caughtUp(pod, sentinel);
   if (replicas === undefined) return resumeWrites();
   const reply = String((await call(pod, sentinel, SENTINEL_PORT, [["SENTINEL", "FAILOVER", pod.group]], 2000))?.[0] ?? "");
   if (reply !== "OK" && !/INPROG/.test(reply)) return resumeWrites();
