@@ -150,6 +150,16 @@ export function sentinelElecting(facts: GroupFacts): boolean {
   return monitoring(facts).some(({ master }) => master.flags.includes("failover_in_progress"));
 }
 
+/**
+ * Whether the sentinels may be replacing the master, or may have replaced it unnoticed: an election runs, or fewer than
+ * a majority of them answer without reporting the master as down. Its writes may then be lost (ADR 0079).
+ */
+export function mayBeReplaced(facts: GroupFacts): boolean {
+  if (sentinelMembers(facts).length === 0) return false;
+  const reaching = sentinelsUp(facts).filter(({ sentinel }) => sentinel.master?.flags.includes("s_down") !== true);
+  return sentinelElecting(facts) || facts.hint !== undefined || reaching.length < livingMajority(facts);
+}
+
 /** `pod (ip)` for messages. */
 export function nameOf(member: MemberFact): string {
   return podName(member.pod);

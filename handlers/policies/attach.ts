@@ -2,7 +2,8 @@
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import {
   addressOf,
-  quorumReached,
+  mayBeReplaced,
+  memberAt,
   type RedisMember,
   redisMembers,
   redisUp,
@@ -15,18 +16,25 @@ import { minReplicasFor } from "../../model/settings.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
- * Makes every replica follow the confirmed master. While too few sentinels answer, a replica whose link to another
- * master is up keeps that master, which may be the newer one.
+ * Makes every replica follow the confirmed master. While the sentinels may have replaced that master, a replica keeps
+ * another master that may run: that server may be the newer master (ADR 0079).
  */
 export const attach: Policy = ({ facts, found }): Step => {
   if (found.kind !== "confirmed" || !facts.leading || sentinelElecting(facts)) return NOTHING;
   if (found.member.pod.orphan) return NOTHING;
   const actions: Action[] = redisUp(facts)
     .filter(({ member, redis }) => redis.role === "replica" && !sameAddress(redis.master, found.address) && !member.pod.orphan)
-    .filter(({ redis }) => !redis.linkUp || quorumReached(facts))
+    .filter((replica) => !mayFollowNewerMaster(facts, replica))
     .map(({ member }) => ({ kind: "attach", member, master: found.address }));
   return { actions };
 };
+
+function mayFollowNewerMaster(facts: GroupFacts, { redis }: RedisMember): boolean {
+  if (!mayBeReplaced(facts)) return false;
+  const followed = redis.master && memberAt(facts, redis.master)?.redis;
+  if (redis.linkUp || followed === undefined) return redis.linkUp;
+  return followed.state === "up" ? followed.role === "master" : followed.state !== "refused";
+}
 
 /** If a deleted pod has no replacement after this time, redis-ha expects none. */
 const REPLACED_MS = 60_000;
@@ -65,7 +73,7 @@ function counts(member: MemberFact, master: MemberFact): boolean {
 
 /**
  * Whether min-replicas-to-write may follow the group's size now (ADR 0070). Raise it only when the master has that many
- * replicas in sync. Lower it only while a majority of the sentinels answers, since pods behind a partition may look
+ * replicas in sync. Do not lower it for a master that may be replaced, since pods behind a partition may look
  * deleted; and wait REPLACED_MS, unless the master would refuse writes.
  */
 function mayFollow(
@@ -81,7 +89,7 @@ function mayFollow(
   );
   if (wanted > present) return inSync.length >= wanted;
   const staying = inSync.filter(({ member }) => !member.pod.terminating && !member.pod.orphan);
-  return quorumReached(facts) && (staying.length < present || facts.at - (smallerSince ?? facts.at) >= REPLACED_MS);
+  return !mayBeReplaced(facts) && (staying.length < present || facts.at - (smallerSince ?? facts.at) >= REPLACED_MS);
 }
 
 /** The smallest group size for which `minReplicasFor` returns this number. */

@@ -49,3 +49,15 @@ a new leader of the handlers lifts pauses:
     - at: 1s
       when: once is enough
       plan: []
+
+a new replica that still copies from a silent master stays unchanged while too few sentinels answer:
+  about: with this replica the former master would take writes again, and they would be lost (found by simulation, seed 2315372)
+  rounds:
+    - redis: { a: master 1000, b: timeout, c: timeout, d: replica b 0 syncing }
+      sentinels: { a: a 7, b: timeout, c: timeout, d: refused }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 1s
+      when: the process of its master has ended
+      redis: { b: refused }
+      plan: [attach d to a]

@@ -207,3 +207,18 @@ a pod that is drained does not allow a master to take writes alone:
       sentinels: { c: null }
       pods: { c: null }
       plan: []
+
+a master that the sentinels are replacing keeps its min-replicas-to-write:
+  about: redis-ha reaches the master, but the other pods do not; with 0 it would take writes beside the new master (found by simulation, seed 2304979)
+  show: [configure-redis]
+  rounds:
+    - redis: { a: master 1000 min=1, b: replica a 900 min=1 down=1s, c: replica a 900 min=1 }
+      sentinels: { a: a 7, b: a 7 s_down, c: a 7 s_down }
+      pods: { c: terminating }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 1s
+      when: Sentinel promotes b, which closes the connections of redis-ha
+      redis: { b: unknown known }
+      sentinels: { b: a 7, c: a 7 electing }
+      plan: []

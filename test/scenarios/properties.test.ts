@@ -4,6 +4,7 @@ import { describe, expect, test } from "vitest";
 import { decide } from "../../handlers/policies/decide.ts";
 import { findMaster } from "../../handlers/policies/find-master.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
+import { memberAt } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Action, Plan } from "../../model/plan.ts";
 import { facts, memory } from "./arbitrary.ts";
@@ -237,6 +238,21 @@ describe("no facts lead to a plan that", () => {
         expect(found.kind).toBe("confirmed");
         if (found.kind === "confirmed") expect(action.member.pod.uid).not.toBe(found.member.pod.uid);
         expect(sentinels.length === 0 || answering.length > sentinels.length / 2).toBe(true);
+      }
+    });
+  });
+
+  test("takes a replica from a silent server, unless a majority of the sentinels reaches the confirmed master", () => {
+    always((plan, given) => {
+      const sentinels = given.members.filter(({ pod }) => pod.hasSentinel && !pod.ended && !pod.orphan);
+      const reaching = given.members.filter(
+        ({ sentinel }) => sentinel?.state === "up" && sentinel.master?.flags.includes("s_down") !== true,
+      );
+      if (findMaster(given).kind !== "confirmed" || sentinels.length === 0 || reaching.length > sentinels.length / 2) return;
+      for (const action of plan.actions) {
+        if (action.kind !== "attach") continue;
+        const followed = up(action.member)?.master;
+        expect(followed && memberAt(given, followed)?.redis?.state).not.toBe("timeout");
       }
     });
   });
