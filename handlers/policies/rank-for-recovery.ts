@@ -1,10 +1,20 @@
 /** Finds which of several restarted servers has the freshest data (ADR 0013). Pure. */
-import type { MasterRecord } from "../../model/facts.ts";
-import type { RedisMember } from "../../model/members.ts";
+import type { GroupFacts, MasterRecord } from "../../model/facts.ts";
+import { monitoring, type RedisMember } from "../../model/members.ts";
 
 /** Whether this is the last confirmed master's pod, or has its volume. */
 export function isLastMaster({ member }: RedisMember, record: MasterRecord): boolean {
   return member.pod.uid === record.uid || (record.volume !== undefined && member.pod.volume === record.volume);
+}
+
+/**
+ * The record for the choice of data. It names no pod and no volume if a sentinel knows of a later master: Sentinel
+ * failed over while redis-ha could not record it, and clients of Sentinel may have written to that master.
+ */
+export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterRecord {
+  const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
+  const { volume: _, ...rest } = record;
+  return isReplaced ? { ...rest, uid: "" } : record;
 }
 
 /** When a data file was last modified before the server started, in ms since 1970. 0: there was no file. */

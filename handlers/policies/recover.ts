@@ -34,6 +34,7 @@ import {
   missesItsFiles,
   missingFiles,
   rankForRecovery,
+  unlessReplaced,
   whyChosen,
 } from "./rank-for-recovery.ts";
 import { watchAll } from "./sentinels.ts";
@@ -98,16 +99,17 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
   if (connecting.length > 0) return waitFor(`${connecting.map(nameOf).join(", ")} has not answered yet`);
   const missing = redisMembers(facts).filter((member) => !member.pod.orphan && !up.some((one) => one.member === member));
   const lasts = up.filter((one) => isLastMaster(one, record));
-  const last = lasts.find((one) => one.redis.keys > 0 && !isFromBefore(one, record));
+  const newest = unlessReplaced(facts, record);
+  const last = lasts.find((one) => isLastMaster(one, newest) && one.redis.keys > 0 && !isFromBefore(one, record));
   const volumeAbsent = record.volume !== undefined && lasts.length === 0;
-  const best = lastCopy(facts, up) ?? rankForRecovery(up, record)[0];
+  const best = lastCopy(facts, up) ?? rankForRecovery(up, newest)[0];
   if (best === undefined) return NOTHING;
   const service = facts.masterService?.name ?? "";
 
   if (facts.settings.recovery === "manual") {
     return halt(
       REASON.HaltedManualRecovery,
-      `recovery is manual. ${nameOf(best.member)} is the best choice for the master (${whyChosen(best, record)}). ` +
+      `recovery is manual. ${nameOf(best.member)} is the best choice for the master (${whyChosen(best, newest)}). ` +
         `To promote this pod: ${toChoose(service, best.member.pod.name)}`,
     );
   }
@@ -143,7 +145,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
   }
   if (best.redis.keys === 0 && facts.outsidersUnread === true && mayBeOutside(redisMembers(facts), record))
     return waitFor("no pod of the group has data. redis-ha checks whether a pod that runs without redis-ha has data");
-  const message = `${nameOf(best.member)} becomes master after a total outage: ${whyChosen(best, record)}`;
+  const message = `${nameOf(best.member)} becomes master after a total outage: ${whyChosen(best, newest)}`;
   return {
     actions: [
       {

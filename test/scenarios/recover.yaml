@@ -502,3 +502,18 @@ the group waits for a pod that has started and will soon answer:
       redis: { c: replica none 1 keys=61 replid=history-9 aof=-30s }
       sentinels: { c: a 7 }
       plan: ["promote c for recovery after none: votes 0 epoch 8 others b told a b c"]
+
+the recorded master has no preference if Sentinel replaced it before the outage:
+  about: redis-ha was down and recorded nothing, but the files of the sentinels have a higher epoch
+  rounds:
+    - redis:
+        { d: replica none 1 keys=80 replid=history-4 aof=-600s, e: refused, f: replica none 1 keys=85 replid=history-6 aof=-40s }
+      pods: { d: volume=data-0, e: volume=data-1, f: volume=data-2 }
+      sentinels: { d: a 7, e: b 8, f: b 8 }
+      service: { selects: a, record: a epoch 7 volume=data-0 }
+      plan: []
+      because: [volume data-1 of pod e]
+    - at: 2s
+      redis: { e: replica none 1 keys=90 replid=history-5 aof=-30s }
+      plan: ["promote e for recovery after none: votes 0 epoch 9 others d f told d e f"]
+      because: [newest data files]
