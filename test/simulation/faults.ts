@@ -293,10 +293,10 @@ export class Faults {
   }
 
   #powerOff(host: Host | undefined, ms: number): void {
-    const { off, all, handlers } = this.#group;
+    const { off, all, handlers, neighbour } = this.#group;
     if (host === undefined || off.has(host)) return;
     off.add(host);
-    const affected = all.filter((pod) => pod.host === host);
+    const affected = [...all, ...(neighbour?.pods ?? [])].filter((pod) => pod.host === host);
     for (const pod of affected) pod.powerOff();
     for (const handler of handlers) if (handler.host === host) handler.kill(ms + 2000);
     this.#whenOver(ms, () => {

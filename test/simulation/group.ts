@@ -9,6 +9,7 @@ import { Writer } from "./clients.ts";
 import { ApiServer, type Thing } from "./cluster/api.ts";
 import { EndpointController, NAMESPACE, NodeProxy } from "./cluster/controllers.ts";
 import { Membership } from "./cluster/membership.ts";
+import { Neighbour } from "./cluster/neighbour.ts";
 import { startOtherGroup } from "./cluster/other-group.ts";
 import { PASSWORD, type PodWorld, type SimPod } from "./cluster/pod.ts";
 import { CLUSTER, type Part } from "./cluster/pod-object.ts";
@@ -42,6 +43,7 @@ export class SimGroup {
   readonly ledger: Ledger;
   /** set if the workload can leave the group */
   readonly membership: Membership | undefined;
+  readonly neighbour: Neighbour | undefined;
   /** how many sentinels the group should have */
   readonly sentinels: number;
   readonly servers: RedisServer[] = [];
@@ -107,6 +109,7 @@ export class SimGroup {
       network: this.network,
       api: this.api,
       settings: {
+        cluster: CLUSTER,
         persistence: shape.persistence,
         volume: shape.volume,
         downAfterMs: shape.downAfterMs,
@@ -165,6 +168,7 @@ export class SimGroup {
           usable,
         }),
     );
+    this.neighbour = shape.neighbour === true ? new Neighbour(shared, { hosts: this.nodes, usable }) : undefined;
     this.sentinels = shape.apart ? SENTINELS : shape.replicas;
     this.handlers = Array.from(
       { length: shape.handlers },
@@ -309,7 +313,7 @@ export class SimGroup {
     );
     if (unmarked !== undefined) return `the label of ${unmarked.name} is wrong`;
     if (this.halted !== undefined) return `still marked as halted: ${this.halted}`;
-    return undefined;
+    return this.neighbour?.unwell(this.proxies);
   }
 }
 

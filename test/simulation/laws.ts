@@ -11,7 +11,7 @@ import type { Plan } from "./plan.ts";
 import type { RedisServer } from "./servers/redis.ts";
 
 export interface Breach {
-  /** LEASE, VOTES, HELD, PAUSE or ROUTED */
+  /** LEASE, VOTES, HELD, PAUSE, ROUTED or KEPT */
   readonly law: string;
   readonly why: string;
 }
@@ -53,6 +53,8 @@ export class Laws {
   readonly #planned: boolean;
   /** true: the plan has only planned work and changes of the selector, so the handlers always run */
   readonly #attended: boolean;
+  /** true: servers are only busy, each time for less than half of down-after */
+  readonly #onlyBusy: boolean;
   /** since when the selector of the master Service has another program's label without a repair */
   #astraySince: number | undefined;
   /** for each candidate: the sentinels that voted for it, with the time of the vote */
@@ -67,6 +69,8 @@ export class Laws {
     const all = [...(plan.early ?? []), ...plan.faults];
     this.#planned = all.every(isPlanned);
     this.#attended = all.every((fault) => isPlanned(fault) || fault.kind === "merge selector");
+    const busyMs = all.reduce((sum, fault) => sum + (fault.kind === "busy redis" ? fault.busyMs : Number.POSITIVE_INFINITY), 0);
+    this.#onlyBusy = all.length > 0 && busyMs < plan.shape.downAfterMs / 2;
     this.#look();
     group.api.watch({
       plural: "services",
@@ -103,6 +107,7 @@ export class Laws {
 
   /** Called when a server becomes a master, before the handlers announce it to the sentinels. */
   promoted(server: RedisServer, by: string, deafMs: number): void {
+    if (this.#onlyBusy) this.#broken("KEPT", `${server.name} was promoted although the master was only busy`);
     // A stale replica is no candidate for a failover. Only `recover` can promote it, and may do so without votes.
     if (by !== "redis-ha" || deafMs > FAILOVER.staleReplicaMs || server.following.syncing) return;
     const { sentinelPods, world, sentinels, record, pods } = this.#group;

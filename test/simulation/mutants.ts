@@ -2,47 +2,22 @@
  * Versions of the product that break one law on purpose, by a change of the source. The simulator must detect each of
  * them (`npm run simulate:mutants`).
  */
+import { change, type Mutant } from "./mutant.ts";
+import { MUTANTS_OF_KINDS } from "./mutants-of-kinds.ts";
 import type { Change } from "./world/hooks.ts";
-
-export interface Mutant {
-  readonly name: string;
-  /** the law that it breaks */
-  readonly law: string;
-  readonly changes: readonly Change[];
-}
-
-const change = (file: string, find: string, replace: string): Change => ({ file, find, replace });
 
 const TRANSFER = "handlers/act/transfer.ts";
 /** Removes both pauses of a hand-over. */
 const NO_PAUSE: readonly Change[] = [
   change(TRANSFER, "await old.link.call(sentinels.length === 0 ? PAUSE : firstPause(context))", 'await old.link.call(["PING"])'),
-  change(TRANSFER, "succeeds(old.link.call(PAUSE))", 'lasts(old.link.call(["PING"]))'),
+  change(TRANSFER, "succeeds(old.link.call(PAUSE))", 'succeeds(old.link.call(["PING"]))'),
 ];
 
 export const MUTANTS: readonly Mutant[] = [
   {
-    name: "an additional label is kept",
-    law: "the selector has only the labels of the master",
-    changes: [
-      change(
-        "model/master-selector.ts",
-        "present.filter(([key, value]) => wanted[key] !== value)",
-        "present.filter(([key, value]) => key in wanted && wanted[key] !== value)",
-      ),
-    ],
-  },
-  {
     name: "one replica is enough in every group",
     law: "a minority of the pods takes no writes",
     changes: [change("model/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "redisPods >= 3 ? 1 : 0")],
-  },
-  {
-    name: "two replicas are enough in a group of seven",
-    law: "a minority of seven pods takes no writes",
-    changes: [
-      change("model/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "Math.min(2, Math.floor((redisPods - 1) / 2))"),
-    ],
   },
   {
     name: "an offset that is behind counts as equal",
@@ -278,16 +253,6 @@ export const MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: "the group starts empty beside a plain Redis",
-    law: "the data of a plain Redis is copied first",
-    changes: [change("handlers/policies/adopt.ts", "if (source === undefined) return NOTHING;", "return NOTHING;")],
-  },
-  {
-    name: "a plain Redis stays a replica",
-    law: "after an interrupted release the plain Redis takes writes",
-    changes: [change("handlers/owned/abandoned-services.ts", "await promotePlainReplicas(service, record.ip, plain);", "")],
-  },
-  {
     name: "two handlers can each choose one",
     law: "there is exactly one first master",
     changes: [
@@ -298,4 +263,5 @@ export const MUTANTS: readonly Mutant[] = [
       ),
     ],
   },
+  ...MUTANTS_OF_KINDS,
 ];

@@ -29,6 +29,8 @@ export interface Shape {
   readonly plain?: boolean;
   /** pods of another group get the addresses of ended pods; absent: no */
   readonly strangers?: boolean;
+  /** a second group shares the handlers, the nodes and the addresses; absent: no */
+  readonly neighbour?: boolean;
 }
 
 export interface Plan {
@@ -75,7 +77,8 @@ export function drawPlan(seed: number): Plan {
   if (newest.chance(1 / 10)) return drawJoining(seed, newest);
   const plan = drawUsual(seed);
   if (newest.chance(1 / 20)) return withPasswordChange(plan, newest);
-  return newest.chance(1 / 15) ? { ...plan, shape: { ...plan.shape, reuse: false, strangers: true } } : plan;
+  if (newest.chance(1 / 15)) return { ...plan, shape: { ...plan.shape, reuse: false, strangers: true } };
+  return newest.chance(1 / 30) ? { ...plan, shape: { ...plan.shape, reuse: true, neighbour: true } } : plan;
 }
 
 /**

@@ -33,6 +33,7 @@ function* candidates(plan: Plan): Generator<Plan> {
   for (let at = 0; at < early.length; at += 1) yield { ...plan, early: early.filter((_, other) => other !== at) };
   for (let at = 0; at < faults.length; at += 1) yield { ...plan, faults: faults.filter((_, other) => other !== at) };
   if (shape.apart === true) yield { ...plan, shape: { ...shape, apart: false } };
+  if (shape.neighbour === true) yield { ...plan, shape: { ...shape, neighbour: false } };
   if (shape.reuse === true) yield { ...plan, shape: { ...shape, reuse: false } };
   if (shape.shared) yield { ...plan, shape: { ...shape, shared: false } };
   if (shape.stateful || shape.volume || shape.persistence !== "none")

@@ -1,53 +1,57 @@
 /**
- * `npm run simulate:mutants -- [--seeds N] [--jobs N] [--only WORDS]`: for each mutant, runs seeds until the simulator
- * detects the broken law. Prints the table of docs/simulation.md. --only selects the mutants by a part of their names.
+ * `npm run simulate:mutants -- [--seeds N] [--others N] [--jobs N] [--only WORDS]`: for each mutant, runs seeds until the
+ * simulator detects the broken law. Prints the tables of docs/simulation.md. --only selects the mutants by a part of
+ * their names. A mutant that needs a kind of fault must also pass the first --others seeds without that kind.
  */
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { MUTANTS, type Mutant } from "./mutants.ts";
+import { KINDS } from "./mutant.ts";
+import { MUTANTS } from "./mutants.ts";
+import { drawPlan } from "./plan.ts";
+import type { Verdict } from "./thread.ts";
 import { WorkerPool } from "./worker-pool.ts";
 
 const { values } = parseArgs({
-  options: { seeds: { type: "string", default: "20000" }, jobs: { type: "string" }, only: { type: "string", default: "" } },
+  options: {
+    seeds: { type: "string", default: "20000" },
+    others: { type: "string", default: "100" },
+    jobs: { type: "string" },
+    only: { type: "string", default: "" },
+  },
 });
 const jobs = Number(values.jobs ?? availableParallelism());
+const SEEDS = Array.from({ length: Number(values.seeds) }, (_, at) => at + 1);
 
-interface Caught {
-  /** the seed that detected the change; seeds are tried in order from 1 */
-  readonly seeds: number;
-  /** the invariant that failed, and why */
-  readonly broken: string;
-}
-
-async function hunt(mutant: Mutant): Promise<Caught | undefined> {
-  const pool = new WorkerPool(jobs, mutant.changes);
-  let caught: Caught | undefined;
-  let next = 1;
+/** Runs the seeds in their order. Returns the first verdict with a broken invariant. */
+async function firstBroken(pool: WorkerPool, seeds: readonly number[]): Promise<Verdict | undefined> {
+  let found: Verdict | undefined;
+  const remaining = seeds.values();
   const work = async (): Promise<void> => {
-    while (caught === undefined && next <= Number(values.seeds)) {
-      const seed = next;
-      next += 1;
+    for (const seed of remaining) {
+      if (found !== undefined) return;
       const verdict = await pool.run(seed, false);
-      if (verdict.broken !== "") caught ??= { seeds: seed, broken: `${verdict.broken}: ${verdict.why}` };
+      if (verdict.broken !== "") found ??= verdict;
     }
   };
-  try {
-    await Promise.all(Array.from({ length: jobs }, work));
-  } finally {
-    await pool.end();
-  }
-  return caught;
+  await Promise.all(Array.from({ length: jobs }, work));
+  return found;
 }
 
 let missed = 0;
-console.log("| law | broken by | caught by seed | as |\n|---|---|---|---|");
+console.log("| law | broken by | needs | found by seed | as |\n|---|---|---|---|---|");
 const tried = MUTANTS.filter(({ name }) => name.includes(values.only));
-for (const mutant of tried) {
-  const caught = await hunt(mutant);
-  if (caught === undefined) missed += 1;
-  const broken = caught?.broken.replaceAll("|", "/") ?? "";
-  const as = broken.length > 110 ? `${broken.slice(0, 110)}…` : broken;
-  console.log(`| ${mutant.law} | ${mutant.name} | ${caught?.seeds ?? `**not in ${values.seeds}**`} | ${as} |`);
+for (const { law, name, needs, changes } of tried) {
+  const { fit = [], others = [] } = Object.groupBy(SEEDS, (seed) =>
+    needs === undefined || KINDS[needs](drawPlan(seed)) ? "fit" : "others",
+  );
+  const pool = new WorkerPool(jobs, changes);
+  const found = await firstBroken(pool, fit);
+  const other = await firstBroken(pool, others.slice(0, Number(values.others)));
+  await pool.end();
+  if (found === undefined || other !== undefined) missed += 1;
+  const kind = other === undefined ? (needs ?? "") : `**seed ${other.plan.seed} finds it without ${needs}**`;
+  const as = found === undefined ? "" : `${found.broken}: ${found.why}`.replaceAll("|", "/").slice(0, 110);
+  console.log(`| ${law} | ${name} | ${kind} | ${found?.plan.seed ?? `**not in ${values.seeds}**`} | ${as} |`);
 }
-console.log(`${tried.length - missed} of ${tried.length} caught`);
+console.log(`${tried.length - missed} of ${tried.length} found as expected`);
 process.exitCode = missed === 0 ? 0 : 1;

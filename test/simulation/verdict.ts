@@ -62,6 +62,9 @@ const ELECTION_MS = 15_000;
 /** TCP sends the data of an open connection again up to this time after a path has healed (world/network.ts), in ms. */
 const SLOW_AFTER_MS = 3500;
 
+/** After this time in ms the handlers know of a server that loads its files, and must wait for its data. */
+const LOADING_SEEN_MS = 2500;
+
 interface HostTrouble {
   readonly kindOf: () => Trouble["kind"];
   readonly begun: Trouble[];
@@ -106,7 +109,7 @@ export class Ledger {
         by: server,
         bySentinel: by === "sentinel",
         entry,
-        others: others.map((one) => ({ server: one, head: one.head, healthy: !this.#inTrouble(one, world.now) && !one.loading })),
+        others: others.map((one) => ({ server: one, head: one.head, healthy: this.#isHealthy(one, world.now) })),
       });
     };
   }
@@ -144,10 +147,14 @@ export class Ledger {
 
   /**
    * Whether the last master's own pod is the master again, with the data from its disk. That data may lack the newest
-   * writes: docs/promise.md, "all pods with volumes are killed at once".
+   * writes: docs/promise.md, "all pods with volumes are killed at once". A later master does not count if it took no
+   * write, for example because the outage interrupted its election.
    */
   #lastMastersDisk(promotion: RecordedPromotion, at: number): boolean {
-    const last = this.#promotions[this.#promotions.indexOf(promotion) - 1]?.by;
+    const tookWrites = (one: RecordedPromotion): boolean =>
+      [...this.#accepted.values()].some((write) => write.server === one.by && write.at >= one.at);
+    const earlier = this.#promotions.slice(0, this.#promotions.indexOf(promotion));
+    const last = earlier.findLast((one) => one.by.disk === promotion.by.disk || tookWrites(one))?.by;
     return promotion.by.disk === last?.disk && promotion.by.disk.kind === "aof" && (this.#startedAt.get(promotion.by) ?? 0) > at;
   }
 
@@ -211,6 +218,12 @@ export class Ledger {
     const cutAt = this.#lastReportAt(accepted, from);
     if (kind === "cut off" && at > cutAt + stopsAfterMs && at < to && !this.#isFirstCopy(accepted, from)) return false;
     return to + this.#fenceMs(to) >= at;
+  }
+
+  /** Whether a promotion has to consider the data of this server. */
+  #isHealthy(server: RedisServer, at: number): boolean {
+    const isKnown = !server.loading || at - (this.#startedAt.get(server) ?? at) > LOADING_SEEN_MS;
+    return isKnown && !this.#inTrouble(server, at);
   }
 
   #inTrouble(server: RedisServer, at: number): boolean {

@@ -16,6 +16,8 @@ import { NAMESPACE } from "./controllers.ts";
 export const CLUSTER = "cache";
 
 export interface PodSettings {
+  /** the name of the group */
+  readonly cluster: string;
   readonly persistence: "none" | "rdb" | "aof";
   /** true: the data is on a volume; false: it is in the container */
   readonly volume: boolean;
@@ -57,8 +59,8 @@ export function podObject(made: {
     };
   const mounts = claim === undefined ? [] : [{ name: "data", mountPath: "/data" }];
   const env = [
-    { name: ENV.cluster, value: CLUSTER },
-    { name: ENV.password, valueFrom: { secretKeyRef: { name: secretName(CLUSTER), key: SECRET_KEY } } },
+    { name: ENV.cluster, value: settings.cluster },
+    { name: ENV.password, valueFrom: { secretKeyRef: { name: secretName(settings.cluster), key: SECRET_KEY } } },
   ];
   const command = part.redis ? INJECTED.redisCommand : INJECTED.sentinelCommand;
   return {
@@ -69,14 +71,14 @@ export function podObject(made: {
       ...workload,
       labels: {
         ...workload.labels,
-        [LABEL.cluster]: CLUSTER,
+        [LABEL.cluster]: settings.cluster,
         [LABEL.instance]: made.instance,
         ...(part.redis ? { [LABEL.redis]: "true" } : {}),
         ...(part.sentinel ? { [LABEL.sentinel]: "true" } : {}),
         "pod-template-hash": made.revision,
       },
       annotations: {
-        [ANNOTATION.cluster]: CLUSTER,
+        [ANNOTATION.cluster]: settings.cluster,
         ...(part.role === undefined ? {} : { [ANNOTATION.role]: part.role }),
         [MARK.status]: "{}",
         ...settings.annotations,

@@ -9,10 +9,9 @@ import { type Host, Proc, type World } from "../world/world.ts";
 import type { ApiServer, Json, Meta, Thing } from "./api.ts";
 import { chooseMaster, makeSentinelFile, type Pod, Watcher } from "./boot.ts";
 import { NAMESPACE } from "./controllers.ts";
-import { CLUSTER, type Part, type PodSettings, podObject } from "./pod-object.ts";
+import { type Part, type PodSettings, podObject } from "./pod-object.ts";
 import { preStop } from "./prestop.ts";
 
-export const GROUP = `${NAMESPACE}.${CLUSTER}`;
 /** the first password of the group */
 export const PASSWORD = "the-password-of-the-group";
 
@@ -163,11 +162,11 @@ export class SimPod {
       network,
       proc,
       password: this.#env[container],
-      group: GROUP,
+      group: `${NAMESPACE}.${settings.cluster}`,
       ip,
       downAfterMs: settings.downAfterMs,
       sentinels: () => {
-        const slice = api.get("endpointslices", NAMESPACE, `${CLUSTER}-sentinel-slice`);
+        const slice = api.get("endpointslices", NAMESPACE, `${settings.cluster}-sentinel-slice`);
         const all = ((slice?.endpoints as { addresses: string[] }[] | undefined) ?? []).flatMap(({ addresses }) => addresses);
         return [ip, ...all.filter((address) => address !== ip)];
       },
@@ -254,7 +253,7 @@ export class SimPod {
       const proc = new Proc(world, `${this.name}/sentinel`, this.host);
       this.sentinel = new SentinelServer({
         name: `${this.name}/sentinel`,
-        group: GROUP,
+        group: pod.group,
         proc,
         network,
         site,

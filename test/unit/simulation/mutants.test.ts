@@ -5,9 +5,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { KINDS } from "../../simulation/mutant.ts";
 import { MUTANTS } from "../../simulation/mutants.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
+
+test("each kind of fault has a mutant that needs it", () => {
+  expect(new Set(MUTANTS.flatMap(({ needs }) => needs ?? []))).toEqual(new Set(Object.keys(KINDS)));
+});
 
 describe.each(MUTANTS)("$name", ({ changes }) => {
   test.each(changes)("finds its line in $file", ({ file, find, replace }) => {

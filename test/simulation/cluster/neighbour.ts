@@ -1,0 +1,59 @@
+/**
+ * A second group in the same namespace. It shares the handlers, the nodes and the addresses with the first group. It has
+ * no clients, and its pods are deleted now and then, so that addresses move between the groups.
+ */
+import { masterServiceName, SECRET_KEY, secretName } from "../../../model/names.ts";
+import { NAMESPACE, type NodeProxy } from "./controllers.ts";
+import type { PodWorld, SimPod } from "./pod.ts";
+import { Workload, type WorkloadOptions } from "./workload.ts";
+
+const NAME = "queue";
+const PASSWORD = "the-password-of-the-neighbour";
+const REPLICAS = 3;
+/** Its pods are deleted in this part of the run, in ms. Most faults of the first group happen then too. */
+const DELETIONS = { count: 2, fromMs: 5000, toMs: 20_000 } as const;
+
+export class Neighbour {
+  readonly #workload: Workload;
+
+  /** @param shared the environment of the first group's pods */
+  constructor(shared: PodWorld, nodes: Pick<WorkloadOptions, "hosts" | "usable">) {
+    const { api, world } = shared;
+    const data = { [SECRET_KEY]: Buffer.from(PASSWORD).toString("base64") };
+    api.put("secrets", { metadata: { name: secretName(NAME), namespace: NAMESPACE }, data });
+    const ignore = (): void => undefined;
+    const own: PodWorld = {
+      ...shared,
+      settings: { ...shared.settings, cluster: NAME, persistence: "none", volume: false },
+      password: () => PASSWORD,
+      started: ignore,
+      voted: ignore,
+      falseElection: ignore,
+      ending: ignore,
+    };
+    const part = { redis: true, sentinel: true, role: undefined };
+    this.#workload = new Workload(own, { ...nodes, name: NAME, part, replicas: REPLICAS, stateful: false });
+    for (let count = 0; count < DELETIONS.count; count += 1) {
+      const at = world.random.between(DELETIONS.fromMs, DELETIONS.toMs);
+      world.schedule(at, () => world.random.pick(this.pods).deleteGracefully());
+    }
+  }
+
+  get pods(): SimPod[] {
+    return this.#workload.living;
+  }
+
+  /** What is not healthy yet; undefined if everything is. */
+  unwell(proxies: readonly NodeProxy[]): string | undefined {
+    const servers = this.pods.flatMap(({ redis }) => (redis?.proc.alive === true ? [redis] : []));
+    if (servers.length !== REPLICAS) return `the neighbour has ${servers.length} servers`;
+    if (servers.some(({ head }) => head.keys > 0)) return "the neighbour has keys of the first group";
+    const master = servers.find(({ isMaster }) => isMaster);
+    if (master === undefined) return "the neighbour has no master";
+    const { ip } = master.site;
+    const apart = servers.find((one) => one !== master && !(one.following.up && one.following.master?.ip === ip));
+    if (apart !== undefined) return `${apart.name} does not follow ${master.name}`;
+    const isRouted = proxies.every((proxy) => proxy.target(masterServiceName(NAME)) === ip);
+    return isRouted ? undefined : `the neighbour's Service does not lead to ${master.name}`;
+  }
+}

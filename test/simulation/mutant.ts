@@ -1,0 +1,35 @@
+/** What a mutant is: a version of the product that breaks one law on purpose. */
+import type { Fault } from "./fault.ts";
+import type { Plan } from "./plan.ts";
+import type { Change } from "./world/hooks.ts";
+
+const hasFault =
+  (kind: Fault["kind"]) =>
+  ({ faults }: Plan): boolean =>
+    faults.some((fault) => fault.kind === kind);
+
+/** Kinds of faults and groups that only some seeds have, each with the test whether a plan has it. */
+export const KINDS = {
+  adoption: ({ shape }) => shape.plain === true,
+  release: hasFault("leave and return"),
+  "password change": hasFault("change password"),
+  "merged selector": hasFault("merge selector"),
+  "busy server": hasFault("busy redis"),
+  "seven pods": ({ shape }) => shape.replicas === 7,
+  // The three Deployments of `apart` place their pods independently.
+  "shared node": ({ shape }) => shape.nodes !== undefined || shape.apart === true,
+  "slow disk": ({ shape }) => shape.diskMs !== undefined,
+  "second group": ({ shape }) => shape.neighbour === true,
+} as const satisfies Record<string, (plan: Plan) => boolean>;
+
+export interface Mutant {
+  readonly name: string;
+  /** the law that it breaks */
+  readonly law: string;
+  /** only plans of this kind can find it; absent: any plan may */
+  readonly needs?: keyof typeof KINDS;
+  readonly changes: readonly Change[];
+}
+
+/** Replaces the text `find`, which must be in the file exactly once. */
+export const change = (file: string, find: string, replace: string): Change => ({ file, find, replace });

@@ -1,0 +1,98 @@
+/** For each kind of `KINDS`, a mutant that only this kind finds. It proves that the kind tests something of its own. */
+import { change, type Mutant } from "./mutant.ts";
+
+export const MUTANTS_OF_KINDS: readonly Mutant[] = [
+  {
+    name: "an additional label is kept",
+    law: "the selector has only the labels of the master",
+    needs: "merged selector",
+    changes: [
+      change(
+        "model/master-selector.ts",
+        "present.filter(([key, value]) => wanted[key] !== value)",
+        "present.filter(([key, value]) => key in wanted && wanted[key] !== value)",
+      ),
+    ],
+  },
+  {
+    name: "two replicas are enough in a group of seven",
+    law: "a minority of seven pods takes no writes",
+    needs: "seven pods",
+    changes: [
+      change("model/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "Math.min(2, Math.floor((redisPods - 1) / 2))"),
+    ],
+  },
+  {
+    name: "the group starts empty beside a plain Redis",
+    law: "the data of a plain Redis is copied first",
+    needs: "adoption",
+    changes: [change("handlers/policies/adopt.ts", "if (source === undefined) return NOTHING;", "return NOTHING;")],
+  },
+  {
+    name: "a plain Redis stays a replica",
+    law: "after an interrupted release the plain Redis takes writes",
+    needs: "release",
+    changes: [change("handlers/owned/abandoned-services.ts", "await promotePlainReplicas(service, record.ip, plain);", "")],
+  },
+  {
+    name: "the Secret is read only once",
+    law: "a running group follows its password",
+    needs: "password change",
+    changes: [
+      change("handlers/group/secret.ts", "const stale = denied &&", "if (this.known) return true;\n const stale = denied &&"),
+    ],
+  },
+  {
+    name: "many short silences count as proof",
+    law: "a busy master is not replaced",
+    needs: "busy server",
+    changes: [
+      change(
+        "handlers/observe/silence-watch.ts",
+        "this.#since = steadyNow();",
+        "this.times = (this.times ?? 0) + 1; this.#since = this.times > 3 ? 0 : steadyNow();",
+      ),
+      change(
+        "handlers/policies/proof.ts",
+        "?? handedOver(member, begun);",
+        '?? handedOver(member, begun) ?? (member?.redis?.forMs > 3_600_000 ? "often silent" : undefined);',
+      ),
+    ],
+  },
+  {
+    name: "the size of a group is the number of its nodes",
+    law: "a minority of the pods takes no writes",
+    needs: "shared node",
+    changes: [
+      change(
+        "handlers/policies/attach.ts",
+        "redisMembers(facts).filter((member) => counts(member, found.member)).length",
+        "new Set(redisMembers(facts).filter((member) => counts(member, found.member)).map(({ pod }) => pod.node)).size",
+      ),
+    ],
+  },
+  {
+    name: "a recovery waits only 3 s for loading servers",
+    law: "a recovery compares complete data",
+    needs: "slow disk",
+    changes: [
+      change(
+        "handlers/policies/recover.ts",
+        "if (loading.length > 0) return",
+        "if (loading.some(({ redis }) => facts.wallTime - redis.report.bootedAt < 3000)) return",
+      ),
+    ],
+  },
+  {
+    name: "a group has all pods of its namespace",
+    law: "a group acts only on its own pods",
+    needs: "second group",
+    changes: [
+      change(
+        "handlers/group-source.ts",
+        "readonly Pod[] => indexes.podsOf(",
+        "readonly Pod[] => [...pods.items().values()] ?? (",
+      ),
+    ],
+  },
+];
