@@ -6,9 +6,10 @@ import type { PrintedGroup, PrintedPod } from "./printed.ts";
 
 const NONE = "-";
 
-/** One line for each group. */
+/** One line for each group. Groups that need attention come first. */
 export function renderList(groups: readonly PrintedGroup[], colors: Colors, now: number): string[] {
-  const rows = groups.map((group) => [
+  const sorted = groups.toSorted((a, b) => Number(a.state === "ok") - Number(b.state === "ok"));
+  const rows = sorted.map((group) => [
     group.namespace,
     group.cluster,
     stateText(group, colors),

@@ -35,6 +35,8 @@ let ahead = 0;
 let nextDraw = 0;
 /** the user has opened another view: focus its title when it is drawn, so that a screen reader continues there */
 let toTitle = false;
+/** the text in the search field of the overview */
+let search = "";
 
 /** `namespace/cluster` from the address, or undefined for all groups. */
 function chosen(): string | undefined {
@@ -84,7 +86,7 @@ function drawNow(): void {
   render(byId("live"), liveView(live));
   const main = byId("main");
   main.classList.toggle("old", !live && overview !== undefined);
-  if (wanted === undefined) render(main, overview === undefined ? waiting() : overviewView(overview, serverNow));
+  if (wanted === undefined) render(main, overview === undefined ? waiting() : overviewView(overview, serverNow, search));
   else render(main, groupView(wanted, serverNow, live));
   moveArrows(main);
   document.title = titleOf(wanted);
@@ -169,6 +171,10 @@ addEventListener("hashchange", () => {
   navigate();
   scrollTo(0, 0);
   toTitle = true;
+});
+addEventListener("input", ({ target }) => {
+  if (target instanceof HTMLInputElement && target.id === "search") search = target.value;
+  draw();
 });
 addEventListener("resize", draw);
 document.addEventListener("visibilitychange", draw);

@@ -9,7 +9,13 @@ import { lasting, podName } from "./parts.ts";
 export const hrefOf = ({ namespace, cluster }: GroupRow): string =>
   `#/${encodeURIComponent(namespace)}/${encodeURIComponent(cluster)}`;
 
-export function overviewView({ groups, replica }: Overview, now: number): Piece[] {
+/** From this number of groups on there is a search field. */
+const SEARCH_FROM = 6;
+/** The list shows at most this many groups, because it is drawn again every second. */
+const MOST_ROWS = 100;
+
+/** @param search words that must all be in the namespace, the name or the state of a group */
+export function overviewView({ groups, replica }: Overview, now: number, search: string): Piece[] {
   if (groups.length === 0) {
     return [
       h("h1", { tabindex: -1, id: "title" }, "Groups"),
@@ -22,16 +28,41 @@ export function overviewView({ groups, replica }: Overview, now: number): Piece[
       ),
     ];
   }
-  const sorted = [...groups].sort((a, b) => wordOf(a).urgency - wordOf(b).urgency);
+  const sorted = groups.filter((row) => matches(row, search)).sort((a, b) => wordOf(a).urgency - wordOf(b).urgency);
   return [
     h("h1", { tabindex: -1, id: "title" }, "Groups"),
     h("p", { class: "lead", id: "summary" }, summary(groups)),
+    ...(groups.length >= SEARCH_FROM || search !== "" ? [searchView(search, sorted.length)] : []),
     h(
       "ul",
       { class: "groups", "aria-describedby": "summary" },
-      sorted.map((row) => rowView(row, now)),
+      sorted.slice(0, MOST_ROWS).map((row) => rowView(row, now)),
     ),
   ];
+}
+
+function matches(row: GroupRow, search: string): boolean {
+  const text = `${row.namespace}/${row.cluster} ${wordOf(row).word}`.toLowerCase();
+  return search
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => text.includes(word));
+}
+
+function searchView(search: string, found: number): Piece {
+  const count = search === "" ? "" : `${plural(found, "group")} found. `;
+  return h(
+    "div",
+    { class: "search", role: "search" },
+    h("input", {
+      id: "search",
+      type: "search",
+      value: search,
+      "aria-label": "Search groups",
+      placeholder: "Name, namespace or state",
+    }),
+    h("span", { class: "quiet", role: "status" }, count, found > MOST_ROWS && `The list shows the first ${MOST_ROWS}.`),
+  );
 }
 
 function summary(groups: readonly GroupRow[]): string {

@@ -148,6 +148,8 @@ test("the keyboard is enough to open a halted group, copy its command and go bac
   await page.keyboard.press("Enter");
   expect(await focused()).toBe("main");
   await page.keyboard.press("Tab");
+  expect(await focused()).toBe("search");
+  await page.keyboard.press("Tab");
   expect(await focused()).toBe("#/billing/ledger");
   await page.keyboard.press("Enter");
   await page.waitForSelector("text=Halted manual recovery");
@@ -188,6 +190,19 @@ test("the page says that the connection is lost, and continues when the server i
   await serve(Number(port));
   await page.waitForSelector(".pill.ok", { timeout: 15_000 });
   expect(await page.locator("#banner .banner").count()).toBe(0);
+  await close();
+});
+
+test("the search finds groups by namespace and name, and keeps its text after a visit to a group", async () => {
+  const { page, close } = await openPage(browser, address);
+  const names = (): Promise<string[]> => page.locator(".group-name strong").allTextContents();
+  await page.getByRole("searchbox").pressSequentially("SHOP sess");
+  await expect.poll(names, { timeout: 10_000 }).toEqual(["sessions"]);
+  await page.click("a.group");
+  await page.getByText("All groups").click();
+  expect(await page.getByRole("searchbox").inputValue()).toBe("SHOP sess");
+  await page.getByRole("searchbox").fill("no such group");
+  await page.getByText("0 groups found").waitFor();
   await close();
 });
 
