@@ -2,7 +2,7 @@ import { defineConfig } from "vitest/config";
 import { RightsLast } from "./test/e2e/lib/file-order.ts";
 
 /** Simulates thousands of groups on all processors, so it is a separate stage. */
-const SEEDS = "test/simulation/seeds.test.ts";
+const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 
 /** Tests that start the real server as a process and take minutes. */
 const PROCESSES = "test/unit/**/*process.test.ts";

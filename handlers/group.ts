@@ -1,5 +1,5 @@
 /**
- * The serial loop of one group: observe, decide, act. It runs after each event, and at least every BACKSTOP_MS (law 2).
+ * The serial loop of one group: observe, decide, act. It runs after each event, and regularly without one (law 2).
  * All I/O of the group starts here. The decisions are in policies/.
  */
 import { setTimeout as sleep } from "node:timers/promises";
@@ -10,13 +10,14 @@ import { masterName } from "../model/names.ts";
 import type { Plan } from "../model/plan.ts";
 import type { GroupSettings } from "../model/settings.ts";
 import { mergeTimelines, type Timeline } from "../model/timeline.ts";
-import { FAILOVER, ROUTING } from "../model/timing.ts";
+import { FAILOVER, ROUTINE, ROUTING } from "../model/timing.ts";
 import { logFault } from "../report/log.ts";
 import { CarryOut } from "./group/carry-out.ts";
 import { GroupNotifier } from "./group/notifier.ts";
 import { GroupObjects } from "./group/objects.ts";
 import { Outsiders } from "./group/outsiders.ts";
 import { Pace } from "./group/pace.ts";
+import { Schedule } from "./group/schedule.ts";
 import type { GroupOptions, GroupView } from "./group/source.ts";
 import { GroupLinks } from "./observe/group-links.ts";
 import { SentinelHints } from "./observe/sentinel-hints.ts";
@@ -24,8 +25,6 @@ import { decide } from "./policies/decide.ts";
 
 export type { GroupOptions, GroupSource, GroupView } from "./group/source.ts";
 
-/** The longest delay that a missed event can cause. */
-const BACKSTOP_MS = 1000;
 /** The pause between rounds while something happens that no event announces, such as a replica's new role. */
 const BUSY_MS = 20;
 /** Limits of the pause between rounds while a planned hand-over waits for kube-proxy. */
@@ -40,11 +39,17 @@ export class Group {
   readonly #outsiders: Outsiders;
   readonly #carryOut: CarryOut;
   readonly #pace = new Pace(steadyNow());
+  readonly #schedule: Schedule;
+  /** when the last event came or the last action ran; undefined: the first round waits for its turn */
+  #activeAt: number | undefined;
   #timelines: readonly Timeline[] = [];
   #memory: Memory;
   #facts: GroupFacts | undefined;
   #plan: Plan | undefined;
   #wanted = true;
+  /** a routine round waits for its turn, and when the last such wait ended */
+  #isQueued = false;
+  #waitedUntil = 0;
   #running = false;
   #stopped = false;
   #timer: NodeJS.Timeout | undefined;
@@ -70,17 +75,38 @@ export class Group {
       notifier: this.#notifier,
       recordTimeline: (timeline) => this.#record(timeline),
     });
-    this.wake();
+    this.#schedule = options.schedule ?? new Schedule();
+    this.#schedule.add("unsettled", this.#start);
   }
 
   /** Starts a round soon, because something may have changed. Cheap: many calls lead to one round. */
   wake(): void {
+    if (this.#activeAt === undefined) return;
+    this.#activeAt = steadyNow();
+    this.#start();
+  }
+
+  /** Like `wake`, for an event that concerns all groups: calm groups take turns. */
+  wakeInTurn(): void {
+    if (this.#isCalm) this.#schedule.add("unsettled", this.#start);
+    else this.wake();
+  }
+
+  get #isCalm(): boolean {
+    return this.#plan?.state === "ok" && steadyNow() - (this.#activeAt ?? 0) >= ROUTINE.calmAfterMs;
+  }
+
+  readonly #start = (): void => {
+    if (this.#isQueued) this.#waitedUntil = steadyNow();
+    this.#isQueued = false;
+    this.#schedule.remove(this.#start);
+    this.#activeAt ??= steadyNow();
     this.#wanted = true;
     if (!this.#running && !this.#stopped) {
       this.#running = true;
       this.#run().catch(logFault(this.#options.log, "the group's loop ended", { ...this.#options.group }));
     }
-  }
+  };
 
   view(): GroupView {
     const { group, source } = this.#options;
@@ -90,6 +116,7 @@ export class Group {
       plan: this.#plan,
       facts: this.#facts,
       halted: this.#objects.halted,
+      waitedUntil: this.#isQueued ? steadyNow() : this.#waitedUntil,
       timelines: mergeTimelines(this.#timelines, source.timelines()),
       ...(certificate === undefined ? {} : { certificateUntil: certificate.until }),
     };
@@ -98,6 +125,7 @@ export class Group {
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timer);
+    this.#schedule.remove(this.#start);
     this.#links.close();
   }
 
@@ -119,7 +147,18 @@ export class Group {
       }
     }
     this.#running = false;
-    if (!this.#stopped) this.#timer = setTimeout(() => this.wake(), this.#pauseMs());
+    if (!this.#stopped) this.#planNextRound();
+  }
+
+  /** A round for a certain time, or for a group that has lost its master, does not wait for other groups. */
+  #planNextRound(): void {
+    const pauseMs = this.#pauseMs();
+    const isUrgent = pauseMs < ROUTINE.roundMs || this.#plan?.state === "masterless";
+    const inTurn = (): void => {
+      this.#schedule.add(this.#isCalm ? "calm" : "unsettled", this.#start);
+      this.#isQueued = !this.#running;
+    };
+    this.#timer = setTimeout(isUrgent ? this.#start : inTurn, pauseMs);
   }
 
   /** How long to wait for the next round if no event comes. */
@@ -134,7 +173,7 @@ export class Group {
     const retries = [promoteNotBefore, handoverNotBefore, (majority?.since ?? 0) + FAILOVER.silentReplicaMs]
       .map((at) => at - now)
       .filter((wait) => wait > 0);
-    return Math.min(BACKSTOP_MS, ...retries);
+    return Math.min(ROUTINE.roundMs, ...retries);
   }
 
   async #round(): Promise<void> {
@@ -166,6 +205,7 @@ export class Group {
     const acting = performance.now();
     const { again, memory } = await this.#carryOut.run(plan.actions, facts, plan.memory);
     this.#memory = { ...this.#memory, ...memory };
+    if (plan.actions.length > 0) this.#activeAt = steadyNow();
     if (again) this.#wanted = true;
     metrics.loopSeconds.observe({ phase: "observe" }, (decided - observed) / 1000);
     metrics.loopSeconds.observe({ phase: "decide" }, (acting - decided) / 1000);

@@ -14,10 +14,12 @@ import { LEADERSHIP } from "../model/timing.ts";
 import type { Logger } from "../report/log.ts";
 import { forgetGroup, type Metrics } from "../report/metrics.ts";
 import type { Reporter } from "../report/report.ts";
+import { Schedule } from "./group/schedule.ts";
 import { Group, type GroupView } from "./group.ts";
 import { groupSource, podReader } from "./group-source.ts";
 import { watchAbandoned } from "./owned/abandoned-services.ts";
 import { groupSummary } from "./status/group-summary.ts";
+import { onCordon } from "./watch/cordons.ts";
 import { DeletedGroups } from "./watch/deleted-groups.ts";
 import type { EndpointsView } from "./watch/endpoints-view.ts";
 import { indexes } from "./watch/indexes.ts";
@@ -67,12 +69,13 @@ interface Entry {
 export async function startHandlers(options: HandlersOptions): Promise<Handlers> {
   const { kube, log, metrics, reporter } = options;
   const entries = new Map<string, Entry>();
+  const schedule = new Schedule();
   const inNamespace = options.watchNamespace;
   let leadership: Leadership | undefined;
   const leading = (): boolean => leadership?.held ?? false;
   const term = (): number => leadership?.term ?? 0;
   const wakeAll = (): void => {
-    for (const { group } of entries.values()) group.wake();
+    for (const { group } of entries.values()) group.wakeInTurn();
   };
   const keyOfLabels = (object: { metadata?: { namespace?: string; labels?: Record<string, string> } }): string | undefined => {
     const cluster = object.metadata?.labels?.[LABEL.cluster];
@@ -133,12 +136,16 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   });
   const nodes =
     inNamespace === undefined
-      ? watchObjects<Node>({ kube, log, path: PATH.nodes(), onEvent: wakeAll, onRestart: restarted("Node") })
+      ? watchObjects<Node>({ kube, log, path: PATH.nodes(), onEvent: onCordon(wakeOnNode), onRestart: restarted("Node") })
       : undefined;
   const workloads = new WorkloadRefs(kube);
   const readPod = podReader(options.forbidden);
   const watched = { pods, services, slices, proxies, budgets, policies, nodes };
   const watches = { kube, log, leading, term, ...watched, indexes: indexes(watched), workloads, readPod };
+
+  function wakeOnNode(name: string): void {
+    for (const pod of pods.items().values()) if (pod.spec?.nodeName === name) wakeOwner(pod);
+  }
 
   function onPod(pod: Pod): void {
     const namespace = pod.metadata?.namespace;
@@ -151,7 +158,7 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
     const group = { namespace, cluster };
     const source = groupSource(watches, group);
     entries.set(key, {
-      group: new Group({ kube, group, source, reporter, metrics, log, handlersNamespace: options.namespace }),
+      group: new Group({ kube, group, source, schedule, reporter, metrics, log, handlersNamespace: options.namespace }),
       endpoints: source.endpoints,
     });
   }

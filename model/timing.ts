@@ -14,6 +14,18 @@ export const LEADERSHIP = {
   marginMs: 500,
 } as const;
 
+/** Work that no event asks for (handlers/group/schedule.ts, ADR 0080). It finds the changes that cause no event. */
+export const ROUTINE = {
+  /** A round is due this long after the last one. */
+  roundMs: 1000,
+  /** A healthy group is calm after this time without an event or an action. Most waits of the upkeep are shorter. */
+  calmAfterMs: 15_000,
+  /** The time between two such rounds of one process: for all calm groups together, and for all other groups. */
+  everyMs: { calm: 25, unsettled: 20 },
+  /** How often a group reads its Secrets. With many groups the period grows, to limit the requests to the API server. */
+  secretMs: { least: 30_000, forEachGroup: 1000, most: 270_000 },
+} as const;
+
 /** Connections to a Redis or a Sentinel (handlers/observe). With TLS some of these limits are longer. */
 export const CONNECTION = {
   /** A server that has not answered for this long counts as silent. The fork of a busy server can take 100 ms. */

@@ -16,38 +16,52 @@ const LONGEST_MS = 60_000;
 const RESTART_MS = 1000;
 const PAUSE_MS = 1000;
 
-/** Kills `count` masters of these groups, one after the other. Returns the duration of each failover, in ms. */
+/**
+ * Kills `count` masters of these groups one after the other, and then a tenth of all masters together. Returns the
+ * duration of each failover, in ms.
+ */
 export async function measureFailovers(
   layout: Layout,
   names: readonly string[],
   count: number,
   servers: ModelServers,
-): Promise<number[]> {
+): Promise<{ alone: number[]; together: number[] }> {
   const kube = connectKube({ kubeconfig: layout.kubeconfig, userAgent: "bench" });
-  let changed: (service: Service) => void = () => undefined;
+  const changed = new Map<string | undefined, (service: Service) => void>();
   const { log } = createLog({ level: "warn" });
   const path = PATH.services(NAMESPACE);
-  const watch = watchObjects<Service>({ kube, log, path, labelSelector: LABEL.cluster, onEvent: (_, one) => changed(one) });
+  const watch = watchObjects<Service>({
+    kube,
+    log,
+    path,
+    labelSelector: LABEL.cluster,
+    onEvent: (_, one) => changed.get(one.metadata?.name)?.(one),
+  });
   await watch.synced;
-  const found: number[] = [];
-  for (let number = 0; number < count; number += 1) {
-    const name = names[Math.floor((number * names.length) / count)] ?? "";
+  const kill = async (name: string): Promise<{ ip: string; tookMs: Promise<number> }> => {
     const service = masterServiceName(name);
     const selected = (one: Service | undefined): string | undefined => one?.spec?.selector?.[LABEL.instance];
     const before = selected(watch.items().get(`${NAMESPACE}/${service}`));
     const moved = new Promise<number>((resolve) => {
-      changed = (one) => {
-        if (one.metadata?.name === service && selected(one) !== before) resolve(Date.now());
-      };
+      changed.set(service, (one) => {
+        if (selected(one) !== before) resolve(Date.now());
+      });
     });
-    const group = masterName(NAMESPACE, name);
-    const { at, ip } = await servers.killMaster(group);
-    found.push((await Promise.race([moved, sleep(LONGEST_MS, at + LONGEST_MS)])) - at);
+    const { at, ip } = await servers.killMaster(masterName(NAMESPACE, name));
+    return { ip, tookMs: Promise.race([moved, sleep(LONGEST_MS, at + LONGEST_MS, { ref: false })]).then((end) => end - at) };
+  };
+  const alone: number[] = [];
+  for (let number = 0; number < count; number += 1) {
+    const name = names[Math.floor((number * names.length) / count)] ?? "";
+    const { ip, tookMs } = await kill(name);
+    alone.push(await tookMs);
     await sleep(RESTART_MS);
-    await servers.restart(group, ip);
+    await servers.restart(masterName(NAMESPACE, name), ip);
     await sleep(PAUSE_MS);
   }
+  const tenth = names.slice(-Math.ceil(names.length / 10));
+  const together = await Promise.all(tenth.map(async (name) => (await kill(name)).tookMs));
   watch.stop();
   kube.close();
-  return found;
+  return { alone, together };
 }

@@ -1,15 +1,33 @@
 /**
- * How the CPU time of a calm group grows with the number of groups. Everything runs in this thread, in simulated time.
- * Each argument is a number of groups, such as 100. Prints a JSON list: for each argument, the CPU time of one group in
- * ms per second.
+ * How the work of the handlers grows with the number of groups. Everything runs in this thread, in simulated time. Each
+ * argument is a number of groups, such as 100. Prints a JSON list with one `Growth` for each argument.
  */
-import { replaceModules } from "../../test/simulation/world/hooks.ts";
+import { Session } from "node:inspector/promises";
+import { pathToFileURL } from "node:url";
+import { ROOT, replaceModules } from "../../test/simulation/world/hooks.ts";
 import { replaceRuntime } from "../../test/simulation/world/runtime.ts";
+import type { Growth, Work } from "./simulated.ts";
+
+// V8 counts the calls of each function. Unlike CPU time, that number does not depend on the machine.
+const session = new Session();
+session.connect();
+await session.post("Profiler.enable");
+await session.post("Profiler.startPreciseCoverage", { callCount: true });
+const PRODUCT = ["handlers", "kube", "model"].map((folder) => pathToFileURL(`${ROOT}/${folder}/`).href);
+
+async function takeWork(): Promise<Work> {
+  const { result } = await session.post("Profiler.takePreciseCoverage");
+  const called = result
+    .filter(({ url }) => PRODUCT.some((folder) => url.startsWith(folder)))
+    .flatMap(({ functions }) => functions);
+  const sum = (some: typeof called): number => some.reduce((calls, { ranges }) => calls + (ranges[0]?.count ?? 0), 0);
+  return { calls: sum(called), rounds: sum(called.filter(({ functionName }) => functionName === "decide")) };
+}
 
 replaceModules();
 replaceRuntime();
 const { measureGrowth } = await import("./simulated.ts");
-const found: number[] = [];
-for (const groups of process.argv.slice(2)) found.push(await measureGrowth(Number(groups)));
+const found: Growth[] = [];
+for (const groups of process.argv.slice(2)) found.push(await measureGrowth(Number(groups), takeWork));
 console.log(JSON.stringify(found));
 process.exit();

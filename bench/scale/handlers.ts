@@ -14,6 +14,13 @@ const FIRST_PORT = 8080;
 /** The unit of the CPU times in /proc/PID/stat. */
 const TICK_MS = 10;
 
+export interface ProcessOptions {
+  /** a folder for a CPU profile of the whole run; absent: none */
+  readonly profiles?: string | undefined;
+  /** the limit of the heap in MiB; absent: that of the manifests */
+  readonly heap?: string | undefined;
+}
+
 export class HandlersProcess {
   readonly #child: ChildProcess;
   readonly #admin: string;
@@ -23,17 +30,21 @@ export class HandlersProcess {
     this.#admin = admin;
   }
 
-  /**
-   * Starts a replica of redis-ha beside the API server.
-   * @param profiles a folder for a CPU profile of the whole run; undefined: none
-   */
-  static async start(layout: Layout, number: number, profiles: string | undefined): Promise<HandlersProcess> {
+  /** Starts a replica of redis-ha beside the API server. */
+  static async start(layout: Layout, number: number, { profiles, heap }: ProcessOptions): Promise<HandlersProcess> {
     const port = FIRST_PORT + number;
     const kubeconfig = join(layout.dir, "redis-ha.kubeconfig");
     writeKubeconfig(layout, "admin", innerServer(layout), kubeconfig);
     const profiling = profiles === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${profiles}`];
     const flags = ["--no-webhook", `--kubeconfig=${kubeconfig}`, `--admin-port=${port}`];
-    const command = [process.execPath, ...profiling, await bundle(), "serve", ...flags];
+    const command = [
+      process.execPath,
+      ...profiling,
+      ...(heap === undefined ? [] : [`--max-old-space-size=${heap}`]),
+      await bundle(),
+      "serve",
+      ...flags,
+    ];
     const [program = "", ...args] = insideMachine(layout.controlPlane, command);
     const log = openSync(join(layout.logs, `redis-ha-${number}.log`), "a");
     const env = { ...process.env, ...manifestEnv(), NODE_ENV: "production", POD_NAME: `redis-ha-${number}` };
@@ -67,8 +78,16 @@ export class HandlersProcess {
     return this.#metric('redis_ha_group_loop_seconds_count{phase="decide"}');
   }
 
-  /** 0 if the process does not answer yet, or has no such series. */
+  /** How long the status of all groups takes, which `status` and `doctor` read, in ms. */
+  async statusMs(): Promise<number> {
+    const from = performance.now();
+    await (await fetch(`${this.#admin}/groups`)).json();
+    return performance.now() - from;
+  }
+
+  /** 0 if the process does not answer yet, or has no such series. Throws if it has ended. */
   async #metric(series: string): Promise<number> {
+    this.#read("stat");
     const answer = await fetch(`${this.#admin}/metrics`).catch(() => undefined);
     const line = (await answer?.text())?.split("\n").find((one) => one.startsWith(`${series} `));
     return Number(line?.split(" ").at(-1) ?? 0);

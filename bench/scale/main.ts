@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism, loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { ROUTINE } from "../../model/timing.ts";
 import { down, waitFor } from "../../test/cluster/cluster.ts";
 import type { Layout } from "../../test/cluster/layout.ts";
 import { say, step } from "../../test/cluster/progress.ts";
@@ -23,6 +24,8 @@ const { values } = parseArgs({
     /** how long the idle groups are measured */
     seconds: { type: "string", default: "60" },
     failovers: { type: "string", default: "10" },
+    /** the limit of the heap of each replica, in MiB */
+    heap: { type: "string" },
     json: { type: "string" },
     /** write a CPU profile of each replica into this folder */
     profiles: { type: "string" },
@@ -33,7 +36,7 @@ const CLUSTER = "scale";
 const WHOLE_MS = 300_000;
 const PROGRESS_MS = 5000;
 /** The first rounds after the start read and write more than later ones. */
-const SETTLE_MS = 15_000;
+const SETTLE_MS = ROUTINE.calmAfterMs + 10_000;
 
 const names = Array.from({ length: Number(values.groups) }, (_, at) => `cache-${at + 1}`);
 process.on("SIGINT", () => void down({ name: CLUSTER }).finally(() => process.exit(130)));
@@ -59,13 +62,14 @@ async function measure(): Promise<Results> {
   const startedAt = performance.now();
   const handlers: HandlersProcess[] = [];
   for (let number = 0; number < Number(values.replicas); number += 1)
-    handlers.push(await HandlersProcess.start(layout, number, values.profiles));
+    handlers.push(await HandlersProcess.start(layout, number, values));
   await step("wait until all groups are ok", () => Promise.all(handlers.map(untilAllOk)));
   const wholeMs = performance.now() - startedAt;
   await sleep(SETTLE_MS);
 
   const idle = await step(`measure the idle groups for ${values.seconds} s`, () => measureIdle(layout, handlers));
-  const failoverMs = await step(`${values.failovers} failovers, one after the other`, () =>
+  const statusMs = Math.max(...(await Promise.all(handlers.map((one) => one.statusMs()))));
+  const failoverMs = await step(`${values.failovers} failovers, then a tenth of the groups together`, () =>
     measureFailovers(layout, names, Number(values.failovers), servers),
   );
   await Promise.all(handlers.map((one) => one.stop()));
@@ -80,13 +84,14 @@ async function measure(): Promise<Results> {
     groups: names.length,
     wholeMs,
     idle,
+    statusMs,
     failoverMs,
   };
 }
 
 async function untilAllOk(handlers: HandlersProcess): Promise<void> {
   let shownAt = performance.now();
-  await waitFor({ what: "all groups to be ok", timeoutMs: WHOLE_MS, everyMs: 500 }, async () => {
+  await waitFor({ what: "all groups to be ok", timeoutMs: WHOLE_MS, everyMs: 2000 }, async () => {
     const ok = await handlers.groupsOk();
     if (performance.now() - shownAt > PROGRESS_MS) {
       shownAt = performance.now();

@@ -50,10 +50,20 @@ export class ModelGroup {
 
   /** Kills the master's process, whose port then refuses connections. Returns the master's IP address. */
   killMaster(): string {
+    const { proc, site } = this.#master;
+    proc.kill();
+    return site.ip;
+  }
+
+  /** Stops the master's process, as SIGSTOP does. Its connections stay open. */
+  stopMaster(): void {
+    this.#master.proc.freeze();
+  }
+
+  get #master(): RedisServer {
     const master = [...this.#servers.values()].find(({ isMaster, proc }) => isMaster && proc.alive);
     if (master === undefined) throw new Error(`${this.#plan.name} has no master`);
-    master.proc.kill();
-    return master.site.ip;
+    return master;
   }
 
   /** Starts a killed server again, as a replica of the master that a sentinel names. */

@@ -3,7 +3,6 @@
  * control plane, and sends them commands.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { openSync } from "node:fs";
 import { join } from "node:path";
 import { insideMachine } from "../../test/cluster/daemons.ts";
@@ -15,8 +14,10 @@ import type { Done, Order } from "./servers.ts";
 /** A group needs 24 sockets with two replicas of redis-ha, and many systems limit a process to 20,000. */
 const GROUPS_PER_PROCESS = 500;
 
+type Ask = (order: Order) => Promise<Done>;
+
 export class ModelServers {
-  readonly #processes = new Map<string, ChildProcess>();
+  readonly #processes = new Map<string, Ask>();
 
   /** Resolves when all servers listen. */
   static async start(layout: Layout, plans: readonly GroupPlan[], real: RealReplies): Promise<ModelServers> {
@@ -26,9 +27,9 @@ export class ModelServers {
     const log = openSync(join(layout.logs, "servers.log"), "a");
     for (let from = 0; from < plans.length; from += GROUPS_PER_PROCESS) {
       const groups = plans.slice(from, from + GROUPS_PER_PROCESS);
-      const child = spawn(program, args, { stdio: ["ignore", log, log, "ipc"] });
-      for (const { name } of groups) servers.#processes.set(name, child);
-      await ask(child, { kind: "start", groups, real });
+      const ask = connectTo(spawn(program, args, { stdio: ["ignore", log, log, "ipc"] }));
+      for (const { name } of groups) servers.#processes.set(name, ask);
+      await ask({ kind: "start", groups, real });
     }
     return servers;
   }
@@ -44,24 +45,23 @@ export class ModelServers {
   }
 
   #ask(order: Exclude<Order, { kind: "start" }>): Promise<Done> {
-    const child = this.#processes.get(order.group);
-    if (child === undefined) throw new Error(`there is no group ${order.group}`);
-    return ask(child, order);
+    const ask = this.#processes.get(order.group);
+    if (ask === undefined) throw new Error(`there is no group ${order.group}`);
+    return ask(order);
   }
 }
 
-async function ask(child: ChildProcess, order: Order): Promise<Done> {
-  const over = new AbortController();
-  const { signal } = over;
-  child.send(order);
-  const exit = once(child, "exit", { signal }).then(() => "ended" as const);
-  const message = once(child, "message", { signal }).then(([done]) => done as Done);
-  try {
-    const first = await Promise.race([message, exit]);
-    if (first === "ended") throw new Error("the model servers ended; see servers.log");
-    return first;
-  } finally {
-    over.abort();
-    await Promise.allSettled([exit, message]);
-  }
+/** Returns a function that sends an order to this process. The answers come in the order of the requests. */
+function connectTo(child: ChildProcess): Ask {
+  const waiting: PromiseWithResolvers<Done>[] = [];
+  child.on("message", (done) => waiting.shift()?.resolve(done as Done));
+  child.on("exit", () => {
+    for (const { reject } of waiting.splice(0)) reject(new Error("the model servers ended; see servers.log"));
+  });
+  return (order) => {
+    const answer = Promise.withResolvers<Done>();
+    waiting.push(answer);
+    child.send(order);
+    return answer.promise;
+  };
 }

@@ -1,26 +1,46 @@
 /** Many groups in simulated time, for growth.ts. Import this module only after the runtime is replaced. */
 import { groupSummary } from "../../handlers/status/group-summary.ts";
+import { LABEL, masterName, masterServiceName } from "../../model/names.ts";
+import { ROUTINE } from "../../model/timing.ts";
 import type { Api } from "../../test/cluster/api.ts";
 import { ApiServer } from "../../test/simulation/cluster/api.ts";
 import { EndpointController } from "../../test/simulation/cluster/controllers.ts";
+import { selectorOf } from "../../test/simulation/group.ts";
 import { HandlerReplica } from "../../test/simulation/handlers.ts";
 import { connectThrough } from "../../test/simulation/servers/ioredis.ts";
 import { Network } from "../../test/simulation/world/network.ts";
 import { inhabit } from "../../test/simulation/world/runtime.ts";
 import { World } from "../../test/simulation/world/world.ts";
+import { quantile } from "../quantile.ts";
 import { ModelGroup } from "./model-group.ts";
-import { createGroups } from "./objects.ts";
+import { createGroups, NAMESPACE } from "./objects.ts";
 
 const WHOLE_MS = 60_000;
 /** The first rounds write Services and budgets. */
-const SETTLE_MS = 15_000;
+const SETTLE_MS = ROUTINE.calmAfterMs + 6000;
 const MEASURED_MS = 5000;
+const FAILOVERS = 5;
+
+/** Calls of the product's functions, and rounds of all groups. */
+export interface Work {
+  readonly calls: number;
+  readonly rounds: number;
+}
+
+export interface Growth {
+  readonly groups: number;
+  /** of all groups together, while they are calm */
+  readonly roundsPerSecond: number;
+  readonly callsPerRound: number;
+  /** from the fault of a master until its Service selects another pod: the median, in simulated ms */
+  readonly failoverMs: { readonly killed: number; readonly stopped: number };
+}
 
 /**
- * Returns the CPU time of one group among `count` calm groups, in ms per second. The simulated servers and the
- * simulated API server are included.
+ * Measures `count` groups; at least 10.
+ * @param takeWork returns the work since its last call
  */
-export async function measureGrowth(count: number): Promise<number> {
+export async function measureGrowth(count: number, takeWork: () => Promise<Work>): Promise<Growth> {
   const world = new World(1);
   const network = new Network(world);
   const host = { name: "control-plane", clockOffset: 0 };
@@ -29,7 +49,8 @@ export async function measureGrowth(count: number): Promise<number> {
   connectThrough(network);
   new EndpointController(server);
   const names = Array.from({ length: count }, (_, at) => `cache-${at + 1}`);
-  for (const plan of await createGroups(apiOf(server), names)) new ModelGroup(network, plan);
+  const plans = await createGroups(apiOf(server), names);
+  const groups = new Map(plans.map((plan) => [plan.name, new ModelGroup(network, plan)]));
   const replica = new HandlerReplica(world, network, server, host, "redis-ha");
   const isWhole = (): boolean =>
     replica.handlers?.groups().filter((group) => groupSummary(group).state === "ok").length === count;
@@ -38,10 +59,32 @@ export async function measureGrowth(count: number): Promise<number> {
     await world.run(world.now + 1000);
   }
   await world.run(world.now + SETTLE_MS);
-  const before = process.cpuUsage();
+  await takeWork();
   await world.run(world.now + MEASURED_MS);
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / MEASURED_MS / count;
+  const { calls, rounds } = await takeWork();
+
+  /** Applies the fault to some groups that had none yet. */
+  const failover = async (fault: (group: ModelGroup) => void): Promise<number> => {
+    const from = world.now;
+    const tookMs = new Map<string, number>();
+    for (const name of names.splice(0, FAILOVERS)) {
+      const service = masterServiceName(name);
+      const before = selectorOf(server.get("services", NAMESPACE, service))[LABEL.instance];
+      server.watch({
+        plural: "services",
+        matches: (one) => one.metadata.name === service && selectorOf(one)[LABEL.instance] !== before,
+        onEvent: () => tookMs.set(name, tookMs.get(name) ?? world.now - from),
+        broken: () => undefined,
+      });
+      const group = groups.get(masterName(NAMESPACE, name));
+      if (group !== undefined) fault(group);
+    }
+    await world.run(from + WHOLE_MS, () => tookMs.size === FAILOVERS);
+    if (tookMs.size < FAILOVERS) throw new Error(`only ${tookMs.size} of ${FAILOVERS} groups got a new master`);
+    return Math.round(quantile([...tookMs.values()], 0.5));
+  };
+  const failoverMs = { killed: await failover((one) => one.killMaster()), stopped: await failover((one) => one.stopMaster()) };
+  return { groups: count, roundsPerSecond: (1000 * rounds) / MEASURED_MS, callsPerRound: Math.round(calls / rounds), failoverMs };
 }
 
 /** The client interface that `createGroups` needs, for the simulated API server. */

@@ -10,16 +10,21 @@ const PACE = { atOnce: 50, everyMs: 50 } as const;
 export class Pace {
   #allowed: number = PACE.atOnce;
   #at: number;
+  readonly #everyMs: number;
 
-  /** @param at now, in ms since 1970 */
-  constructor(at: number) {
+  /**
+   * @param at now, in ms since 1970
+   * @param everyMs the interval; default: that for the rounds of one group
+   */
+  constructor(at: number, everyMs: number = PACE.everyMs) {
+    this.#everyMs = everyMs;
     this.#at = at;
   }
 
   /** Counts one more round. Returns how many ms it has to wait; 0: none. @param at now, in ms since 1970 */
   next(at: number): number {
-    this.#allowed = Math.min(PACE.atOnce, this.#allowed + Math.max(0, at - this.#at) / PACE.everyMs) - 1;
+    this.#allowed = Math.min(PACE.atOnce, this.#allowed + Math.max(0, at - this.#at) / this.#everyMs) - 1;
     this.#at = at;
-    return Math.max(0, -this.#allowed) * PACE.everyMs;
+    return Math.max(0, -this.#allowed) * this.#everyMs;
   }
 }

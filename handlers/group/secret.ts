@@ -13,6 +13,7 @@ import { messageOf } from "../act/context.ts";
 import { createSecret, NoSuchKey, newPassword, readPassword, type SecretPlace, secretOf } from "../owned/password-secret.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupPasswords } from "./passwords.ts";
+import { secretPeriodMs } from "./schedule.ts";
 import type { GroupOptions } from "./source.ts";
 
 /**
@@ -20,8 +21,6 @@ import type { GroupOptions } from "./source.ts";
  * the known password.
  */
 const DENIED_MS = 5000;
-/** How often to check that the Secret exists, and what it contains. */
-const CHECK_MS = 30_000;
 
 /** Where the password comes from, as a text to compare. */
 const keyOf = ({ auth }: GroupSettings): string => JSON.stringify(auth);
@@ -89,7 +88,7 @@ export class GroupSecret {
       this.#failedAt = 0;
       this.#readAgain = false;
       this.#checkedAt = steadyNow();
-    } else if (steadyNow() - this.#checkedAt > CHECK_MS) {
+    } else if (steadyNow() - this.#checkedAt > secretPeriodMs(this.#options.schedule)) {
       this.#checkedAt = steadyNow();
       // In the background: a hanging API server must not delay a failover.
       this.#check(settings).catch((error: unknown) =>

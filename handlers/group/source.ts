@@ -13,6 +13,7 @@ import type { BudgetFacts } from "../owned/disruption-budget.ts";
 import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
 import type { Endpoints } from "../watch/endpoints-view.ts";
 import type { Rival } from "../watch/rivals.ts";
+import type { Schedule } from "./schedule.ts";
 
 /** What the group's loop reads from the watches. */
 export interface GroupSource {
@@ -59,6 +60,8 @@ export interface GroupOptions {
   readonly kube: Kube;
   readonly group: GroupId;
   readonly source: GroupSource;
+  /** shared by all groups of the process; absent: this is the only group */
+  readonly schedule?: Schedule;
   readonly reporter: Reporter;
   readonly metrics: Metrics;
   readonly log: Logger;
@@ -73,6 +76,8 @@ export interface GroupView {
   readonly facts: GroupFacts | undefined;
   /** why redis-ha cannot manage the group, such as an unknown password; absent: nothing prevents it */
   readonly halted?: Notice | undefined;
+  /** until when a routine round has waited for those of other groups, in ms since 1970 */
+  readonly waitedUntil?: number;
   readonly timelines: readonly Timeline[];
   /** when the certificate in the group's Secret expires, in ms since 1970; absent: no TLS, or not known */
   readonly certificateUntil?: number;

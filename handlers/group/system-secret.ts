@@ -13,10 +13,9 @@ import { messageOf } from "../act/context.ts";
 import type { UserCredential } from "../observe/client.ts";
 import { createSecret, newPassword, readPassword, type SecretPlace } from "../owned/password-secret.ts";
 import type { GroupNotifier } from "./notifier.ts";
+import { secretPeriodMs } from "./schedule.ts";
 import type { GroupOptions } from "./source.ts";
 
-/** How often to check that the Secret exists. */
-const CHECK_MS = 30_000;
 /** When servers refuse the password, the Secret is read again at most this often. */
 const DENIED_MS = 5000;
 
@@ -62,7 +61,7 @@ export class SystemSecret {
       return true;
     }
     if (this.#logins.length === 0) return await this.#read(separate);
-    if (steadyNow() - this.#readAt > (denied ? DENIED_MS : CHECK_MS)) {
+    if (steadyNow() - this.#readAt > (denied ? DENIED_MS : secretPeriodMs(this.#options.schedule))) {
       const { log, group } = this.#options;
       // In the background: a hanging API server must not delay a failover.
       this.#read(separate).catch((error: unknown) =>

@@ -16,16 +16,13 @@ import { CERTIFICATES } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
 import { tlsOptions } from "../observe/tls-options.ts";
 import type { GroupNotifier } from "./notifier.ts";
+import { secretPeriodMs } from "./schedule.ts";
 import { ShownCertificates } from "./shown-certificates.ts";
 import type { GroupOptions } from "./source.ts";
 
-/**
- * How often to read the Secret: while it is not known, while a server's certificate or password is refused, and
- * otherwise.
- */
+/** How often to read the Secret while it is not known, and while a server's certificate or password is refused. */
 const UNKNOWN_MS = 2000;
 const DENIED_MS = 5000;
-const CHECK_MS = 30_000;
 
 interface Known {
   readonly certificate: GroupCertificate;
@@ -69,7 +66,7 @@ export class GroupTls {
   look(pods: readonly PodFact[], denied: boolean): void {
     const names = new Set(pods.flatMap(({ settings }) => settings.tlsSecret ?? []));
     for (const name of names) {
-      const every = this.#known.has(name) ? (denied ? DENIED_MS : CHECK_MS) : UNKNOWN_MS;
+      const every = this.#known.has(name) ? (denied ? DENIED_MS : secretPeriodMs(this.#options.schedule)) : UNKNOWN_MS;
       if (this.#reading.has(name) || steadyNow() - (this.#readAt.get(name) ?? 0) < every) continue;
       this.#reading.add(name);
       this.#readAt.set(name, steadyNow());
@@ -98,7 +95,8 @@ export class GroupTls {
     }
     const last = this.#inspected.get(name);
     const version = secret.metadata?.resourceVersion;
-    if (version !== undefined && last?.version === version && steadyNow() - last.at < CHECK_MS) return;
+    if (version !== undefined && last?.version === version && steadyNow() - last.at < secretPeriodMs(this.#options.schedule))
+      return;
     this.#inspected.set(name, { version, at: steadyNow() });
     const names = masterNames(group.namespace, source.masterServiceName());
     const { usable, authority: trusted, problems } = inspectGroupCertificate(secret.data ?? {}, names, Date.now());

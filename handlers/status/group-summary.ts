@@ -11,7 +11,7 @@ import { type FoundMaster, findMaster } from "../policies/find-master.ts";
 import { lagOf } from "./member-status.ts";
 
 /** The parts of a group's view that its status needs. */
-export type Seen = Pick<GroupView, "group" | "plan" | "facts" | "halted" | "timelines">;
+export type Seen = Pick<GroupView, "group" | "plan" | "facts" | "halted" | "timelines" | "waitedUntil">;
 
 /** Whether the group is halted because redis-ha cannot work with it, such as without its Secret. */
 export const isBlocked = ({ halted }: Seen): boolean => halted !== undefined && HALTED.has(halted.reason);

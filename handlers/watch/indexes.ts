@@ -12,14 +12,15 @@ import { groupOf } from "./pod-spec.ts";
 
 type Watched<T> = Pick<ObjectWatch<T>, "items" | "changes">;
 
-/** Returns a function that finds the objects with a key. All keys are read once after each change of the watch. */
+/** Returns a function that finds the objects with a key. The key of each version of an object is read once. */
 export function indexBy<T extends KubeObject>(
   watch: Watched<T>,
   keyOf: (object: T) => string | undefined,
 ): (key: string) => readonly T[] {
+  const keptKey = readOnce(keyOf);
   const index = readAgain(
     () => watch.changes,
-    () => Map.groupBy(watch.items().values(), keyOf),
+    () => Map.groupBy(watch.items().values(), keptKey),
   );
   return (key) => index().get(key) ?? [];
 }
@@ -57,9 +58,8 @@ export function indexes(watches: {
   readonly budgets: Watched<PodDisruptionBudget>;
   readonly policies: Watched<NetworkPolicy>;
 }): Indexes {
-  const readGroup = readOnce(groupOf);
   return {
-    podsOf: indexBy(watches.pods, (pod) => `${namespaceOf(pod)}/${readGroup(pod) ?? ""}`),
+    podsOf: indexBy(watches.pods, (pod) => `${namespaceOf(pod)}/${groupOf(pod) ?? ""}`),
     slicesOf: indexBy(
       watches.slices,
       (slice) => `${namespaceOf(slice)}/${slice.metadata?.labels?.["kubernetes.io/service-name"]}`,

@@ -3,21 +3,21 @@ import { groupStatus } from "../../handlers/status/group-status.ts";
 import { groupSummary, type Seen } from "../../handlers/status/group-summary.ts";
 import type { GroupDetail, GroupRow } from "../wire.ts";
 
-/** A group's loop reads its facts every second. Facts older than this (in ms) are out of date. */
+/** Facts older than this (in ms) are out of date, unless the group waits for its turn among many groups. */
 export const STALE_MS = 5000;
 
 /** @param now ms since 1970 */
 export function rowOf(seen: Seen, now: number): GroupRow {
   // Without the values that change each second in a calm group: the overview is sent when it has changed.
   const { readAt, lagSeconds, ...row } = groupSummary(seen);
-  return { ...row, ...staleness(readAt, now) };
+  return { ...row, ...staleness(seen, readAt, now) };
 }
 
 /** @param now ms since 1970 */
 export function detailOf(seen: Seen, now: number): GroupDetail {
   const { readAt, ...detail } = groupStatus(seen);
-  return { ...detail, ...staleness(readAt, now) };
+  return { ...detail, ...staleness(seen, readAt, now) };
 }
 
-const staleness = (readAt: number | undefined, now: number): { readonly staleSince?: number } =>
-  readAt !== undefined && now - readAt > STALE_MS ? { staleSince: readAt } : {};
+const staleness = ({ waitedUntil = 0 }: Seen, readAt: number | undefined, now: number): { readonly staleSince?: number } =>
+  readAt !== undefined && now - Math.max(readAt, waitedUntil) > STALE_MS ? { staleSince: readAt } : {};

@@ -164,8 +164,8 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "rounds start only after events",
-    law: "law 2: a missed event costs at most a second",
-    changes: [change("handlers/group.ts", "const BACKSTOP_MS = 1000;", "const BACKSTOP_MS = 10_000_000;")],
+    law: "law 2: a missed event costs a bounded time",
+    changes: [change("model/timing.ts", "roundMs: 1000,", "roundMs: 10_000_000,")],
   },
   {
     name: "it goes on taking writes",

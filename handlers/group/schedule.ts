@@ -1,0 +1,64 @@
+/**
+ * Limits the routine work of all groups of one process, so that its cost does not grow with their number (ADR 0080).
+ * A round that an event starts never waits here.
+ */
+import { steadyNow } from "../../model/clock.ts";
+import { ROUTINE } from "../../model/timing.ts";
+import { Pace } from "./pace.ts";
+
+type Start = () => void;
+
+/** Starts rounds in the order of their arrival, at a limited rate. */
+class Queue {
+  readonly waiting = new Set<Start>();
+  readonly #pace: Pace;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(everyMs: number) {
+    this.#pace = new Pace(steadyNow(), everyMs);
+  }
+
+  add(start: Start): void {
+    this.waiting.add(start);
+    if (this.#timer === undefined) this.#plan();
+  }
+
+  #plan(): void {
+    const waitMs = this.#pace.next(steadyNow());
+    if (waitMs === 0) this.#startFirst();
+    else this.#timer = setTimeout(() => this.#startFirst(), waitMs);
+  }
+
+  #startFirst(): void {
+    const [first] = this.waiting;
+    if (first !== undefined) this.waiting.delete(first);
+    // Always by a timer: a process that is behind handles its events between two rounds.
+    this.#timer = this.waiting.size === 0 ? undefined : setTimeout(() => this.#startFirst(), this.#pace.next(steadyNow()));
+    first?.();
+  }
+}
+
+export class Schedule {
+  readonly #queues = { calm: new Queue(ROUTINE.everyMs.calm), unsettled: new Queue(ROUTINE.everyMs.unsettled) };
+
+  /** Calls `start` when its turn has come. With few groups that is at once. */
+  add(queue: keyof typeof ROUTINE.everyMs, start: Start): void {
+    this.remove(start);
+    this.#queues[queue].add(start);
+  }
+
+  remove(start: Start): void {
+    for (const { waiting } of Object.values(this.#queues)) waiting.delete(start);
+  }
+
+  /** How many groups wait for their turn. */
+  get waiting(): number {
+    return this.#queues.calm.waiting.size + this.#queues.unsettled.waiting.size;
+  }
+}
+
+/** How often a group reads its Secrets, in ms. Only groups that have to wait for their rounds make the period longer. */
+export function secretPeriodMs(schedule: Schedule | undefined): number {
+  const { least, forEachGroup, most } = ROUTINE.secretMs;
+  return Math.min(most, least + (schedule?.waiting ?? 0) * forEachGroup);
+}

@@ -1,0 +1,15 @@
+/** Finds the changes of nodes that matter to a group. Most changes are status reports of the kubelet, which do not. */
+import type { Change } from "../../kube/store.ts";
+import type { Node } from "../../kube/types.ts";
+
+/** Returns a callback for the watch of nodes. It calls `changed` when a node is added, deleted, cordoned or uncordoned. */
+export function onCordon(changed: (name: string) => void): (type: Change, node: Node) => void {
+  const cordoned = new Set<string>();
+  return (type, { metadata, spec }) => {
+    const name = metadata?.name ?? "";
+    const was = cordoned.delete(name);
+    const is = type !== "DELETED" && spec?.unschedulable === true;
+    if (is) cordoned.add(name);
+    if (type !== "MODIFIED" || is !== was) changed(name);
+  };
+}

@@ -1,0 +1,51 @@
+/** Routine rounds of many groups take turns. */
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { Schedule, secretPeriodMs } from "../../../handlers/group/schedule.ts";
+import { onCordon } from "../../../handlers/watch/cordons.ts";
+import { ROUTINE } from "../../../model/timing.ts";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+function withCalmGroups(count: number): { schedule: Schedule; started: number[] } {
+  const schedule = new Schedule();
+  const started: number[] = [];
+  for (let group = 0; group < count; group += 1) schedule.add("calm", () => started.push(group));
+  return { schedule, started };
+}
+
+test("few groups do not wait, and read their Secrets every 30 s", () => {
+  const { schedule, started } = withCalmGroups(40);
+  expect(started).toHaveLength(40);
+  expect(secretPeriodMs(schedule)).toBe(30_000);
+});
+
+test("1,000 groups get their rounds in order, and notice a changed Secret within 5 minutes", () => {
+  const { schedule, started } = withCalmGroups(1000);
+  const turnMs = 1000 * ROUTINE.everyMs.calm;
+  expect(secretPeriodMs(schedule) + turnMs).toBeLessThan(300_000);
+  vi.advanceTimersByTime(1000);
+  expect(started.length).toBeLessThan(100);
+  vi.advanceTimersByTime(turnMs);
+  expect(started).toEqual(Array.from({ length: 1000 }, (_, group) => group));
+});
+
+test("an unsettled group does not wait behind calm groups, and gets only one round", () => {
+  const { schedule } = withCalmGroups(1000);
+  const start = vi.fn();
+  schedule.add("calm", start);
+  schedule.add("unsettled", start);
+  expect(start).toHaveBeenCalledOnce();
+  vi.runAllTimers();
+  expect(start).toHaveBeenCalledOnce();
+});
+
+test("a cordon and its end start rounds, but a status report of a node does not", () => {
+  const changed = vi.fn();
+  const onEvent = onCordon(changed);
+  const calls = [false, true, true, false].map((unschedulable) => {
+    onEvent("MODIFIED", { metadata: { name: "node" }, spec: { unschedulable } });
+    return changed.mock.calls.length;
+  });
+  expect(calls).toEqual([0, 1, 1, 2]);
+});
