@@ -8,8 +8,8 @@ const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 const PROCESSES = "test/unit/**/*process.test.ts";
 
 /**
- * `npx vitest run --project unit` runs one of these projects. `npm test` runs all except cert-manager, in the order of
- * scripts/test.ts.
+ * `npx vitest run --project unit` runs one of these projects. `npm test` runs all except cert-manager and release, in
+ * the order of scripts/test.ts.
  */
 export default defineConfig({
   test: {
@@ -65,6 +65,15 @@ export default defineConfig({
           include: ["test/cert-manager/**/*.test.ts"],
           globalSetup: ["test/e2e/lib/setup.ts"],
           testTimeout: 600_000,
+        },
+      },
+      {
+        // Run it with `npm run test:release`. It is not part of `npm test`: it builds two whole releases.
+        test: {
+          name: "release",
+          include: ["test/release/**/*.test.ts"],
+          testTimeout: 900_000,
+          hookTimeout: 900_000,
         },
       },
       "test/protocol/vitest.config.ts",

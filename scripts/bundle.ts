@@ -3,7 +3,7 @@ import { chmod, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { build, type Metafile } from "esbuild";
 import { pageInBundle } from "../page/build.ts";
-import { manifestsInBundle } from "./manifests.ts";
+import { type Images, manifestsInBundle } from "./manifests.ts";
 
 export const ROOT = join(import.meta.dirname, "..");
 export const DIST = join(ROOT, "dist");
@@ -15,8 +15,11 @@ export async function bundle(): Promise<string> {
   return join(DIST, PROGRAM);
 }
 
-/** Builds the program into a folder. Returns esbuild's metafile, which lists the source files in the program. */
-export async function buildProgram(folder: string): Promise<Metafile> {
+/**
+ * Builds the program into a folder. Returns esbuild's metafile, which lists the source files in the program.
+ * @param images the images that `redis-ha install` uses by default
+ */
+export async function buildProgram(folder: string, images?: Images): Promise<Metafile> {
   const out = join(folder, PROGRAM);
   const { metafile } = await build({
     absWorkingDir: ROOT,
@@ -39,7 +42,7 @@ export async function buildProgram(folder: string): Promise<Metafile> {
     metafile: true,
     keepNames: true,
     logLevel: "warning",
-    plugins: [pageInBundle, manifestsInBundle],
+    plugins: [pageInBundle, manifestsInBundle(images)],
   });
   await chmod(out, 0o755);
   return metafile;

@@ -63,16 +63,28 @@ export function installObjects(): KubeObject[] {
   return parseAllDocuments(text).map((document) => document.toJS() as KubeObject);
 }
 
+/** The text of manifests/install.yaml. With `images`, it names these in place of the default images. */
+export function installText(images?: Images): string {
+  const text = read("install.yaml");
+  if (images === undefined) return text;
+  const { server, boot } = defaultImages();
+  // The comment in the first line is about the file in the repository.
+  return text
+    .replace(/^#.*\n/, "")
+    .replaceAll(server, images.server)
+    .replaceAll(boot, images.boot);
+}
+
 /**
  * The bundle contains the text of manifests/install.yaml: this plugin puts the text in place of cli/install/text.ts,
  * which reads the file.
  */
-export const manifestsInBundle: Plugin = {
+export const manifestsInBundle = (images?: Images): Plugin => ({
   name: "manifests",
   setup: ({ onLoad }) => {
     onLoad({ filter: /cli[\\/]install[\\/]text\.ts$/ }, () => ({
-      contents: `const text = ${JSON.stringify(read("install.yaml"))};\nexport const installYaml = () => text;\n`,
+      contents: `const text = ${JSON.stringify(installText(images))};\nexport const installYaml = () => text;\n`,
       loader: "js",
     }));
   },
-};
+});

@@ -1,9 +1,5 @@
-/**
- * `npm run release` makes the files that the image contains: the program, the licences and the SBOM. It prints their
- * checksums. The same commit makes the same files.
- */
-import { createHash } from "node:crypto";
-import { readFile, writeFile } from "node:fs/promises";
+/** The files that the image contains: the program, the licences and the SBOM. The same commit makes the same files. */
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { buildProgram, DIST, PROGRAM } from "./bundle.ts";
 import { licenseFile } from "./licenses.ts";
@@ -12,20 +8,12 @@ import { installedPackages, sbomOf } from "./sbom.ts";
 
 export const LICENSES = "LICENSES.txt";
 export const SBOM = "redis-ha.cdx.json";
-const FILES = [PROGRAM, LICENSES, SBOM];
+export const PROGRAM_FILES = [PROGRAM, LICENSES, SBOM];
 
-/** Writes the files of a release into a folder, and returns the packages that the program contains. */
+/** Writes these files into a folder, and returns the packages that the program contains. */
 export async function release(folder: string = DIST): Promise<BundledPackage[]> {
   const packages = packagesIn(await buildProgram(folder));
   await writeFile(join(folder, LICENSES), licenseFile(packages));
   await writeFile(join(folder, SBOM), `${JSON.stringify(sbomOf(packages, await installedPackages()), undefined, 2)}\n`);
   return packages;
-}
-
-if (import.meta.main) {
-  await release();
-  for (const name of FILES) {
-    const hash = createHash("sha256").update(await readFile(join(DIST, name)));
-    console.log(`${hash.digest("hex")}  dist/${name}`);
-  }
 }

@@ -40,13 +40,13 @@ function node(): Sbom["components"][number] {
 }
 
 /**
- * Keeps the packages of the program, and adds Node. Leaves out the time and the random number of `npm sbom`, so that
- * the same sources make the same file.
+ * Keeps the packages of the program, and adds Node. Leaves out the time, the random number and the version of npm, so
+ * that the same sources make the same file.
  * @throws Error if a package is missing
  */
 export function sbomOf(packages: readonly BundledPackage[], installed: Sbom): Sbom {
   const { serialNumber: _, metadata, components, dependencies, ...rest } = installed;
-  const { timestamp: __, ...origin } = metadata;
+  const { timestamp: __, tools: ___, ...origin } = metadata;
   const wanted = new Set(packages.map(idOf));
   const listed = new Set(components.map((component) => component["bom-ref"]));
   const missing = [...wanted].filter((id) => !listed.has(id));

@@ -1,0 +1,107 @@
+/** The content of both images. It is that of docker/Dockerfile, but needs no container engine (ADR 0085). */
+import { readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { installPackage } from "../../test/cluster/build/debian.ts";
+import { run } from "../../test/cluster/process.ts";
+import { PROGRAM, ROOT } from "../bundle.ts";
+import { PROGRAM_FILES } from "../release.ts";
+import { copiesOf, copyOf, type Entry, EXECUTABLE, inTemporaryFolder, pack } from "./archive.ts";
+import { debianPackage, nodePackage } from "./inputs.ts";
+import { type Architecture, PLATFORM } from "./names.ts";
+import type { Image } from "./oci.ts";
+
+const USER = "65532:65532";
+const PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/** The libraries that Node loads: their package, their folder in it, and the package that has the licence. */
+const LIBRARIES = [
+  {
+    name: "libc6",
+    folder: "lib",
+    files: ["libc.so.6", "libdl.so.2", "libm.so.6", "libpthread.so.0", "libnss_dns.so.2", "libnss_files.so.2"],
+    licence: "libc6",
+  },
+  { name: "libgcc-s1", folder: "lib", files: ["libgcc_s.so.1"], licence: "gcc-12-base" },
+  { name: "libstdc++6", folder: "usr/lib", files: ["libstdc++.so.6"], licence: "gcc-12-base" },
+] as const;
+
+const copyright = (name: string): string => `usr/share/doc/${name}/copyright`;
+
+/**
+ * The image redis-ha. The program has its own layer, so an upgrade does not pull Node again.
+ * @param program the folder with the files of scripts/release.ts
+ */
+export async function serverImage(architecture: Architecture, program: string): Promise<Image> {
+  const node = await nodePackage(architecture);
+  const runtime = await pack([
+    copyOf(join(node, "bin/node"), "usr/local/bin/node", EXECUTABLE),
+    copyOf(join(node, "LICENSE"), copyright("node")),
+    ...(await libraries(architecture)),
+    copyOf(join(await debianPackage("base-files", architecture), "usr/lib/os-release"), "etc/os-release"),
+    { path: "etc/passwd", content: `root:x:0:0:root:/:/\nredis-ha:x:${USER}:redis-ha:/:/\n` },
+    { path: "etc/group", content: "root:x:0:\nredis-ha:x:65532:\n" },
+    { path: "etc/nsswitch.conf", content: "hosts: files dns\n" },
+    { path: "tmp", mode: 0o1777 },
+  ]);
+  const app = await pack(
+    PROGRAM_FILES.map((name) => copyOf(join(program, name), `app/${name}`, name === PROGRAM ? EXECUTABLE : undefined)),
+  );
+  const config = {
+    User: USER,
+    Env: [PATH, "NODE_ENV=production"],
+    Entrypoint: ["/usr/local/bin/node", `/app/${PROGRAM}`],
+    Cmd: ["serve"],
+  };
+  return { architecture, config, layers: [runtime, app] };
+}
+
+async function libraries(architecture: Architecture): Promise<Entry[]> {
+  const { cpu, loader } = PLATFORM[architecture];
+  const system = `${cpu}-linux-gnu`;
+  const entries = [copyOf(join(await debianPackage("libc6", architecture), "lib", system, basename(loader)), loader, EXECUTABLE)];
+  for (const { name, folder, files, licence } of LIBRARIES) {
+    const root = await debianPackage(name, architecture);
+    entries.push(
+      ...files.map((file) => copyOf(join(root, folder, system, file), join("lib", system, file))),
+      copyOf(join(root, "DEBIAN/control"), `var/lib/dpkg/status.d/${name}`),
+      copyOf(join(await debianPackage(licence, architecture), copyright(licence)), copyright(name)),
+    );
+  }
+  return entries;
+}
+
+/** The image redis-ha-boot. */
+export async function bootImage(architecture: Architecture): Promise<Image> {
+  const layer = await pack([
+    { path: "install", content: await compileInstall(architecture), mode: EXECUTABLE },
+    ...copiesOf(join(ROOT, "docker/boot"), "boot", EXECUTABLE),
+    copyOf(join(await debianPackage("musl-dev", architecture), copyright("musl-dev")), copyright("musl")),
+  ]);
+  return { architecture, config: { User: USER, Env: [PATH], Entrypoint: ["/install"] }, layers: [layer] };
+}
+
+/** Does what musl-gcc does. That script works only for the architecture of the machine. */
+async function compileInstall(architecture: Architecture): Promise<Buffer> {
+  const { cpu, node } = PLATFORM[architecture];
+  const compiler = `/usr/bin/${cpu}-linux-gnu-gcc-12`;
+  const isNative = node === `node-linux-${process.arch}`;
+  await installPackage(isNative ? "gcc-12" : `gcc-12-${cpu.replace("_", "-")}-linux-gnu`, compiler);
+  const musl = await debianPackage("musl-dev", architecture);
+  const flags = ["-std=gnu11", "-Wall", "-Wextra", "-Werror", "-Os", "-s", "-static", "-nostdinc", "-nostdlib"];
+  const headers = ["-isystem", join(musl, `usr/include/${cpu}-linux-musl`)];
+  const inputs = [
+    "crt1.o",
+    "crti.o",
+    join(ROOT, "docker/install.c"),
+    "-Wl,--start-group",
+    "libc.a",
+    "-lgcc",
+    "-Wl,--end-group",
+    "crtn.o",
+  ];
+  return await inTemporaryFolder(async (folder) => {
+    const out = join(folder, "install");
+    await run(compiler, [...flags, ...headers, ...inputs, "-o", out], { cwd: join(musl, `usr/lib/${cpu}-linux-musl`) });
+    return readFileSync(out);
+  });
+}

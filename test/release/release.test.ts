@@ -1,0 +1,123 @@
+/** Builds a release with the documented commands, pushes it to a real registry, and uses what the registry returns. */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { env } from "node:process";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { parse } from "yaml";
+import { VERSION } from "../../cli/version.ts";
+import { ROOT } from "../../scripts/bundle.ts";
+import { sha256Of } from "../../scripts/release/checksums.ts";
+import {
+  ARCHITECTURES,
+  type Architecture,
+  archiveOf,
+  FILE,
+  REPOSITORY,
+  type Release,
+  referenceOf,
+} from "../../scripts/release/names.ts";
+import { buildHelm } from "../cluster/build/helm.ts";
+import { buildProjectImages, projectImageName } from "../cluster/images/project.ts";
+import { type RunResult, run } from "../cluster/process.ts";
+import { PASSWORD, type Registry, startRegistry, USER } from "./registry.ts";
+import { isNative, runIn, type Unpacked, unpack } from "./unpack.ts";
+
+const IMAGES = ["boot", "server"] as const;
+const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-release-"));
+const out = join(folder, "first");
+let registry: Registry;
+let release: Release;
+
+const read = (name: string): string => readFileSync(join(out, name), "utf8");
+const buildFlags = (target: string): string[] => ["--out", target, "--registry", `${registry.host}/team`, "--json"];
+const npm = (script: string, args: readonly string[], password = PASSWORD): Promise<RunResult> =>
+  run("npm", ["run", "--silent", script, "--", ...args], {
+    cwd: ROOT,
+    env: { ...env, REGISTRY_USER: USER, REGISTRY_PASSWORD: password },
+  });
+const pull = (part: (typeof IMAGES)[number], architecture: Architecture): Promise<Unpacked> =>
+  unpack(`docker://${release.registry}/${REPOSITORY[part]}@${release.digests[part]}`, architecture, folder);
+
+function expectImagesByDigest(manifests: string): void {
+  const named = new Set(manifests.match(/\S+\/redis-ha(-boot)?:\S+/g));
+  expect(named).toEqual(new Set(IMAGES.map((part) => referenceOf(release, part, release.digests[part]))));
+}
+
+beforeAll(async () => {
+  registry = await startRegistry(folder);
+  release = JSON.parse((await npm("release", buildFlags(out))).stdout) as Release;
+  await npm("release:push", [out, "--insecure"]);
+});
+
+afterAll(async () => {
+  await registry.stop();
+  rmSync(folder, { recursive: true });
+});
+
+describe.each(ARCHITECTURES)("%s", (architecture) => {
+  test("the image redis-ha-boot installs the boot scripts", async () => {
+    const image = await pull("boot", architecture);
+    await run("mkdir", ["--mode=777", join(image.root, "redis-ha")]);
+    await runIn(image, image.config.Entrypoint);
+    await run("diff", ["--recursive", "--exclude=.*", join(ROOT, "docker/boot"), join(image.root, "redis-ha/bin")]);
+  });
+
+  test("the image redis-ha starts; the executable runs without Node and names the images by digest", async () => {
+    const image = await pull("server", architecture);
+    expect(await runIn(image, [...image.config.Entrypoint, "--version"])).toContain(VERSION);
+    for (const path of ["usr/local", "app"]) rmSync(join(image.root, path), { recursive: true });
+    await run("tar", ["--extract", "--file", join(out, archiveOf(architecture))], { cwd: image.root });
+    expectImagesByDigest(await runIn(image, ["/redis-ha", "install", "--dry-run"]));
+  });
+});
+
+test("install.yaml names the images by digest", () => expectImagesByDigest(read(FILE.install)));
+
+test("Helm renders the chart from the registry, with the images by digest", async () => {
+  const helm = env.REDIS_HA_HELM ?? (await buildHelm());
+  const chart = [`oci://${release.registry}/${REPOSITORY.chart}`, "--version", VERSION];
+  const login = ["--plain-http", "--username", USER, "--password", PASSWORD];
+  const { stdout } = await run(helm, ["template", "redis-ha", ...chart, ...login], { env: { ...env, HOME: folder } });
+  expectImagesByDigest(stdout.replace(/^Pulled: .*/m, ""));
+});
+
+test("SHA256SUMS and the krew manifest have the checksums of the files", async () => {
+  await run("sha256sum", ["--check", "--strict", FILE.checksums], { cwd: out });
+  const { spec } = parse(read(FILE.krew)) as { spec: { platforms: { uri: string; sha256: string }[] } };
+  expect(spec.platforms).toHaveLength(ARCHITECTURES.length);
+  for (const { uri, sha256 } of spec.platforms) expect(sha256Of(join(out, basename(uri)))).toBe(sha256);
+});
+
+test("a mirror gets the same digests", async () => {
+  const mirror = `${registry.host}/mirror`;
+  const { stdout } = await npm("release:push", [out, "--insecure", "--to", mirror, "--json"]);
+  expect(JSON.parse(stdout)).toEqual({ ...release, registry: mirror });
+});
+
+test("the push fails with a wrong password, and over HTTP without --insecure", async () => {
+  await expect(npm("release:push", [out, "--insecure"], "wrong")).rejects.toThrow("invalid username/password");
+  await expect(npm("release:push", [out])).rejects.toThrow("HTTP response to HTTPS client");
+});
+
+test("a build in another folder, with another umask and time zone, makes the same bytes", async () => {
+  const second = join(folder, "second");
+  const script = 'umask 077 && cp -r "$0" copy && cd copy && TZ=Asia/Tokyo npm run release -- "$@"';
+  await run("sh", ["-c", script, ROOT, ...buildFlags(second)], { cwd: folder });
+  await run("diff", ["--recursive", "--brief", out, second]);
+});
+
+test("docker/Dockerfile makes images with the same files and settings", async () => {
+  const built = await buildProjectImages();
+  const summary = async ({ root, config: { User, Entrypoint, Cmd, Env } }: Unpacked): Promise<object> => {
+    const { stdout } = await run("find", [root, "-type", "f", "-not", "-name", ".*", "-printf", "%P\\n"]);
+    return { User, Entrypoint, Cmd, Env, files: stdout.split("\n").sort() };
+  };
+  for (const architecture of ARCHITECTURES.filter(isNative)) {
+    for (const part of IMAGES) {
+      const archive = built.find(({ name }) => name === projectImageName(REPOSITORY[part]))?.archive;
+      const wanted = await summary(await unpack(`docker-archive:${archive}`, architecture, folder));
+      expect(await summary(await pull(part, architecture))).toEqual(wanted);
+    }
+  }
+});
