@@ -3,6 +3,8 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { execPath, versions } from "node:process";
 import { expect, test } from "vitest";
+import { parse } from "yaml";
+import manifest from "../../../package.json" with { type: "json" };
 import { defaultImages } from "../../../scripts/manifests.ts";
 import { baseImages } from "../../cluster/images/project.ts";
 
@@ -36,5 +38,16 @@ test("the manifests name images that no registry can have, and the quickstart bu
   for (const image of Object.values(defaultImages())) {
     expect(image).toMatch(/^[\w-]+\.invalid\//);
     expect(read("docs/quickstart.md")).toContain(`-t ${image} .`);
+  }
+});
+
+test("the release workflow runs in the base image, pins its actions, and only calls npm scripts", () => {
+  const { jobs } = parse(read(".github/workflows/release.yaml")) as {
+    jobs: { release: { container: string; steps: { uses?: string; run?: string }[] } };
+  };
+  expect([jobs.release.container]).toEqual(baseImages(dockerfile));
+  for (const { uses, run = "" } of jobs.release.steps) {
+    if (uses !== undefined) expect(uses).toMatch(/@[0-9a-f]{40}$/);
+    else expect(Object.keys(manifest.scripts)).toContain(/^npm run (\S+)[^;&|\n]*$/.exec(run)?.[1]);
   }
 });
