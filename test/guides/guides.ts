@@ -23,5 +23,11 @@ export const GUIDES = [
 /** Guides in `npm test`. The others take minutes. */
 export const IN_EVERY_TEST = ["docs/quickstart.md", "docs/upgrade.md"] as const;
 
-/** Pages for developers. Their commands take hours, or `npm test` runs them already. */
-export const NOT_GUIDES = ["docs/faults.md", "docs/simulation.md", "docs/soak.md", "docs/webhook-tests.md"] as const;
+/** Pages for developers. Their commands take hours, or other tests run them. */
+export const NOT_GUIDES = [
+  "docs/faults.md",
+  "docs/release.md",
+  "docs/simulation.md",
+  "docs/soak.md",
+  "docs/webhook-tests.md",
+] as const;
