@@ -8,7 +8,7 @@ import { kubectlFor, workloadOf } from "./group-pods.ts";
 
 const INSTALL = "redis-ha install";
 /** Since Kubernetes 1.30, `sleep` preStop hooks and native sidecars are on by default. */
-const OLDEST_MINOR = 30;
+export const OLDEST_MINOR = 30;
 const DAY_MS = 86_400_000;
 /** How much clocks may differ without harm, in ms. Events and timelines have times from several clocks. */
 const SKEW_MS = 2000;
@@ -55,6 +55,17 @@ function partInstalled({ deployments, system }: Facts, part: keyof typeof DEPLOY
   ];
 }
 
+/** Whether redis-ha needs a newer Kubernetes than `version`, for example `1.29` or `v1.29.4-gke.1`. */
+export const isTooOld = (version: string): boolean => Number(version.split(".")[1]) < OLDEST_MINOR;
+
+/** The finding for an API server that is too old. */
+export const oldKubernetes = (version: string): Finding =>
+  broken(
+    "version",
+    `Kubernetes ${version} is too old: native sidecars and preStop hooks with the sleep action need 1.${OLDEST_MINOR}`,
+    "upgrade the cluster",
+  );
+
 export const versions: Check = ({ deployments: { webhook: deployment }, version, kubernetes, pods }) => {
   const image =
     deployment === undefined || deployment === MISSING ? "" : (deployment.spec?.template.spec?.containers[0]?.image ?? "");
@@ -70,15 +81,7 @@ export const versions: Check = ({ deployments: { webhook: deployment }, version,
           : `${INSTALL}   (installs ${version} in the cluster)`,
       ),
     );
-  const minor = Number(kubernetes?.split(".")[1] ?? OLDEST_MINOR);
-  if (minor < OLDEST_MINOR)
-    found.push(
-      broken(
-        "version",
-        `Kubernetes ${kubernetes} is too old: native sidecars and preStop hooks with the sleep action need 1.${OLDEST_MINOR}`,
-        "upgrade the cluster",
-      ),
-    );
+  if (kubernetes !== undefined && isTooOld(kubernetes)) found.push(oldKubernetes(kubernetes));
   const old = pods.filter((pod) => statusVersion(pod) !== undefined && statusVersion(pod) !== (running ?? version));
   if (old.length > 0)
     found.push(

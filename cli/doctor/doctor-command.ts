@@ -1,12 +1,14 @@
 /** `redis-ha doctor`: lists the problems of the installation and the groups, each with what to do about it. */
 import { Command } from "commander";
 import { runCommand } from "../exit.ts";
-import { onCluster, type TargetFlags, withTarget } from "../target.ts";
+import { onCluster, requireUsualPlace, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
+import { beforeInstall } from "./before-install/run.ts";
 import { examine, exitCode, renderFindings } from "./examine.ts";
 import { gather } from "./gather.ts";
 
 interface Flags extends TargetFlags {
+  beforeInstall?: boolean;
   json?: boolean;
 }
 
@@ -15,10 +17,15 @@ export function doctorCommand(): Command {
     .description(
       "find problems of the installation and the groups; exit code 0: none, 1: warnings, 2: broken, 3: could not check",
     )
+    .option("--before-install", "check whether the cluster can run redis-ha, and show its objects and rights")
     .option("--json", "print JSON")
     .action((flags: Flags) =>
       runCommand(() =>
         onCluster(flags, async (target) => {
+          if (flags.beforeInstall === true) {
+            requireUsualPlace(flags);
+            return await beforeInstall(target.kube, flags.json === true);
+          }
           const facts = await progress("checking the groups and the installation", gather(target));
           const findings = examine(facts);
           print(

@@ -39,20 +39,27 @@ export function exitCode(findings: readonly Finding[]): number {
   return findings.some(({ level }) => level === "warning") ? EXIT.findings : EXIT.ok;
 }
 
-export function renderFindings(
-  findings: readonly Finding[],
-  unread: readonly string[],
-  groups: number,
-  colors: Colors,
-): string[] {
+/** Two lines for each finding, and one for each part that was not checked. */
+export function findingLines(findings: readonly Finding[], unread: readonly string[], colors: Colors): string[] {
   const colour = { broken: colors.red, warning: colors.yellow, hint: colors.dim };
-  const count = (level: Finding["level"]): number => findings.filter((one) => one.level === level).length;
   return [
     ...findings.flatMap(({ level, check, message, mend }) => [
       `${colour[level](level)} ${colors.dim(check)}: ${message}`,
       `  fix: ${mend}`,
     ]),
     ...unread.map((what) => `${colors.dim("not checked")}: ${what}`),
+  ];
+}
+
+export function renderFindings(
+  findings: readonly Finding[],
+  unread: readonly string[],
+  groups: number,
+  colors: Colors,
+): string[] {
+  const count = (level: Finding["level"]): number => findings.filter((one) => one.level === level).length;
+  return [
+    ...findingLines(findings, unread, colors),
     findings.length === 0
       ? `${colors.green("ok")}: ${groups} groups and the installation were checked, and no problem was found`
       : `${groups} groups and the installation were checked. Findings: ${count("broken")} broken, ${count("warning")} warnings, ${count("hint")} hints`,

@@ -1,7 +1,7 @@
 /** What leads connections to the endpoints of a Service in this cluster, and doctor's check of it. */
 import type { Kube } from "../../kube/client.ts";
 import { shell } from "../../model/shell.ts";
-import { type Check, finding } from "./findings.ts";
+import { type Check, type Finding, finding } from "./findings.ts";
 
 interface ConfigMap {
   readonly data?: Readonly<Record<string, string>>;
@@ -29,14 +29,17 @@ export async function readProxy(kube: Kube): Promise<string | undefined> {
   return `kube-proxy in mode ${mode}`;
 }
 
+/** A hint if redis-ha was not tested with this result of `readProxy`. */
+export function untestedProxy(proxy: string, mend: string): Finding[] {
+  if (TESTED.some((mode) => proxy.endsWith(` ${mode}`))) return [];
+  const message = `${proxy} leads connections to the master. redis-ha was not tested with it (docs/compatibility.md)`;
+  return [finding("hint", "network", message, mend)];
+}
+
 export const proxies: Check = ({ proxy, groups: [group] }) =>
-  proxy === undefined || group === undefined || TESTED.some((mode) => proxy.endsWith(` ${mode}`))
+  proxy === undefined || group === undefined
     ? []
-    : [
-        finding(
-          "hint",
-          "network",
-          `${proxy} leads connections to the master. redis-ha was not tested with it (docs/compatibility.md)`,
-          shell`redis-ha switchover ${`${group.namespace}/${group.cluster}`}   (while a client writes, to see how long it waits)`,
-        ),
-      ];
+    : untestedProxy(
+        proxy,
+        shell`redis-ha switchover ${`${group.namespace}/${group.cluster}`}   (while a client writes, to see how long it waits)`,
+      );

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../kube/types.ts";
 import { installYaml } from "./text.ts";
 
 export interface InstallWish {
-  /** image of the server; default: the name in the manifests, which no registry has */
+  /** image of the server; default: the name in the manifests */
   readonly image?: string | undefined;
   /** image of the injected init container */
   readonly bootImage?: string | undefined;
@@ -16,6 +16,9 @@ interface Container {
   env?: { name: string; value?: string }[];
 }
 
+/** The variable of the webhook that names the image of the init container. */
+export const BOOT_IMAGE_VARIABLE = "REDIS_HA_BOOT_IMAGE";
+
 /** The objects in the order in which they are applied. */
 export function manifests(wish: InstallWish = {}): KubeObject[] {
   const objects = parseAllDocuments(installYaml()).map((document) => document.toJS() as KubeObject);
@@ -24,7 +27,7 @@ export function manifests(wish: InstallWish = {}): KubeObject[] {
     const [container] = (object as { spec: { template: { spec: { containers: Container[] } } } }).spec.template.spec.containers;
     if (container === undefined) continue;
     container.image = wish.image ?? container.image;
-    const boot = container.env?.find(({ name }) => name === "REDIS_HA_BOOT_IMAGE");
+    const boot = container.env?.find(({ name }) => name === BOOT_IMAGE_VARIABLE);
     if (boot !== undefined && wish.bootImage !== undefined) boot.value = wish.bootImage;
   }
   return objects;
@@ -44,15 +47,18 @@ const OF_CLUSTER = new Set([
   "ValidatingAdmissionPolicyBinding",
 ]);
 
+/** The API path of a group and version. */
+export const apiRootOf = (apiVersion: string): string =>
+  apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
+
 /** The API path of an object. */
 export function pathOf({ apiVersion = "", kind = "", metadata }: KubeObject): string {
-  const root = apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
   const place = OF_CLUSTER.has(kind) ? "" : `/namespaces/${metadata?.namespace ?? ""}`;
-  return `${root}${place}/${pluralOf(kind.toLowerCase())}/${metadata?.name ?? ""}`;
+  return `${apiRootOf(apiVersion)}${place}/${pluralOf(kind.toLowerCase())}/${metadata?.name ?? ""}`;
 }
 
 /** The plural of a kind in API paths. The regular English plural is right for every kind that is installed. */
-function pluralOf(kind: string): string {
+export function pluralOf(kind: string): string {
   if (kind.endsWith("y")) return `${kind.slice(0, -1)}ies`;
   return kind.endsWith("ss") ? `${kind}es` : `${kind}s`;
 }

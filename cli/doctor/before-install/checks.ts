@@ -1,0 +1,83 @@
+/** Checks whether a cluster has what redis-ha needs. Pure. */
+import { isTooOld, OLDEST_MINOR, oldKubernetes } from "../checks.ts";
+import { bySeverity, type Finding, finding } from "../findings.ts";
+import { untestedProxy } from "../proxy.ts";
+import type { ClusterFacts } from "./facts.ts";
+import { GRANTING_VERBS, type InstallPlan } from "./plan.ts";
+
+export interface Verdict {
+  /** a sentence for each check that had its facts and found nothing */
+  readonly passed: readonly string[];
+  readonly findings: readonly Finding[];
+}
+
+/** A check returns its findings, or a sentence if the cluster passes. Without its facts it returns an empty list. */
+type Check = (facts: ClusterFacts, plan: InstallPlan) => Finding[] | string;
+
+const version: Check = ({ kubernetes }) => (isTooOld(kubernetes) ? [oldKubernetes(kubernetes)] : `Kubernetes ${kubernetes}`);
+
+/** A kubelet can be three minor versions older than the API server. */
+const kubelets: Check = ({ nodes = [] }) => {
+  if (nodes.length === 0) return [];
+  const old = nodes.filter(({ kubelet }) => isTooOld(kubelet));
+  const [first] = old;
+  if (first === undefined) return "the version of each kubelet has native sidecars";
+  const message = `${old.length} of ${nodes.length} nodes are too old for the pods of redis-ha (first: ${first.name}, ${first.kubelet})`;
+  return [finding("broken", "nodes", message, `upgrade these nodes to 1.${OLDEST_MINOR} or newer`)];
+};
+
+const nodeCount: Check = ({ nodes }) => {
+  if (nodes === undefined) return [];
+  if (nodes.length === 0) return [finding("warning", "nodes", "the cluster has no Linux node", "add a Linux node")];
+  if (nodes.length >= 3) return `${nodes.length} Linux nodes`;
+  const message = "with fewer than 3 Linux nodes, a group can lose the majority of its sentinels with one node";
+  return [finding("hint", "nodes", message, "use at least 3 nodes in production")];
+};
+
+const apis: Check = ({ missingKinds }) => {
+  if (missingKinds === undefined) return [];
+  if (missingKinds.length === 0) return "the API server serves admission policies, webhooks and the other kinds";
+  const mend = "upgrade the cluster, or enable these APIs with --runtime-config of the API server";
+  return [finding("broken", "api", `the API server does not serve ${missingKinds.join(", ")}`, mend)];
+};
+
+const rights: Check = ({ missingRights }) => {
+  if (missingRights === undefined) return [];
+  if (missingRights.length === 0) return "you have the rights to install redis-ha";
+  const list = [...Map.groupBy(missingRights, ({ verb }) => verb)]
+    .map(([verb, all]) => `${verb} ${all.map(({ resource }) => resource).join(", ")}`)
+    .join("; ");
+  const mend = "ask an administrator of the cluster to install redis-ha";
+  return missingRights.every(({ verb }) => GRANTING_VERBS.includes(verb))
+    ? [finding("warning", "rights", `you may not ${list}. So you need every right that redis-ha gets`, mend)]
+    : [finding("broken", "rights", `you may not ${list}`, mend)];
+};
+
+const network: Check = ({ proxy }) => {
+  if (proxy === undefined) return [];
+  const found = untestedProxy(proxy, "after the installation, run redis-ha switchover while a client writes");
+  return found.length === 0 ? proxy : found;
+};
+
+const images: Check = (_, plan) =>
+  plan.images.some((image) => /^[^/]+\.invalid\//.test(image))
+    ? [
+        finding(
+          "hint",
+          "images",
+          "this program names images that no registry has",
+          "redis-ha install --image IMAGE --boot-image IMAGE   (docs/images.md)",
+        ),
+      ]
+    : [];
+
+/** Runs all checks, and sorts the findings by severity. */
+export function checkCluster(facts: ClusterFacts, plan: InstallPlan): Verdict {
+  const results = [version, kubelets, nodeCount, apis, rights, network, images].flatMap<Finding | string>((check) =>
+    check(facts, plan),
+  );
+  return {
+    passed: results.filter((result) => typeof result === "string"),
+    findings: results.filter((result) => typeof result !== "string").sort(bySeverity),
+  };
+}

@@ -1,0 +1,73 @@
+/** What an installation creates, which rights it grants, and which rights it needs. All come from the manifests. Pure. */
+import type { Deployment, KubeObject } from "../../../kube/types.ts";
+import { BOOT_IMAGE_VARIABLE, pluralOf } from "../../install/manifests.ts";
+
+/** The attributes of an access review. */
+export interface Right {
+  readonly verb: string;
+  readonly group: string;
+  readonly resource: string;
+  readonly namespace: string | undefined;
+}
+
+interface Rule {
+  readonly verbs: readonly string[];
+  readonly resources: readonly string[];
+  readonly resourceNames?: readonly string[];
+}
+
+/** A rule that a ServiceAccount gets. Without a namespace, it applies to the whole cluster. */
+export interface Grant extends Rule {
+  readonly account: string;
+  readonly namespace: string | undefined;
+}
+
+export interface InstallPlan {
+  readonly objects: readonly { readonly kind: string; readonly name: string; readonly namespace: string | undefined }[];
+  readonly images: readonly string[];
+  readonly grants: readonly Grant[];
+}
+
+/** Any object, with the fields that roles and bindings have. */
+interface Manifest extends KubeObject {
+  readonly rules?: readonly Rule[];
+  readonly roleRef?: { readonly kind: string; readonly name: string };
+  readonly subjects?: readonly { readonly name: string }[];
+}
+
+/** Without these verbs, a user can grant only the rights that the user has. */
+export const GRANTING_VERBS: readonly string[] = ["escalate", "bind"];
+
+/** Describes the installation of these objects. */
+export function planOf(objects: readonly Manifest[]): InstallPlan {
+  return {
+    objects: objects.map(({ kind = "", metadata }) => ({ kind, name: metadata?.name ?? "", namespace: metadata?.namespace })),
+    images: [...new Set(objects.flatMap(imagesOf))],
+    grants: objects.flatMap((binding) => grantsOf(binding, objects)),
+  };
+}
+
+function imagesOf(object: KubeObject): string[] {
+  if (object.kind !== "Deployment") return [];
+  return ((object as Deployment).spec?.template.spec?.containers ?? [])
+    .flatMap(({ image, env }) => [image, env?.find(({ name }) => name === BOOT_IMAGE_VARIABLE)?.value])
+    .filter((image) => image !== undefined);
+}
+
+function grantsOf({ roleRef, subjects = [], metadata }: Manifest, objects: readonly Manifest[]): Grant[] {
+  const rules = objects.find((role) => role.kind === roleRef?.kind && role.metadata?.name === roleRef?.name)?.rules ?? [];
+  return subjects.flatMap(({ name }) => rules.map((rule) => ({ account: name, namespace: metadata?.namespace, ...rule })));
+}
+
+/** The rights with which a user can apply these objects. Server-side apply of a new object needs create and patch. */
+export function rightsToInstall(objects: readonly Manifest[]): Right[] {
+  const ofEachKind = new Map(objects.map((object) => [`${object.kind}/${object.metadata?.namespace}`, object]));
+  return [...ofEachKind.values()].flatMap(({ apiVersion = "", kind = "", metadata, rules }) =>
+    ["create", "patch", ...(rules === undefined ? [] : GRANTING_VERBS)].map((verb) => ({
+      verb,
+      group: apiVersion.split("/").at(-2) ?? "",
+      resource: pluralOf(kind.toLowerCase()),
+      namespace: metadata?.namespace,
+    })),
+  );
+}

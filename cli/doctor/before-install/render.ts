@@ -1,0 +1,42 @@
+/** The lines that `redis-ha doctor --before-install` prints. Pure. */
+import { type Colors, table } from "../../terminal.ts";
+import { findingLines } from "../examine.ts";
+import type { Verdict } from "./checks.ts";
+import type { Grant, InstallPlan } from "./plan.ts";
+
+/** The objects, the images and the rights of the installation. */
+export function renderPlan({ objects, images, grants }: InstallPlan, colors: Colors): string[] {
+  const section = (title: string, lines: readonly string[]): string[] => [
+    colors.bold(title),
+    ...lines.map((line) => `  ${line}`),
+    "",
+  ];
+  const kinds = [...Map.groupBy(objects, ({ kind }) => kind)].map(([kind, all]) => [
+    kind,
+    all.map(({ name }) => name).join(", "),
+  ]);
+  return [
+    ...section("redis-ha install creates these objects:", table(kinds)),
+    ...section("It uses these images:", images),
+    ...[...Map.groupBy(grants, titleOf)].flatMap(([title, all]) => section(title, table(all.map(rowOf)))),
+  ];
+}
+
+const titleOf = ({ account, namespace }: Grant): string =>
+  `Rights of the ServiceAccount ${account} in ${namespace === undefined ? "the whole cluster" : `namespace ${namespace}`}:`;
+
+const rowOf = ({ resources, resourceNames, verbs }: Grant): string[] => [
+  `${resources.join(", ")}${resourceNames === undefined ? "" : ` (only ${resourceNames.join(", ")})`}`,
+  verbs.join(", "),
+];
+
+/** The result of each check, and a last line with the conclusion. */
+export function renderVerdict({ passed, findings }: Verdict, unread: readonly string[], colors: Colors): string[] {
+  return [
+    ...passed.map((what) => `${colors.green("ok")}: ${what}`),
+    ...findingLines(findings, unread, colors),
+    findings.some(({ level }) => level === "broken")
+      ? "Fix what is broken before you install redis-ha."
+      : "No check found a problem that prevents the installation. Next: redis-ha install",
+  ];
+}
