@@ -1,0 +1,51 @@
+/** Turns the repository's Markdown into the pages and the sidebar of the site. Pure. */
+import { dirname, join } from "node:path/posix";
+
+export interface Files {
+  /** the pages and pictures of the site, by their paths in the repository */
+  readonly onSite: ReadonlySet<string>;
+  readonly exists: (path: string) => boolean;
+  /** the address at which readers can browse the repository */
+  readonly sources?: string | undefined;
+}
+
+export interface Section {
+  readonly text: string;
+  readonly items: readonly { readonly text: string; readonly link: string }[];
+}
+
+const RELATIVE_LINK = /\[([^[\]]+)\]\((?!\w+:)([^)#\s]+)(#[^)\s]*)?\)/g;
+
+/** The path of a file on the site. A README is the first page of its folder. */
+export const sitePath = (path: string): string => path.replace(/README\.md$/, "index.md");
+
+/**
+ * Returns a page with links that work on the site. A link to another file leads to `sources`, or becomes plain text.
+ * @throws Error if a link has no target
+ */
+export function sitePage(path: string, markdown: string, { onSite, exists, sources }: Files): string {
+  // The comments contain commands for the tests, which the search must not find.
+  return markdown
+    .replaceAll(/^<!--.*?-->/gms, "")
+    .replaceAll(RELATIVE_LINK, (_, text: string, link: string, anchor: string = "") => {
+      const target = join(dirname(path), link);
+      if (onSite.has(target)) return `[${text}](./${sitePath(link)}${anchor})`;
+      if (!exists(target)) throw new Error(`${path} links to ${link}, which does not exist`);
+      return sources === undefined ? text : `[${text}](${sources.replace(/\/$/, "")}/${target}${anchor})`;
+    });
+}
+
+/** The sections of the README's list "Documentation", and a section with the charts of docs/compatibility.md. */
+export function sidebarOf(readme: string, compatibility: string): Section[] {
+  const lists = [...readme.matchAll(/^- \*\*(\w+)\*\*:(.*(?:\n {2}.*)*)/gm)];
+  const charts = pagesIn(compatibility, "/docs").filter(({ link }) => link.startsWith("/docs/charts/"));
+  return [
+    ...lists.map(([, text = "", links = ""]) => ({ text, items: pagesIn(links, "/") })),
+    { text: "From a chart", items: charts },
+  ];
+}
+
+const pagesIn = (markdown: string, folder: string): Section["items"] =>
+  [...markdown.matchAll(RELATIVE_LINK)]
+    .map(([, text = "", link = ""]) => ({ text, link: join(folder, sitePath(link)) }))
+    .filter(({ link }) => link.endsWith(".md"));
