@@ -1,4 +1,4 @@
-/** What an installation creates, which rights it grants, and which rights it needs. All come from the manifests. Pure. */
+/** What an installation creates, which rights it grants, and which rights it needs. Pure. */
 import type { Deployment, KubeObject } from "../../../kube/types.ts";
 import { BOOT_IMAGE_VARIABLE, pluralOf } from "../../install/manifests.ts";
 
