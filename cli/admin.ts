@@ -10,6 +10,7 @@ import { servePage } from "../page/server/routes.ts";
 import { type PageSource, REUSE_FACTOR } from "../page/server/stream.ts";
 import type { Metrics } from "../report/metrics.ts";
 import { limitConnections } from "../webhook/connections.ts";
+import { gateRequests } from "../webhook/gate.ts";
 import { VERSION } from "./version.ts";
 
 export interface AdminOptions {
@@ -33,6 +34,11 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
     maxRequestsPerSocket: MOST_REQUESTS,
   });
   limitConnections(app.server, MOST_CONNECTIONS);
+  gateRequests(app.server, { bodies: false });
+  app.addHook("onRequest", async ({ socket, hostname }, reply) => {
+    if (mayBeRebound(socket.localAddress ?? "", hostname)) return reply.code(421).send("use the host name localhost\n");
+    return undefined;
+  });
   // The probe only shows that the event loop runs. An unreachable API server or Redis is no reason to restart this
   // process.
   app.get("/healthz", () => "ok\n");
@@ -55,9 +61,20 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   return app;
 }
 
+const LOOPBACK = /^(::1$|(::ffff:)?127\.)/;
+/** Addresses, and names that the public DNS cannot have. */
+const PRIVATE_HOST = /^([^.]*|[\d.]+|\[.*\]|.*\.(localhost|svc|cluster\.local)\.?)$/i;
+
+/**
+ * Whether a web page may have sent this request through `kubectl port-forward`, by DNS rebinding. At the pod's own
+ * address each name is allowed: the proxy of the API server passes on the name that its client used (ADR 0081).
+ */
+export const mayBeRebound = (localAddress: string, hostname: string): boolean =>
+  LOOPBACK.test(localAddress) && !PRIVATE_HOST.test(hostname);
+
 /** The most connections at a time. Probes, Prometheus and readers of the page need few. */
 const MOST_CONNECTIONS = 100;
-/** The most requests on one connection. Node handles all requests that it has read before it does anything else. */
+/** The most requests on one connection. Answers that a client does not read stay in memory. */
 const MOST_REQUESTS = 10;
 
 /**

@@ -1,10 +1,12 @@
 /**
  * Reads request bodies as plain JSON within a limit of memory. The announced sizes decide which bodies are read now.
- * The others stay with their senders, because their connections are not read. So many large reviews at once need no
- * more memory, and none of them is refused.
+ * The others stay with their senders, because their connections are not read. So many large reviews at once need
+ * little more memory.
  */
+
 import type { Server } from "node:https";
 import type { FastifyInstance, FastifyRequest } from "fastify";
+import { connectionLimit } from "./connections.ts";
 import { createTurns, type Turn } from "./turns.ts";
 
 /** The limit of controller-runtime. An object of at most 3 MiB is sent twice (object and oldObject). */
@@ -20,6 +22,8 @@ const USUAL_ROOM = 4 * 1024 * 1024;
  * API servers, so each of them has enough room.
  */
 const USUAL_SHARE = USUAL_ROOM / 8;
+/** The most open requests with a body of more than `bytes`. Node reads up to 200 KiB of a body that waits. */
+const WAITING = { most: 200, bytes: 32 * 1024 } as const;
 /** How long a slow body may delay others, in ms. An API server sends the largest body in a small part of this time. */
 const PATIENCE_MS = 1000;
 
@@ -29,20 +33,19 @@ const PATIENCE_MS = 1000;
  */
 const MOST_PARTS = 1_000_000;
 const [COMMA, BRACKET, BRACE] = [0x2c, 0x5b, 0x7b] as const;
+const NOTHING = Buffer.alloc(0);
 
 /** @param patienceMs how long a slow body may delay others */
 export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PATIENCE_MS): void {
   const usual = createTurns(USUAL_ROOM, patienceMs, USUAL_SHARE);
   const large = createTurns(LARGE_ROOM, patienceMs);
+  const count = connectionLimit(WAITING.most);
   const largeTurns = new WeakMap<FastifyRequest, Turn>();
 
   app.addHook("preParsing", async (request, reply, payload) => {
-    const { "content-length": length, "transfer-encoding": encoding } = request.headers;
-    if (length === undefined && encoding === undefined) return payload;
-    // A chunked body has no announced length, so it counts as the longest allowed one. Fastify refuses a longer
-    // announced body without reading it.
-    const bytes = Number(length ?? BODY_LIMIT);
-    if (bytes > BODY_LIMIT) return payload;
+    const bytes = lengthOf(request);
+    if (bytes === 0 || bytes > BODY_LIMIT) return payload;
+    if (bytes > WAITING.bytes) reply.raw.once("close", count(request.socket));
     const turn = (bytes > LARGE ? large : usual)(bytes, request.ip);
     if (bytes > LARGE) largeTurns.set(request, turn);
     // Runs also if the caller has gone or the body was refused.
@@ -54,18 +57,33 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
   // Use plain JSON.parse: fastify's parser refuses keys such as `constructor`, which is a valid label. Parsed objects
   // are never merged here, so such keys do no harm.
   app.removeAllContentTypeParsers();
-  app.addContentTypeParser("application/json", { parseAs: "string" }, (request, body, done) => {
-    const turn = largeTurns.get(request);
-    if (turn !== undefined) setImmediate(afterLarge, turn);
-    try {
-      const text = String(body);
-      if (partsOf(text) > MOST_PARTS) throw new Error("too many parts");
-      done(null, JSON.parse(text));
-    } catch {
-      done(Object.assign(new Error("the body is not JSON, or has too many values"), { statusCode: 400 }), undefined);
-    }
+  app.addContentTypeParser("application/json", (request, payload, done) => {
+    if (lengthOf(request) > BODY_LIMIT) return done(refusal(413, "the body is too large"));
+    // With one Buffer the memory does not depend on the number of pieces.
+    let body = Buffer.allocUnsafe(lengthOf(request));
+    let filled = 0;
+    payload.on("data", (piece: Buffer) => {
+      filled += piece.copy(body, filled);
+    });
+    payload.once("end", () => {
+      const turn = largeTurns.get(request);
+      if (turn !== undefined) setImmediate(afterLarge, turn);
+      const text = body.toString("utf8", 0, filled);
+      body = NOTHING;
+      try {
+        if (partsOf(text) > MOST_PARTS) throw new Error("too many parts");
+        done(null, JSON.parse(text));
+      } catch {
+        done(refusal(400, "the body is not JSON, or has too many values"));
+      }
+    });
   });
 }
+
+/** gate.ts refuses a body without an announced length. */
+const lengthOf = ({ headers }: FastifyRequest): number => Number(headers["content-length"] ?? 0);
+
+const refusal = (statusCode: number, message: string): Error => Object.assign(new Error(message), { statusCode });
 
 /** Roughly the number of values in a JSON text: counts commas and opening brackets, also those inside strings. */
 function partsOf(text: string): number {

@@ -9,22 +9,26 @@ const MOST = 1000;
 
 /** @param most the largest number of connections */
 export function limitConnections(server: Server, most = MOST): void {
+  const count = connectionLimit(most);
+  server.on("connection", (socket: Socket) => socket.once("close", count(socket)));
+}
+
+/** Returns a function that counts a connection until its result is called, and closes one if there are too many. */
+export function connectionLimit(most: number): (socket: Socket) => () => void {
   const open = new Map<string, Set<Socket>>();
   let count = 0;
-  // The client has sent more requests than `maxRequestsPerSocket` allows. Node would refuse each of them with an answer.
-  server.on("dropRequest", (_request: unknown, socket: Socket) => socket.destroy());
-  server.on("connection", (socket: Socket) => {
+  return (socket) => {
     const address = socket.remoteAddress ?? "";
     const own = open.get(address) ?? new Set();
     open.set(address, own.add(socket));
     count += 1;
-    socket.once("close", () => {
+    if (count > most) oldestOfBusiest(open)?.destroy();
+    return () => {
       count -= 1;
       own.delete(socket);
       if (own.size === 0 && open.get(address) === own) open.delete(address);
-    });
-    if (count > most) oldestOfBusiest(open)?.destroy();
-  });
+    };
+  };
 }
 
 function oldestOfBusiest(open: ReadonlyMap<string, ReadonlySet<Socket>>): Socket | undefined {

@@ -1,4 +1,5 @@
 /** The HTTPS server for the admission requests of the API server. It needs no other server for an answer. */
+
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { Server } from "node:https";
@@ -6,10 +7,11 @@ import type { TLSSocket } from "node:tls";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { pino } from "pino";
 import { admit } from "./admit.ts";
-import { BODY_LIMIT, readBodies } from "./bodies.ts";
+import { readBodies } from "./bodies.ts";
 import { prepareClosing } from "./closing.ts";
 import type { InjectConfig } from "./config.ts";
 import { limitConnections } from "./connections.ts";
+import { gateRequests } from "./gate.ts";
 import type { WebhookMetrics } from "./metrics.ts";
 import { answer, parseReview } from "./review.ts";
 
@@ -62,7 +64,7 @@ const IDLE_MS = 100_000;
 /** Time limit in ms for the body of a request. The API server waits at most 5 s for an answer (timeoutSeconds). */
 const REQUEST_MS = 10_000;
 
-/** The most requests on one connection. Node handles all requests that it has read before it does anything else. */
+/** The most requests on one connection. Answers that a client does not read stay in memory. */
 const MOST_REQUESTS = 200;
 
 export function createWebhook(options: WebhookOptions): Webhook {
@@ -74,7 +76,6 @@ export function createWebhook(options: WebhookOptions): Webhook {
       headersTimeout: IDLE_MS,
     },
     logger: false,
-    bodyLimit: BODY_LIMIT,
     keepAliveTimeout: IDLE_MS,
     requestTimeout: IDLE_MS,
     maxRequestsPerSocket: MOST_REQUESTS,
@@ -84,6 +85,7 @@ export function createWebhook(options: WebhookOptions): Webhook {
   });
 
   limitConnections(app.server);
+  gateRequests(app.server, { bodies: true });
   const closing = prepareClosing(app.server);
   app.addHook("onRequest", async ({ raw }) => limitTime(raw));
   readBodies(app, options.patienceMs);

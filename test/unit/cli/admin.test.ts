@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect } from "node:net";
 import type { FastifyInstance } from "fastify";
 import { expect, test } from "vitest";
-import { createAdmin, keepAnswer } from "../../../cli/admin.ts";
+import { createAdmin, keepAnswer, mayBeRebound } from "../../../cli/admin.ts";
 import { createNews } from "../../../page/server/news.ts";
 import type { PageSource } from "../../../page/server/stream.ts";
 import { createMetrics } from "../../../report/metrics.ts";
@@ -66,4 +66,24 @@ test("an answer that takes long is used again for a while, and made anew after t
   expect(await Promise.all([ask(), ask(), ask()])).toEqual(["1", "1", "1"]);
   expect(await ask()).toBe("1");
   await expect.poll(ask, { timeout: 10_000 }).toBe("2");
+});
+
+test.each([
+  [411, "POST /x HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n"],
+  [413, "POST /x HTTP/1.1\r\nhost: x\r\ncontent-length: 1\r\n\r\na"],
+  [421, "GET /groups HTTP/1.1\r\nhost: evil.example:8080\r\n\r\n"],
+  [200, "GET /groups HTTP/1.1\r\nhost: [::1]:8080\r\n\r\n"],
+])("the status is %i for %j", async (status, request) => {
+  const { admin, port } = await serveAdmin();
+  const client = connect(port, "127.0.0.1");
+  client.write(request);
+  expect(String(await once(client, "data"))).toContain(`HTTP/1.1 ${status}`);
+  client.destroy();
+  await admin.close();
+});
+
+test("only public names at the loopback address are refused", () => {
+  for (const host of ["localhost", "10.0.0.7", "redis-ha.redis-ha-system.svc"]) expect(mayBeRebound("::1", host)).toBe(false);
+  expect(mayBeRebound("::ffff:10.0.0.7", "api.example.com")).toBe(false);
+  expect(mayBeRebound("::ffff:127.0.0.1", "a.svc.example.com")).toBe(true);
 });

@@ -1,0 +1,73 @@
+/** Which bytes reach the HTTP parser of the webhook. */
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { connect, type TLSSocket } from "node:tls";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { review } from "./review.ts";
+import { type Served, startServed } from "./served.ts";
+import { redisPod } from "./support.ts";
+
+const POST = "POST /mutate/pods HTTP/1.1\r\nhost: x\r\nconnection: close\r\ncontent-type: application/json\r\n";
+const BODY = JSON.stringify(review(redisPod()));
+
+let served: Served;
+beforeEach(async () => {
+  served = await startServed();
+});
+afterEach(async () => await served.close());
+
+/** Sends each piece in its own TLS records. Returns all answers. */
+async function send(pieces: readonly string[]): Promise<string> {
+  const { address, port } = served.webhook.app.server.address() as AddressInfo;
+  const socket: TLSSocket = connect({ host: address, port, servername: "localhost", ca: served.authority.ca });
+  let answers = "";
+  socket.on("error", () => undefined);
+  socket.on("data", (bytes) => {
+    answers += bytes;
+  });
+  const closed = new Promise((resolve) => socket.once("close", resolve));
+  await once(socket, "secureConnect");
+  for (const piece of pieces) await new Promise((resolve) => socket.write(piece, resolve));
+  await closed;
+  return answers;
+}
+
+test("a body in chunks is refused", async () => {
+  const answer = await send([`${POST}transfer-encoding: chunked\r\n\r\n${"1\r\n \r\n".repeat(100)}0\r\n\r\n`]);
+  expect(answer).toMatch(/^HTTP\/1.1 411/);
+});
+
+test("a body in TLS records of one byte gets no answer", async () => {
+  expect(await send([`${POST}content-length: ${BODY.length}\r\n\r\n`, ...BODY])).toBe("");
+});
+
+test("a long body in TLS records of the smallest size that Go uses is accepted", async () => {
+  const spaces = Array.from({ length: 500 }, () => " ".repeat(1100));
+  const answer = await send([`${POST}content-length: ${BODY.length + 550_000}\r\n\r\n`, BODY, ...spaces]);
+  expect(answer).toMatch(/^HTTP\/1.1 200/);
+});
+
+test.each([1, 2, 3, 4])("a head may be split %i bytes before its end", async (count) => {
+  const head = `${POST}content-length: ${BODY.length}\r\n\r\n`;
+  expect(await send([head.slice(0, -count), head.slice(-count) + BODY])).toMatch(/^HTTP\/1.1 200/);
+});
+
+test.each(["1.0", "1.1"])("of pipelined requests with HTTP/%s only the first one is parsed", async (version) => {
+  let parsed = 0;
+  served.webhook.app.server.on("request", () => {
+    parsed += 1;
+  });
+  await send([`${`GET /x HTTP/${version}\r\nhost: x\r\nconnection: keep-alive\r\n\r\n`.repeat(100)}${POST}\r\n`]);
+  expect(parsed).toBe(1);
+});
+
+test("a request that Node refuses itself ends the connection", async () => {
+  const answers = await send([`${"GET /x HTTP/1.1\r\nhost: x\r\nexpect: x\r\n\r\n".repeat(100)}${POST}\r\n`]);
+  expect(answers.match(/HTTP\/1.1/g)).toHaveLength(1);
+});
+
+test("of more than 200 connections that wait with a long body, one is closed without an answer", async () => {
+  const waiting = Array.from({ length: 201 }, () => send([`${POST}content-length: 100000\r\n\r\n`]));
+  expect(await Promise.race(waiting)).toBe("");
+  served.webhook.app.server.closeAllConnections();
+});

@@ -1,0 +1,117 @@
+/**
+ * Decides which bytes of a connection reach Node's HTTP parser (ADR 0081). The parser makes objects for all requests
+ * and chunks in the bytes that it gets, also after the connection was destroyed.
+ */
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import type { Socket } from "node:net";
+import { Server as TlsServer } from "node:tls";
+
+/**
+ * A request may arrive in `free` pieces, and in one more for each `bytes`. Each piece needs about 200 bytes of memory.
+ * The smallest TLS records into which Go splits a body have more than 1,100 bytes.
+ */
+const PIECES = { free: 64, bytes: 1024 } as const;
+const END_OF_HEAD = "\n\r\n";
+
+/**
+ * Lets each connection send one request at a time, with a body of an announced length. Closes it at anything else.
+ * Call it before the server listens.
+ * @param bodies whether a request may have a body
+ */
+export function gateRequests(server: Server, { bodies }: { readonly bodies: boolean }): void {
+  const gates = new WeakMap<Socket, Gate>();
+  server.on(server instanceof TlsServer ? "secureConnection" : "connection", (socket: Socket) => {
+    gates.set(socket, new Gate(socket, bodies, server.maxRequestsPerSocket || Number.POSITIVE_INFINITY));
+  });
+  server.prependListener("request", (request, response) => gates.get(request.socket)?.begin(request, response));
+}
+
+class Gate {
+  readonly #socket: Socket;
+  readonly #bodies: boolean;
+  readonly #parse: (bytes: Buffer) => void;
+  #requestsLeft: number;
+  #piecesLeft: number = PIECES.free;
+  #bodyLeft = 0;
+  /** the last two characters of an incomplete head */
+  #tail = "";
+  /** the answer to the last request, until it is sent */
+  #response: ServerResponse | undefined;
+
+  constructor(socket: Socket, bodies: boolean, mostRequests: number) {
+    this.#socket = socket;
+    this.#bodies = bodies;
+    this.#requestsLeft = mostRequests;
+    // Node's own listener calls the parser. With another listener, the parser no longer reads the connection itself.
+    const [parse] = socket.listeners("data");
+    this.#parse = (bytes) => parse?.(bytes);
+    socket.removeAllListeners("data").on("data", (bytes: Buffer) => this.#read(bytes));
+    // Count in `push`, because a paused socket collects pieces without an event.
+    const push = socket.push.bind(socket);
+    socket.push = (piece: Buffer | null) => {
+      this.#piecesLeft = Math.min(PIECES.free, this.#piecesLeft - 1 + (piece?.length ?? 0) / PIECES.bytes);
+      if (this.#piecesLeft >= 0) return push(piece);
+      socket.destroy();
+      return false;
+    };
+  }
+
+  /** Takes the length of the body from the parser, so that both agree on where the request ends. */
+  begin({ headers }: IncomingMessage, response: ServerResponse): void {
+    this.#requestsLeft -= 1;
+    this.#piecesLeft = PIECES.free;
+    this.#bodyLeft = Number(headers["content-length"] ?? 0);
+    this.#response = response;
+    // An idle connection must not keep its last request in memory.
+    response.once("close", () => {
+      if (this.#response === response) this.#response = undefined;
+    });
+    if (headers["transfer-encoding"] !== undefined) this.#refuse("411 Length Required");
+    else if (this.#bodyLeft > 0 && !this.#bodies) this.#refuse("413 Content Too Large");
+  }
+
+  #read(bytes: Buffer): void {
+    const socket = this.#socket;
+    let rest = bytes;
+    while (rest.length > 0 && socket.writable) {
+      if (socket.isPaused()) {
+        socket.unshift(rest);
+        return;
+      }
+      if (this.#bodyLeft > 0) rest = rest.subarray(this.#passBody(rest));
+      else if (this.#requestsLeft <= 0) socket.destroy();
+      else if (this.#response?.writableEnded === false) {
+        // Drop the pipelined requests. The answer to the first one closes the connection.
+        this.#requestsLeft = 0;
+        this.#response.shouldKeepAlive = false;
+        return;
+      } else rest = rest.subarray(this.#passHead(rest));
+    }
+  }
+
+  /** Returns how many bytes belong to the body. */
+  #passBody(bytes: Buffer): number {
+    const count = Math.min(bytes.length, this.#bodyLeft);
+    this.#bodyLeft -= count;
+    this.#parse(bytes.subarray(0, count));
+    return count;
+  }
+
+  /** Returns how many bytes belong to the head. */
+  #passHead(bytes: Buffer): number {
+    const text = this.#tail + bytes.toString("latin1");
+    const end = text.indexOf(END_OF_HEAD);
+    const count = end < 0 ? bytes.length : end + END_OF_HEAD.length - this.#tail.length;
+    this.#tail = end < 0 ? text.slice(1 - END_OF_HEAD.length) : "";
+    const before = this.#requestsLeft;
+    this.#parse(bytes.subarray(0, count));
+    // Node has refused the request itself, so the length of its body is not known here.
+    if (end >= 0 && this.#requestsLeft === before) this.#socket.destroySoon();
+    return count;
+  }
+
+  #refuse(status: string): void {
+    this.#socket.write(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`);
+    this.#socket.destroySoon();
+  }
+}
