@@ -2,10 +2,12 @@
  * Checks the certificate Secret of a group (annotation `tls`): whether it is usable, until when, and what a person must
  * correct. Pure.
  */
-import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
+
+import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { TLS_FILES } from "../model/names.ts";
 import { authoritiesOf, lifeOfPair, splitBundle } from "./inspect.ts";
+import { ALLOWED_KEYS, isCostly, readPrivateKey } from "./keys.ts";
 
 export interface GroupCertificate {
   /** as PEM */
@@ -23,7 +25,7 @@ export interface InspectedCertificate {
   /** undefined: there is a problem, and connections with this certificate would fail */
   readonly usable: GroupCertificate | undefined;
   /**
-   * the CAs to trust, as PEM: the whole `ca.crt` if `usable` is defined, otherwise only its CAs that have not expired,
+   * the CAs to trust, as PEM: all checked ones if `usable` is defined, otherwise only the CAs that have not expired,
    * and a self-signed server certificate. undefined: there are none, or they were not checked
    */
   readonly authority: string | undefined;
@@ -41,8 +43,6 @@ const MOST_CERTIFICATES = 8;
  * block the process, which serves all groups, for seconds.
  */
 const MOST_KIB = 32;
-/** The longest RSA key, in bits. With a longer key, making or checking a signature takes too long. */
-const MOST_RSA_BITS = 4096;
 
 /**
  * @param data the data of the Secret, in base64 as the API returns it
@@ -62,20 +62,32 @@ export function inspectGroupCertificate(
       large.map((key) => `has more than ${MOST_KIB} KiB in ${key}; keep only the certificates that the group needs`),
     );
   const text = (key: string): string => Buffer.from(data[key] ?? "", "base64").toString();
-  const [certificate, key, authority] = [text(TLS_FILES.certificate), text(TLS_FILES.key), text(TLS_FILES.authority)];
-  const signers = authoritiesOf(authority, nowMs).map(({ pem }) => new X509Certificate(pem));
-  const [leaf, ...intermediates] = splitBundle(certificate).map((pem) => new X509Certificate(pem));
-  if ([...signers, ...intermediates].some(({ publicKey }) => isCostly(publicKey)))
-    return unusable([
-      `has a CA whose key takes too long to check; use an EC key, or an RSA key of at most ${MOST_RSA_BITS} bits`,
-    ]);
+  const certificates = (key: string): X509Certificate[] => splitBundle(text(key)).map((pem) => new X509Certificate(pem));
+  const signers = authoritiesOf(text(TLS_FILES.authority), nowMs).map(({ pem }) => new X509Certificate(pem));
+  const chain = certificates(TLS_FILES.certificate);
+  const [leaf, ...intermediates] = chain;
+  if ([...signers, ...intermediates].some(isCostly))
+    return unusable([`has a CA whose key takes too long to check; use ${ALLOWED_KEYS}`]);
+  const trusted = certificates(TLS_FILES.authority).filter((one) => !isCostly(one));
   if (leaf === undefined) return unusable([`has no certificate in ${TLS_FILES.certificate}`], signers);
   // A self-signed certificate is its own authority, although it is usually no CA. cert-manager's SelfSigned issuer
   // makes such a Secret.
-  const isItsOwn = splitBundle(authority).some((pem) => new X509Certificate(pem).fingerprint256 === leaf.fingerprint256);
+  const isItsOwn = trusted.some(({ fingerprint256 }) => fingerprint256 === leaf.fingerprint256);
   const authorities = isItsOwn && !leaf.ca ? [...signers, leaf] : signers;
-  const pair = problemOfPair({ certificate, key, authority }, [leaf, ...intermediates], nowMs);
-  if (pair !== undefined) return unusable([`is not usable: ${pair}`], authorities);
+  const refused = (why: string): InspectedCertificate => unusable([`is not usable: ${why}`], authorities);
+  if (/ENCRYPTED/.test(text(TLS_FILES.key)))
+    return refused(`${TLS_FILES.key} is encrypted; a key without a passphrase is needed`);
+  const privateKey = readPrivateKey(text(TLS_FILES.key));
+  if (privateKey === "unreadable") return refused(`${TLS_FILES.key} has no private key`);
+  if (privateKey === "costly" || isCostly(leaf))
+    return refused(`${TLS_FILES.key} would take too long to use; create ${ALLOWED_KEYS}`);
+  if (text(TLS_FILES.certificate).match(/-BEGIN (\w+ )?CERTIFICATE-/g)?.length !== chain.length)
+    return refused(`${TLS_FILES.certificate} has a certificate that is damaged or has an unusual form`);
+  // Pass on only what was checked. OpenSSL would find more in the files, such as TRUSTED CERTIFICATE blocks.
+  const key = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+  const [certificate, authority] = [chain.join(""), trusted.join("")];
+  const pair = problemOfPair({ certificate, key, authority }, chain, nowMs);
+  if (pair !== undefined) return refused(pair);
   const problems: string[] = [];
   const issuers = [...authorities, ...intermediates].filter(({ subject }) => subject === leaf.issuer);
   const signed = issuers.slice(0, MOST_CERTIFICATES).some((issuer) => isSignedBy(leaf, issuer));
@@ -104,7 +116,6 @@ type Material = Pick<GroupCertificate, "certificate" | "key" | "authority">;
  */
 function problemOfPair(material: Material, chain: readonly X509Certificate[], nowMs: number): string | undefined {
   const { certificate, key, authority } = material;
-  if (/ENCRYPTED/.test(key)) return `${TLS_FILES.key} is encrypted; a key without a passphrase is needed`;
   if (chain.length > MOST_CERTIFICATES) return `${TLS_FILES.certificate} has more than ${MOST_CERTIFICATES} certificates`;
   const life = lifeOfPair(certificate, key, nowMs);
   if (!life.ok) {
@@ -114,45 +125,13 @@ function problemOfPair(material: Material, chain: readonly X509Certificate[], no
   if (life.value.from > nowMs + SKEW_MS)
     return `the serving certificate is valid only from ${new Date(life.value.from).toISOString()} on`;
   try {
-    // Node does the same for each connection. OpenSSL refuses more than the checks above, such as a damaged second
-    // certificate.
+    // Node does the same for each connection. OpenSSL refuses more than the checks above, such as a short key.
     createSecureContext({ cert: certificate, key, ca: authority });
-    return isSlow(key)
-      ? `${TLS_FILES.key} would take too long to use; create an EC key, or an RSA key of at most ${MOST_RSA_BITS} bits`
-      : undefined;
+    return undefined;
   } catch (error) {
     return `OpenSSL refuses it (${error instanceof Error ? error.message : String(error)})`;
   }
 }
-
-/**
- * Whether a signature with this key could take seconds. redis-ha signs in its only thread, which serves all groups,
- * when a server asks for a client certificate. With wrong values for the Chinese remainder theorem, OpenSSL computes an
- * RSA signature in the slow way.
- */
-function isSlow(pem: string): boolean {
-  const key = createPrivateKey(pem);
-  if (key.asymmetricKeyType === "ec" || key.asymmetricKeyType === "ed25519") return false;
-  if (key.asymmetricKeyType !== "rsa" || (key.asymmetricKeyDetails?.modulusLength ?? 0) > MOST_RSA_BITS) return true;
-  const jwk = key.export({ format: "jwk" });
-  const [n, e, d, p, q, dp, dq, qi] = [jwk.n, jwk.e, jwk.d, jwk.p, jwk.q, jwk.dp, jwk.dq, jwk.qi].map(numberOf);
-  if (!(n && e && d && p && q && dp && dq && qi)) return true;
-  const consistent = d < n && p * q === n && d % (p - 1n) === dp && d % (q - 1n) === dq && (qi * q) % p === 1n;
-  return !(consistent && (e * dp) % (p - 1n) === 1n && (e * dq) % (q - 1n) === 1n);
-}
-
-/**
- * Whether one check of a signature can take many ms: the RSA key is very long, its public exponent is very large, or the
- * key is of a rare type, such as SLH-DSA or a curve without a name.
- */
-function isCostly({ asymmetricKeyType, asymmetricKeyDetails = {} }: KeyObject): boolean {
-  const { modulusLength = 0, publicExponent = 0n, namedCurve } = asymmetricKeyDetails;
-  if (asymmetricKeyType === "rsa" || asymmetricKeyType === "rsa-pss")
-    return modulusLength > MOST_RSA_BITS || publicExponent > 2n ** 32n;
-  return asymmetricKeyType !== "ed25519" && asymmetricKeyType !== "ed448" && namedCurve === undefined;
-}
-
-const numberOf = (text: string | undefined): bigint => BigInt(`0x0${Buffer.from(text ?? "", "base64url").toString("hex")}`);
 
 /** Also false if the type of the key is unknown. */
 function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {

@@ -149,3 +149,37 @@ test("a file of more than 32 KiB is refused", () => {
   expect(usable).toBeUndefined();
   expect(problems).toEqual(["has more than 32 KiB in ca.crt; keep only the certificates that the group needs"]);
 });
+
+test("a DSA key is refused by its type, also under the label of an RSA key", () => {
+  const { privateKey } = generateKeyPairSync("dsa", { modulusLength: 1024, divisorLength: 160 });
+  const pem = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+  for (const key of [pem, pem.replaceAll("PRIVATE", "RSA PRIVATE")])
+    expect(inspectGroupCertificate(secret({ "tls.key": key }), NAMES, NOW).problems[0]).toContain("too long to use");
+});
+
+test.each([9, 20_000])("an RSA key with an exponent of %i bytes is refused", (bytes) => {
+  const jwk = generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey.export({ format: "jwk" });
+  const key = createPrivateKey({ key: { ...jwk, e: Buffer.alloc(bytes, 1).toString("base64url") }, format: "jwk" });
+  const data = secret({ "tls.key": key.export({ type: "pkcs8", format: "pem" }).toString() });
+  expect(inspectGroupCertificate(data, NAMES, NOW).problems[0]).toContain("too long to use");
+});
+
+test("keys of all usual types and forms are read", () => {
+  const curves = ["P-256", "P-384", "P-521"].map((namedCurve) => generateKeyPairSync("ec", { namedCurve }));
+  const forms = [
+    [generateKeyPairSync("rsa", { modulusLength: 4096 }), "pkcs1"] as const,
+    [generateKeyPairSync("ed25519"), "pkcs8"] as const,
+    ...curves.map((pair) => [pair, "sec1"] as const),
+  ];
+  for (const [{ privateKey }, form] of forms)
+    for (const type of [form, "pkcs8"] as const) {
+      const data = secret({ "tls.key": privateKey.export({ type, format: "pem" }).toString() });
+      expect(inspectGroupCertificate(data, NAMES, NOW).problems[0]).toContain("does not belong to tls.crt");
+    }
+});
+
+test("blocks that were not checked are not used for connections", () => {
+  const hidden = authority.cert.replaceAll("CERTIFICATE", "TRUSTED CERTIFICATE");
+  const data = secret({ "ca.crt": authority.cert + hidden, "tls.key": leaf.key + authority.key });
+  expect(inspectGroupCertificate(data, NAMES, NOW).usable).toMatchObject({ authority: authority.cert, key: leaf.key });
+});

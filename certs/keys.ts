@@ -1,0 +1,61 @@
+/** Which keys of a tenant redis-ha uses. It computes with them in its only thread, which serves all groups. Pure. */
+import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
+
+/** The limits of an RSA key, and the bytes that such a key needs as DER. All other allowed keys are shorter. */
+const MOST = { bits: 4096, exponent: 2n ** 32n, publicBytes: 640, privateBytes: 2500 } as const;
+
+/** The allowed keys, for messages. */
+export const ALLOWED_KEYS = `an EC key, or an RSA key of at most ${MOST.bits} bits`;
+
+const KEY_BLOCK = /-----BEGIN ((?:[A-Z]+ )?PRIVATE KEY)-----([A-Za-z0-9+/=\s]+)-----END \1-----/;
+/** How the DER of each allowed form begins, in hex. PKCS #8 names the algorithm: RSA, a named curve, or Ed25519. */
+const FORMS = [
+  ["pkcs1", /^3082.{4}02010002/],
+  ["sec1", /^30(?:[0-7].|81..)02010104/],
+  ["pkcs8", /^30(?:[0-7].|81..|82.{4})02010[01]30[0-7].06(?:092a864886f70d010101|072a8648ce3d020106|032b6570)/],
+] as const;
+
+/**
+ * Reads the first private key of a PEM text. Checks its size and type before OpenSSL gets it, because OpenSSL computes
+ * the public key while it reads: for a long DSA key that takes a minute.
+ */
+export function readPrivateKey(pem: string): KeyObject | "unreadable" | "costly" {
+  const der = Buffer.from(KEY_BLOCK.exec(pem)?.[2] ?? "", "base64");
+  if (der.length === 0) return "unreadable";
+  const [type] = FORMS.find(([, start]) => start.test(der.toString("hex", 0, 32))) ?? [];
+  if (type === undefined || der.length > MOST.privateBytes) return "costly";
+  try {
+    const key = createPrivateKey({ key: der, format: "der", type });
+    return isCostly(key) ? "costly" : key;
+  } catch {
+    return "unreadable";
+  }
+}
+
+/** Whether it could take long to make or check a signature with this private key, or the key of this certificate. */
+export function isCostly(source: KeyObject | X509Certificate): boolean {
+  try {
+    const key = source instanceof X509Certificate ? source.publicKey : createPublicKey(source);
+    // Check the size first: Node needs long to convert a long exponent for `asymmetricKeyDetails`.
+    if (key.export({ type: "spki", format: "der" }).length > MOST.publicBytes) return true;
+    const { asymmetricKeyType: type, asymmetricKeyDetails = {} } = key;
+    const { modulusLength = 0, publicExponent = 0n, namedCurve = "" } = asymmetricKeyDetails;
+    if (type === "ec") return !/^(prime|secp|brainpool)/.test(namedCurve);
+    if (type !== "rsa" && type !== "rsa-pss") return type !== "ed25519" && type !== "ed448";
+    if (modulusLength > MOST.bits || publicExponent > MOST.exponent) return true;
+    return !(source instanceof X509Certificate || isConsistent(source));
+  } catch {
+    return true;
+  }
+}
+
+/** With wrong values for the Chinese remainder theorem, OpenSSL computes an RSA signature in the slow way. */
+function isConsistent(key: KeyObject): boolean {
+  const jwk = key.export({ format: "jwk" });
+  const [n, e, d, p, q, dp, dq, qi] = [jwk.n, jwk.e, jwk.d, jwk.p, jwk.q, jwk.dp, jwk.dq, jwk.qi].map(numberOf);
+  if (!(n && e && d && p && q && dp && dq && qi)) return false;
+  const derived = d < n && p * q === n && d % (p - 1n) === dp && d % (q - 1n) === dq && (qi * q) % p === 1n;
+  return derived && (e * dp) % (p - 1n) === 1n && (e * dq) % (q - 1n) === 1n;
+}
+
+const numberOf = (text: string | undefined): bigint => BigInt(`0x0${Buffer.from(text ?? "", "base64url").toString("hex")}`);
