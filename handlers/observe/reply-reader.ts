@@ -7,8 +7,9 @@
 /**
  * The largest real replies are those of SENTINEL REPLICAS: about 1 KiB and 45 elements for each replica that the
  * sentinel has ever seen. No reply to a command of redis-ha has arrays deeper than 3 (ROLE, ACL GETUSER).
+ * Only the reply to EXEC has errors in an array, and ioredis makes a stack trace for each.
  */
-export const REPLY_LIMITS = { bytes: 1024 * 1024, elements: 65_536, depth: 4, lineBytes: 4096 } as const;
+export const REPLY_LIMITS = { bytes: 1024 * 1024, elements: 65_536, errors: 128, depth: 4, lineBytes: 4096 } as const;
 
 /** A server sent an invalid reply. The message describes it without using the server's text. */
 export class InvalidReply extends Error {
@@ -50,6 +51,7 @@ export class ReplyReader {
   /** for each open array, outermost first: how many elements are still missing */
   readonly #open: number[] = [];
   #elements = 0;
+  #errors = 0;
   #onlyStrings = true;
 
   /** Yields the replies that `chunk` completes, and keeps the rest for the next call. Throws InvalidReply. */
@@ -61,7 +63,7 @@ export class ReplyReader {
       const onlyStrings = bytes[0] === TYPE.array && this.#onlyStrings;
       const elements = this.#elements;
       this.#start = this.#at;
-      this.#elements = 0;
+      this.#elements = this.#errors = 0;
       this.#onlyStrings = true;
       yield { bytes, elements, onlyStrings };
     }
@@ -118,6 +120,7 @@ export class ReplyReader {
     else if (type === TYPE.array) this.#openArray(end);
     else {
       if (type === TYPE.number) this.#digits(this.#bytes[this.#at + 1] === MINUS ? this.#at + 2 : this.#at + 1, end);
+      if (type === TYPE.error && ++this.#errors > REPLY_LIMITS.errors) throw new InvalidReply("a reply with too many errors");
       if (type !== TYPE.string) this.#onlyStrings = false;
       this.#close(end + 2);
     }

@@ -82,3 +82,8 @@ test("unfinished large replies of many connections share a bounded amount of mem
   expect([...(reader?.read(part) ?? [])], "the memory is free again").toEqual([]);
   reader?.clear();
 });
+
+test("an array of many errors is refused, but not many replies with one error each", () => {
+  expect(() => read(`*1000\r\n${"-\r\n".repeat(1000)}`)).toThrow(InvalidReply);
+  expect(read("*1\r\n-\r\n".repeat(1000))).toHaveLength(1000);
+});
