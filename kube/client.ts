@@ -8,6 +8,7 @@ import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Access, inClusterAccess } from "./access.ts";
 import { errorFromAnswer } from "./error.ts";
+import { largeReadsInTurns } from "./large-reads.ts";
 import { type LineStream, streamLines } from "./stream.ts";
 import { createTransport, type RawRequest } from "./transport.ts";
 import type { KubeList, PatchOperation } from "./types.ts";
@@ -107,6 +108,7 @@ const KEEP_WARM_MS = 20_000;
 export function connectKube(options: ConnectOptions = {}): Kube {
   const transport = createTransport(() => findAccess(options), options.userAgent ?? "redis-ha");
   const defaultTimeoutMs = options.timeoutMs ?? 5000;
+  const inTurn = largeReadsInTurns();
   const stopped = new AbortController();
 
   async function request<T>(wanted: KubeRequest): Promise<T> {
@@ -139,7 +141,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
 
   return {
     request,
-    get: (path, rest) => request({ method: "GET", path, ...rest }),
+    get: (path, rest) => inTurn(path, (limit) => request({ method: "GET", path, ...limit, ...rest })),
     list: (path, rest) => request({ method: "GET", path, ...rest }),
     create: (path, body, rest) => request({ method: "POST", path, body, ...rest }),
     replace: (path, body, rest) => request({ method: "PUT", path, body, ...rest }),
