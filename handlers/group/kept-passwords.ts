@@ -9,12 +9,19 @@ import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { MARK, passwordKeyName } from "../../model/names.ts";
-import { createSecret, NoSuchKey, readPassword, type SecretPlace } from "../owned/password-secret.ts";
+import { createSecret, NoPassword, PASSWORDS, readPassword, type SecretPlace } from "../owned/password-secret.ts";
 import { PASSWORDS_VERSION } from "../watch/service-fact.ts";
 import type { GroupOptions } from "./source.ts";
 
 const ALGORITHM = "aes-256-gcm";
 const LENGTH = { key: 32, nonce: 12, tag: 16 } as const;
+
+/** Keeps the newest and the oldest passwords of a long list. Each refused one costs a connection. */
+export const limited = (passwords: readonly string[]): readonly string[] =>
+  passwords.toSpliced(PASSWORDS.most / 2, passwords.length - PASSWORDS.most);
+
+/** A tenant can read the key, and so encrypt any list. */
+const isPassword = (one: unknown): one is string => typeof one === "string" && one.length <= PASSWORDS.bytes;
 
 /** Returns the passwords, encrypted, in base64. */
 export function encrypt(passwords: readonly string[], key: Buffer): string {
@@ -32,7 +39,7 @@ export function decrypt(text: string, key: Buffer): readonly string[] {
     const decipher = createDecipheriv(ALGORITHM, key, bytes.subarray(0, LENGTH.nonce), { authTagLength: LENGTH.tag });
     decipher.setAuthTag(bytes.subarray(LENGTH.nonce, start));
     const found: unknown = JSON.parse(Buffer.concat([decipher.update(bytes.subarray(start)), decipher.final()]).toString("utf8"));
-    return Array.isArray(found) ? found.filter((one) => typeof one === "string") : [];
+    return Array.isArray(found) ? limited(found.filter(isPassword)) : [];
   } catch {
     return [];
   }
@@ -50,7 +57,7 @@ export async function passwordsOn(kube: Kube, group: GroupId, service: Service |
 
 async function readKey(kube: Kube, group: GroupId): Promise<Buffer | undefined> {
   const text = await readPassword(kube, group, placeOf(group)).catch((error: unknown) => {
-    if (error instanceof NoSuchKey) return undefined;
+    if (error instanceof NoPassword) return undefined;
     throw error;
   });
   const key = Buffer.from(text ?? "", "base64");

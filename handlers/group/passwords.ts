@@ -11,7 +11,7 @@ import { messageOf } from "../act/context.ts";
 import { accept, hashOf, type LinkedLogin, readLogins, refuse, use } from "../act/logins.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import { type PasswordPlan, planPassword } from "../policies/password.ts";
-import { KeptPasswords } from "./kept-passwords.ts";
+import { KeptPasswords, limited } from "./kept-passwords.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { changedTo, noticesOf, notKept, unusable } from "./password-notices.ts";
 import type { GroupOptions } from "./source.ts";
@@ -121,9 +121,9 @@ export class GroupPasswords {
     this.#problem = wanted === undefined && value !== "" ? undefined : problem;
     if (this.#problem !== undefined) {
       // A container may have been started with the unusable password all the same.
-      this.#all = value === "" ? rest : [...rest, value];
+      this.#all = value === "" ? rest : limited([...rest, value]);
     } else {
-      this.#all = [value, ...rest];
+      this.#all = limited([value, ...rest]);
     }
     this.#inUse ??= this.#all[0];
     this.#lookedAt = 0;
@@ -195,7 +195,7 @@ export class GroupPasswords {
     // If another process of redis-ha led meanwhile, it stored each password before using it. So only the password that
     // this process read from the Secret may be newer.
     const kept = this.#kept.changed ? await this.#kept.read() : [];
-    if (kept.length > 0) this.#all = [...new Set([...this.#all.slice(0, 1), ...kept])];
+    if (kept.length > 0) this.#all = limited([...new Set([...this.#all.slice(0, 1), ...kept])]);
     if (this.#inUse !== undefined && !this.#all.includes(this.#inUse)) [this.#inUse] = this.#all;
     if (!this.#kept.holds(this.#all)) await this.#kept.write(this.#all);
   }

@@ -10,7 +10,7 @@ import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { shell } from "../../model/shell.ts";
 import { messageOf } from "../act/context.ts";
-import { createSecret, NoSuchKey, newPassword, readPassword, type SecretPlace, secretOf } from "../owned/password-secret.ts";
+import { createSecret, NoPassword, newPassword, readPassword, type SecretPlace, secretOf } from "../owned/password-secret.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupPasswords } from "./passwords.ts";
 import { secretPeriodMs } from "./schedule.ts";
@@ -131,12 +131,12 @@ export class GroupSecret {
   async #readOwn(pods: readonly PodFact[], place: SecretPlace, running: PodFact | undefined, key: string): Promise<boolean> {
     const { kube, group } = this.#options;
     const found = await readPassword(kube, group, place).catch((error: unknown) => {
-      if (error instanceof NoSuchKey) return error;
+      if (error instanceof NoPassword) return error;
       throw error;
     });
     if (typeof found === "string") return await this.#take(key, found);
     const exists = found !== undefined;
-    const problem = `Secret ${place.name}, which ${ANNOTATION.auth} names, ${exists ? `has no key ${place.key}` : "does not exist"}`;
+    const problem = `Secret ${place.name}, which ${ANNOTATION.auth} names, ${found?.problem ?? "does not exist"}`;
     if (this.#serves(pods)) throw new Error(`${problem}. Running pods keep their password`);
     return this.#halt(place, problem, running, exists);
   }
@@ -153,7 +153,7 @@ export class GroupSecret {
     const place = secretOf(group, settings);
     if (place === undefined || this.value === undefined || !source.leading()) return;
     const found = await readPassword(kube, group, place).catch((error: unknown) => {
-      if (error instanceof NoSuchKey) return "";
+      if (error instanceof NoPassword) return "";
       throw error;
     });
     if (found !== undefined) await this.#take(keyOf(settings), found);

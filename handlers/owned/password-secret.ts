@@ -20,15 +20,22 @@ export function secretOf(group: GroupId, { auth }: GroupSettings): SecretPlace |
   return auth.kind === "secret" ? { name: auth.name, key: auth.key } : { name: secretName(group.cluster), key: SECRET_KEY };
 }
 
-/** The Secret exists but lacks the key. */
-export class NoSuchKey extends Error {
-  override readonly name = "NoSuchKey";
+/** The longest password in bytes, and the most passwords of a group. All of them together fit into one annotation. */
+export const PASSWORDS = { bytes: 1024, most: 16 } as const;
+
+/** The Secret exists, but lacks the key or has too long a value under it. */
+export class NoPassword extends Error {
+  override readonly name = "NoPassword";
+  /** completes a sentence that begins with the Secret's name */
+  readonly problem: string;
+
+  constructor(secret: string, problem: string) {
+    super(`Secret ${secret} ${problem}`);
+    this.problem = problem;
+  }
 }
 
-/**
- * The password in the Secret; undefined if the Secret does not exist. Throws NoSuchKey if the key is missing, and the
- * API server's errors.
- */
+/** The password in the Secret; undefined if there is no Secret. Throws NoPassword, and the API server's errors. */
 export async function readPassword(kube: Kube, group: GroupId, { name, key }: SecretPlace): Promise<string | undefined> {
   const secret = await kube.get<Secret>(PATH.secrets(group.namespace, name)).catch((error: unknown) => {
     if (isNotFound(error)) return undefined;
@@ -36,7 +43,9 @@ export async function readPassword(kube: Kube, group: GroupId, { name, key }: Se
   });
   if (secret === undefined) return undefined;
   const value = secret.data?.[key];
-  if (value === undefined) throw new NoSuchKey(`Secret ${group.namespace}/${name} has no key ${key}`);
+  if (value === undefined) throw new NoPassword(`${group.namespace}/${name}`, `has no key ${key}`);
+  if (Buffer.byteLength(value, "base64") > PASSWORDS.bytes)
+    throw new NoPassword(`${group.namespace}/${name}`, `has more than ${PASSWORDS.bytes} bytes under the key ${key}`);
   return Buffer.from(value, "base64").toString("utf8");
 }
 

@@ -1,6 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
 import { decrypt, encrypt } from "../../../handlers/group/kept-passwords.ts";
+import { readPassword } from "../../../handlers/owned/password-secret.ts";
+import type { Kube } from "../../../kube/client.ts";
 
 const key = randomBytes(32);
 const PASSWORDS = ["new", `ö "odd" \\ $one\n`];
@@ -18,4 +20,18 @@ test.each([
   ["no text", ""],
 ])("%s: returns no passwords", (_, text) => {
   expect(decrypt(text, key)).toEqual([]);
+});
+
+test("of a forged list only a few short passwords count", () => {
+  const found = decrypt(encrypt(["x".repeat(2000), ...Array.from({ length: 25_000 }, (_, at) => String(at))], key), key);
+  expect([found.length, found[0], found.at(-1)]).toEqual([16, "0", "24999"]);
+});
+
+test("a password of more than 1024 bytes is refused", async () => {
+  const read = (bytes: number): Promise<unknown> => {
+    const kube = { get: async () => ({ data: { password: btoa("x".repeat(bytes)) } }) } as unknown as Kube;
+    return readPassword(kube, { namespace: "shop", cluster: "cache" }, { name: "own", key: "password" });
+  };
+  await expect(read(1024)).resolves.toHaveLength(1024);
+  await expect(read(1025)).rejects.toThrow("Secret shop/own has more than 1024 bytes");
 });
