@@ -27,9 +27,9 @@ interface Owner {
 
 export class WorkloadRefs {
   readonly #kube: Kube;
-  /** by UID of a ReplicaSet: the lookup of its Deployment, which gives undefined if there is none */
+  /** by `NAMESPACE/UID` of a ReplicaSet: the lookup of its Deployment, which gives undefined if there is none */
   readonly #deployments = new Map<string, Promise<Owner | undefined>>();
-  /** by UID of a ReplicaSet: its Deployment, after a lookup has found it */
+  /** by `NAMESPACE/UID` of a ReplicaSet: its Deployment, after a lookup has found it */
   readonly #known = new Map<string, Owner>();
   /** by namespace: the last reading of its pods */
   readonly #turns = new Map<string, Promise<unknown>>();
@@ -52,7 +52,7 @@ export class WorkloadRefs {
       }
       if (owner?.kind !== "ReplicaSet") continue;
       this.#deployment(owner.uid, namespace, owner.name).catch(() => undefined);
-      const deployment = this.#known.get(owner.uid)?.ref;
+      const deployment = this.#known.get(`${namespace}/${owner.uid}`)?.ref;
       if (deployment !== undefined) found.set(deployment.uid ?? deployment.name, deployment);
     }
     return [...found.values()];
@@ -107,19 +107,21 @@ export class WorkloadRefs {
   }
 
   #deployment(uid: string, namespace: string, name: string): Promise<Owner | undefined> {
-    const known = this.#deployments.get(uid);
+    // A tenant can write the UID of another tenant's ReplicaSet into a pod.
+    const key = `${namespace}/${uid}`;
+    const known = this.#deployments.get(key);
     if (known !== undefined) return known;
     if (uid.length > MOST.uid) return Promise.resolve(undefined);
     const lookup = this.#lookUp(namespace, name);
-    this.#deployments.set(uid, lookup);
+    this.#deployments.set(key, lookup);
     const [oldest] = this.#deployments.keys();
     if (oldest !== undefined && this.#deployments.size > MOST.workloads) {
       this.#deployments.delete(oldest);
       this.#known.delete(oldest);
     }
     lookup.then(
-      (owner) => owner !== undefined && this.#deployments.has(uid) && this.#known.set(uid, owner),
-      () => this.#deployments.delete(uid),
+      (owner) => owner !== undefined && this.#deployments.has(key) && this.#known.set(key, owner),
+      () => this.#deployments.delete(key),
     );
     return lookup;
   }
@@ -130,7 +132,7 @@ export class WorkloadRefs {
     if (owner === undefined) return undefined;
     const deployment = await this.#kube.get<Deployment>(PATH.deployments(namespace, owner.name));
     const selector = deployment.spec?.selector.matchLabels;
-    if (owner.uid.length > MOST.uid || JSON.stringify(selector ?? {}).length > MOST.selector)
+    if (owner.uid.length > MOST.uid || JSON.stringify([owner, selector]).length > MOST.selector)
       throw new Error(`the selector of Deployment ${owner.name} is too long`);
     return {
       ref: { apiVersion: owner.apiVersion, kind: owner.kind, namespace, name: owner.name, uid: owner.uid },

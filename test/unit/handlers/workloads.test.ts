@@ -55,3 +55,12 @@ test("a selector of many kilobytes counts as unknown, not as none", async () => 
   const { refs } = newRefs(Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`label-${at}`, "x"])));
   await expect(refs.outsiders([podOf("r1")], undefined)).rejects.toThrow("too long");
 });
+
+test("a pod with the owner UID of another namespace does not get that namespace's Deployment", async () => {
+  const { refs } = newRefs();
+  const forged = { metadata: { ...podOf("r1").metadata, namespace: "other" } };
+  refs.of([forged, podOf("r1")]);
+  await turn();
+  expect(refs.of([podOf("r1")])).toMatchObject([{ namespace: "shop" }]);
+  expect(refs.of([forged])).toMatchObject([{ namespace: "other" }]);
+});
