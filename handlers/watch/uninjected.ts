@@ -2,10 +2,12 @@
  * Reports pods that ask for redis-ha but run without it: created while the webhook was not installed or in a namespace
  * that opted out, or annotated while they ran. They look like members but are not protected.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
+import { trim } from "../../kube/trim.ts";
 import type { ObjectRef, Pod } from "../../kube/types.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -80,15 +82,17 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
   /** Returns how many ms the reading took. */
   async function round(): Promise<number> {
     const startedAt = performance.now();
-    const found = await listUninjected(kube, options.namespace, stopping.signal);
-    metrics.uninjectedPods.set(found.length);
+    const due: Pod[] = [];
+    const uids = new Set<string>();
+    for await (const pod of listUninjected(kube, options.namespace, stopping.signal)) {
+      uids.add(uidOf(pod));
+      const isDue = startedAt - (reported.get(uidOf(pod)) ?? Number.NEGATIVE_INFINITY) > AGAIN_MS;
+      if (isDue && due.length < MOST_REPORTS) due.push(forReport(pod));
+    }
+    metrics.uninjectedPods.set(uids.size);
     const now = performance.now();
     const tookMs = now - startedAt;
-    const uids = new Set(found.map(uidOf));
     for (const uid of reported.keys()) if (!uids.has(uid)) reported.delete(uid);
-    const due = found
-      .filter((pod) => now - (reported.get(uidOf(pod)) ?? Number.NEGATIVE_INFINITY) > AGAIN_MS)
-      .slice(0, MOST_REPORTS);
     if (due.length === 0) return tookMs;
     options.workloads.of(due);
     await pause(LOOKUP_MS);
@@ -125,12 +129,20 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
   };
 }
 
-async function listUninjected(kube: Kube, namespace: string | undefined, signal: AbortSignal): Promise<Pod[]> {
-  const found: Pod[] = [];
+async function* listUninjected(kube: Kube, namespace: string | undefined, signal: AbortSignal): AsyncGenerator<Pod> {
   const query = { fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" };
   const pages = pagesOf<Pod>(kube, PATH.pods(namespace), PAGE, { query, accept: METADATA, signal });
-  for await (const { items } of pages) found.push(...findUninjected(items));
-  return found;
+  for await (const { items } of pages) yield* findUninjected(items);
+}
+
+/** The parts of a pod that its report needs. A tenant can make the metadata a megabyte large. */
+function forReport({ metadata = {} }: Pod): Pod {
+  const { name = "", namespace = "", uid = "", annotations = {}, labels = {} } = metadata;
+  const ownerReferences = metadata.ownerReferences?.filter(({ controller }) => controller === true) ?? [];
+  const cluster = annotations[ANNOTATION.cluster] ?? labels[LABEL.cluster] ?? "";
+  const pod = { metadata: { name, namespace, uid, ownerReferences, labels: { [LABEL.cluster]: cluster } } };
+  trim(pod, { keepManagedFields: false });
+  return pod;
 }
 
 function report({ reporter, workloads }: UninjectedOptions, pod: Pod): void {

@@ -60,6 +60,13 @@ describe("watchUninjected", () => {
     return { reports, count, deployment };
   }
 
+  test("keeps little of a large pod", async () => {
+    api.put(PATH.pods("shop", "a"), pod("a", { annotations: { "redis-ha.io/cluster": "x".repeat(200_000) } }));
+    const { reports } = start(() => true, "shop");
+    await vi.waitFor(() => expect(reports).toHaveLength(1), { timeout: 15_000 });
+    expect(reports[0]?.message.length).toBeLessThan(1024);
+  });
+
   test("counts the pods that were not injected, and reports each once on the pod and its workload", async () => {
     const { reports, count, deployment } = start(() => true, "shop");
     api.put(PATH.pods("shop", "a"), pod("a", { annotations: asks }));
