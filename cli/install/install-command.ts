@@ -1,6 +1,8 @@
 /** `redis-ha install`: applies the manifests of this version and waits until all replicas are ready. */
+
 import { setTimeout as sleep } from "node:timers/promises";
-import { Command } from "commander";
+import { Command, InvalidArgumentError } from "commander";
+import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment, KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
 import { DEPLOYMENT, SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
@@ -9,12 +11,13 @@ import { onCluster, requireUsualPlace, type Target, type TargetFlags, withCluste
 import { colorsFor, print, progress } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { wholeNumber } from "../whole-number.ts";
-import { asYaml, manifests, pathOf } from "./manifests.ts";
+import { asYaml, CLUSTER_WIDE_BINDING, manifests, pathOf } from "./manifests.ts";
 import { untilNotGoing } from "./namespace.ts";
 
 interface Flags extends TargetFlags {
   image?: string;
   bootImage?: string;
+  onlyNamespaces?: string[];
   dryRun?: boolean;
   timeout: number;
 }
@@ -27,20 +30,37 @@ export function installCommand(): Command {
     .description("install redis-ha into the cluster, or bring it to this version")
     .option("--image <image>", "image of redis-ha in your registry")
     .option("--boot-image <image>", "image of the injected init container in your registry")
+    .option(
+      "--only-namespaces <names>",
+      "let redis-ha read Secrets only in these namespaces, such as a,b (default: all)",
+      namespaces,
+    )
     .option("--dry-run", "print the manifests: redis-ha install --dry-run | kubectl apply -f -")
     .option("--timeout <seconds>", "how long to wait until redis-ha is ready", wholeNumber, 120)
     .action((flags: Flags) =>
       runCommand(async () => {
         requireUsualPlace(flags);
-        const objects = manifests({ image: flags.image, bootImage: flags.bootImage });
+        const objects = manifests(flags);
         if (flags.dryRun === true) print(asYaml(objects).trimEnd());
-        else await onCluster(flags, async (target) => await install(target, objects, flags.timeout));
+        else await onCluster(flags, async (target) => await install(target, objects, flags));
         return EXIT.ok;
       }),
     );
 }
 
-async function install(target: Target, objects: readonly KubeObject[], timeoutS: number): Promise<void> {
+function namespaces(text: string): string[] {
+  const names = text.split(",");
+  if (!names.every((name) => /^[a-z0-9-]{1,63}$/.test(name)))
+    throw new InvalidArgumentError("give names of namespaces, separated by commas.");
+  if (names.includes(SYSTEM_NAMESPACE)) throw new InvalidArgumentError(`groups cannot run in ${SYSTEM_NAMESPACE}.`);
+  return names;
+}
+
+async function install(
+  target: Target,
+  objects: readonly KubeObject[],
+  { timeout: timeoutS, onlyNamespaces }: Flags,
+): Promise<void> {
   await untilNotGoing(target.kube, timeoutS * 1000);
   for (const object of objects) {
     await target.kube.request({
@@ -52,6 +72,11 @@ async function install(target: Target, objects: readonly KubeObject[], timeoutS:
     });
     print(`  ${object.kind} ${object.metadata?.name}`);
   }
+  if (onlyNamespaces === undefined) print("  redis-ha can read Secrets in all namespaces; --only-namespaces limits that");
+  else
+    await target.kube.remove(pathOf(CLUSTER_WIDE_BINDING)).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+    });
   await progress("waiting until redis-ha answers", untilReady(target, timeoutS * 1000));
   print([
     `${colorsFor().green("installed")}: redis-ha ${VERSION}; all replicas are ready`,

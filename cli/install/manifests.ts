@@ -8,7 +8,16 @@ export interface InstallWish {
   readonly image?: string | undefined;
   /** image of the injected init container */
   readonly bootImage?: string | undefined;
+  /** the namespaces in which the handlers may read Secrets and write; default: all */
+  readonly onlyNamespaces?: readonly string[] | undefined;
 }
+
+/** The binding that gives the handlers their rights on groups in all namespaces. */
+export const CLUSTER_WIDE_BINDING = {
+  apiVersion: "rbac.authorization.k8s.io/v1",
+  kind: "ClusterRoleBinding",
+  metadata: { name: "redis-ha-groups" },
+} as const;
 
 interface Container {
   name: string;
@@ -30,7 +39,14 @@ export function manifests(wish: InstallWish = {}): KubeObject[] {
     const boot = container.env?.find(({ name }) => name === BOOT_IMAGE_VARIABLE);
     if (boot !== undefined && wish.bootImage !== undefined) boot.value = wish.bootImage;
   }
-  return objects;
+  return objects.flatMap((object) => {
+    if (wish.onlyNamespaces === undefined || pathOf(object) !== pathOf(CLUSTER_WIDE_BINDING)) return [object];
+    return wish.onlyNamespaces.map((namespace) => ({
+      ...object,
+      kind: "RoleBinding",
+      metadata: { ...object.metadata, name: "redis-ha", namespace },
+    }));
+  });
 }
 
 export const asYaml = (objects: readonly KubeObject[]): string =>

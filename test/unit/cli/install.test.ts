@@ -93,3 +93,12 @@ describe("completion", () => {
     rmSync(folder, { recursive: true });
   });
 });
+
+test("with chosen namespaces, the rights on groups are bound only there", () => {
+  const bindings = manifests({ onlyNamespaces: ["shop", "blog"] }).filter(
+    (object) => Reflect.get(object, "roleRef")?.name === "redis-ha-groups",
+  );
+  expect(bindings.map(pathOf)).toEqual(
+    ["shop", "blog"].map((name) => `/apis/rbac.authorization.k8s.io/v1/namespaces/${name}/rolebindings/redis-ha`),
+  );
+});
