@@ -2,7 +2,8 @@
  * Checks which certificate each server of a group presents. Opens new connections for this, because an open connection
  * keeps the old certificate. Only reports; the pods load a renewed certificate by themselves (docker/boot/tls.sh).
  */
-import { type ConnectionOptions, connect, type TLSSocket } from "node:tls";
+
+import type { ConnectionOptions, TLSSocket } from "node:tls";
 import type { GroupCertificate } from "../../certs/group-certificate.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
@@ -10,6 +11,8 @@ import { SENTINEL_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CERTIFICATES } from "../../model/timing.ts";
 import { type Logger, logFault } from "../../report/log.ts";
+import { connectChargedTls, type Peer } from "../observe/charged-socket.ts";
+import type { CpuBudget } from "../observe/cpu-budget.ts";
 import type { GroupNotifier } from "./notifier.ts";
 
 /** How often to check: while a server presents another certificate than the Secret's, and otherwise. */
@@ -31,13 +34,15 @@ interface Known {
 export class ShownCertificates {
   readonly #notifier: GroupNotifier;
   readonly #log: Logger;
+  readonly #cpu: CpuBudget | undefined;
   #askedAt = 0;
   #asking = false;
   /** since when redis-ha waits until all servers present the Secret's certificate; undefined: it does not wait */
   #pendingSince: number | undefined;
   #stale = false;
 
-  constructor(notifier: GroupNotifier, log: Logger) {
+  constructor(notifier: GroupNotifier, log: Logger, cpu?: CpuBudget) {
+    this.#cpu = cpu;
     this.#notifier = notifier;
     this.#log = log;
   }
@@ -73,7 +78,7 @@ export class ShownCertificates {
       const secret = pod.settings.tlsSecret === undefined ? undefined : known(pod.settings.tlsSecret);
       return secret === undefined || pod.terminating ? [] : serversOf(pod).map((server) => ({ server, secret }));
     });
-    const shown = await Promise.all(checks.map(({ server, secret }) => shownBy(server, secret.options)));
+    const shown = await Promise.all(checks.map(({ server, secret }) => shownBy({ ...server, cpu: this.#cpu }, secret.options)));
     // A server that does not answer has another problem than its certificate.
     const others = checks.filter(
       ({ secret }, index) => shown[index] !== undefined && shown[index] !== secret.certificate.fingerprint,
@@ -119,15 +124,15 @@ function serversOf({ name, ip, port, hasRedis, hasSentinel, ended }: PodFact): S
  * The fingerprint of the certificate that a server presents; undefined: no answer. After a change of the CA the former
  * certificate is not trusted any more, but must be recognized.
  */
-function shownBy({ host, port }: Server, options: ConnectionOptions): Promise<string | undefined> {
+function shownBy(server: Peer, options: ConnectionOptions): Promise<string | undefined> {
   return new Promise((resolve) => {
     const end = (socket: TLSSocket, fingerprint?: string): void => {
       socket.destroy();
       resolve(fingerprint);
     };
-    const socket: TLSSocket = connect({ ...options, host, port, rejectUnauthorized: false }, () =>
-      end(socket, socket.getPeerX509Certificate()?.fingerprint256),
-    );
+    const socket = connectChargedTls(server, { ...options, rejectUnauthorized: false }, () => 0);
+    socket.once("secureConnect", () => end(socket, socket.getPeerX509Certificate()?.fingerprint256));
+    socket.once("close", () => end(socket));
     socket.on("error", () => end(socket));
     socket.setTimeout(ANSWER_MS, () => end(socket));
   });

@@ -1,4 +1,5 @@
 /** The interfaces between a group's loop, the watches and the admin port. */
+
 import type { Kube } from "../../kube/client.ts";
 import type { ObjectRef, Service } from "../../kube/types.ts";
 import type { GroupFacts, GroupId, PodFact, ServiceFact } from "../../model/facts.ts";
@@ -8,6 +9,7 @@ import type { Timeline } from "../../model/timeline.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
 import type { Reporter } from "../../report/report.ts";
+import type { CpuBudget } from "../observe/cpu-budget.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import type { BudgetFacts } from "../owned/disruption-budget.ts";
 import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
@@ -67,6 +69,8 @@ export interface GroupOptions {
   readonly log: Logger;
   /** the namespace of redis-ha */
   readonly handlersNamespace: string;
+  /** the CPU time of the group's namespace; default: the group shares no budget */
+  readonly cpu?: CpuBudget;
 }
 
 /** A group as its loop sees it, for the admin port. */

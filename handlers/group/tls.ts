@@ -3,6 +3,7 @@
  * renewed one. No round waits for these reads. Until a Secret is known, redis-ha does not connect to the pods that use
  * it, and only Sentinel can fail over.
  */
+
 import type { ConnectionOptions } from "node:tls";
 import { type GroupCertificate, inspectGroupCertificate } from "../../certs/group-certificate.ts";
 import { isNotFound } from "../../kube/error.ts";
@@ -14,6 +15,7 @@ import { masterNames } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CERTIFICATES } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
+import { CpuBudget } from "../observe/cpu-budget.ts";
 import { tlsOptions } from "../observe/tls-options.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { secretPeriodMs } from "./schedule.ts";
@@ -49,7 +51,7 @@ export class GroupTls {
   constructor(options: GroupOptions, notifier: GroupNotifier) {
     this.#options = options;
     this.#notifier = notifier;
-    this.#shown = new ShownCertificates(notifier, options.log);
+    this.#shown = new ShownCertificates(notifier, options.log, options.cpu);
   }
 
   /** How to connect to a server that uses the certificate of this Secret; undefined: not known yet. */
@@ -83,7 +85,7 @@ export class GroupTls {
   };
 
   async #read(name: string): Promise<void> {
-    const { kube, group, source } = this.#options;
+    const { kube, group, cpu = new CpuBudget() } = this.#options;
     const secret = await kube.get<Secret>(PATH.secrets(group.namespace, name)).catch((error: unknown) => {
       if (isNotFound(error)) return undefined;
       throw error;
@@ -97,7 +99,14 @@ export class GroupTls {
     const version = secret.metadata?.resourceVersion;
     if (version !== undefined && last?.version === version && steadyNow() - last.at < secretPeriodMs(this.#options.schedule))
       return;
+    // The next reading tries again.
+    if (cpu.waitMs() > 0) return;
     this.#inspected.set(name, { version, at: steadyNow() });
+    cpu.charge(() => this.#inspect(name, secret));
+  }
+
+  #inspect(name: string, secret: Secret): void {
+    const { group, source } = this.#options;
     const names = masterNames(group.namespace, source.masterServiceName());
     const { usable, authority: trusted, problems } = inspectGroupCertificate(secret.data ?? {}, names, Date.now());
     this.#report(name, problems);

@@ -2,14 +2,14 @@
  * The connection under an ioredis client. It passes on only complete, valid replies to commands that it has sent, and
  * closes at anything else. reply-reader.ts gives the reason.
  */
-import { connect, type Socket } from "node:net";
-import { type ConnectionOptions, connect as connectTls } from "node:tls";
+
+import type { Socket } from "node:net";
+import type { ConnectionOptions } from "node:tls";
 import { AbstractConnector, type Redis } from "ioredis";
+import { connectCharged, connectChargedTls, type Peer } from "./charged-socket.ts";
 import { InvalidReply, type Reply, ReplyReader } from "./reply-reader.ts";
 
-export interface Target {
-  readonly host: string;
-  readonly port: number;
+export interface Target extends Peer {
   /** absent: no TLS */
   readonly tls?: ConnectionOptions;
   /** the socket is destroyed if the server does not close its side within this time */
@@ -20,13 +20,6 @@ export interface Target {
 const SUBSCRIBED = Buffer.from("*3\r\n$10\r\npsubscribe\r\n$1\r\n*\r\n:1\r\n");
 const MESSAGE = Buffer.from("*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n");
 const ERROR = "-".charCodeAt(0);
-
-/**
- * All connections read into this memory: Node fills it and calls back before it reads from another connection. libuv
- * reads up to 32 times from one connection before it turns to the next (uv__read), so more memory would delay the
- * others.
- */
-const received = Buffer.allocUnsafeSlow(16 * 1024);
 
 /**
  * Limits the CPU time that the replies of one connection may cost, in µs (measured with ioredis 6.0.0). Above the limit
@@ -74,20 +67,19 @@ function costLimit(): (reply: Reply) => number {
   };
 }
 
-function open({ host, port, tls }: Target, client: () => Redis): Socket {
+function open(target: Target, client: () => Redis): Socket {
   const reader = new ReplyReader();
   const waitAfter = costLimit();
-  /** Returns false if the connection must not be read for now. */
-  const read = (count: number): boolean => {
+  const read = (bytes: Buffer): number => {
     let waitMs = 0;
     try {
-      for (const reply of reader.read(received.subarray(0, count))) {
+      for (const reply of reader.read(bytes)) {
         // After a refused password ioredis ends the connection and forgets its commands. Their replies may still
         // arrive.
         if (socket.destroyed || socket.writableEnded) break;
         const problem = problemOf(reply, client());
         if (problem !== undefined) throw new InvalidReply(problem);
-        // ioredis listens for this event. With `onread` the socket does not emit it.
+        // ioredis listens for this event. The socket does not emit it.
         socket.emit("data", reply.bytes);
         waitMs = waitAfter(reply);
       }
@@ -98,11 +90,9 @@ function open({ host, port, tls }: Target, client: () => Redis): Socket {
         error instanceof InvalidReply ? error : new InvalidReply(`a reply that redis-ha cannot read: ${String(error)}`),
       );
     }
-    if (waitMs > 0) setTimeout(() => socket.resume(), waitMs);
-    return waitMs === 0;
+    return waitMs;
   };
-  const options = { host, port, onread: { buffer: received, callback: read } };
-  const socket: Socket = tls === undefined ? connect(options) : connectTls({ ...tls, ...options });
+  const socket: Socket = target.tls === undefined ? connectCharged(target, read) : connectChargedTls(target, target.tls, read);
   socket.once("close", () => reader.clear());
   return socket;
 }

@@ -2,8 +2,10 @@
  * Creates the ioredis client for a Link: one connection, which is opened on request. The client does not retry, and
  * reports every error.
  */
+
 import type { ConnectionOptions } from "node:tls";
 import { Redis } from "ioredis";
+import type { Peer } from "./charged-socket.ts";
 import { checkedConnector } from "./checked-connection.ts";
 
 export interface UserCredential {
@@ -14,9 +16,7 @@ export interface UserCredential {
 /** A text alone is a password of the user `default`. */
 export type Credential = string | UserCredential;
 
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
+export interface Endpoint extends Peer {
   /**
    * the passwords that the server may accept, the most likely first; read for each attempt, since the password may
    * change. Empty or absent: none is sent
@@ -47,10 +47,10 @@ export const patience = ({ tls }: Endpoint, ms: number): number => (tls === unde
  * @param credential what to log in with; undefined: nothing is sent
  */
 export function newClient(endpoint: Endpoint, connectTimeoutMs: number, credential: Credential | undefined): Redis | undefined {
-  const { host, port, name } = endpoint;
+  const { host, port, cpu, name } = endpoint;
   const tls = endpoint.tls?.();
   if (endpoint.tls !== undefined && tls === undefined) return undefined;
-  const target = { host, port, disconnectMs: DISCONNECT_MS, ...(tls === undefined ? {} : { tls }) };
+  const target = { host, port, cpu, disconnectMs: DISCONNECT_MS, ...(tls === undefined ? {} : { tls }) };
   const client: Redis = new Redis({
     host,
     port,

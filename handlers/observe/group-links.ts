@@ -1,4 +1,5 @@
 /** All connections of one group. They follow its pods, and all are read together into facts. */
+
 import type { ConnectionOptions } from "node:tls";
 import { steadyNow } from "../../model/clock.ts";
 import type {
@@ -14,7 +15,8 @@ import type {
 import { sameAddress } from "../../model/members.ts";
 import { BOOT_REPORT_PARAMETER, SENTINEL_PORT, TLS_REPLICATION } from "../../model/names.ts";
 import { LinkError } from "./calls.ts";
-import type { Credential, UserCredential } from "./client.ts";
+import type { Credential, Endpoint, UserCredential } from "./client.ts";
+import { parseCharged } from "./cpu-budget.ts";
 import { Link } from "./link.ts";
 import { flatFields, redisFact, SAVING, sentinelFact } from "./replies.ts";
 import { listen, type SentinelEvent } from "./sentinel-events.ts";
@@ -45,31 +47,27 @@ interface Outsider {
 const ORPHAN_MS = 60_000;
 const CONFIG_NAMES = [BOOT_REPORT_PARAMETER, "min-replicas-to-write", "min-replicas-max-lag", ...SAVING];
 
+interface Options extends Pick<Endpoint, "cpu"> {
+  /** the name of the group in Sentinel, if its pods have no other name */
+  readonly masterName: string;
+  readonly wake: () => void;
+  readonly onEvent: (event: SentinelEvent) => void;
+  /** the TLS options for a server with the certificate of this Secret; undefined: not known yet */
+  readonly tls?: (secretName: string) => ConnectionOptions | undefined;
+}
+
 export class GroupLinks {
   readonly #members = new Map<string, Member>();
   readonly #outsiders = new Map<string, Outsider>();
-  readonly #defaultMasterName: string;
+  readonly #options: Options;
   #masterName: string;
-  readonly #wake: () => void;
-  readonly #onEvent: (event: SentinelEvent) => void;
-  readonly #tls: (secretName: string) => ConnectionOptions | undefined;
   #password: string | undefined;
   #passwords: readonly string[] = [];
   #own: readonly UserCredential[] = [];
 
-  constructor(options: {
-    /** the name of the group in Sentinel, if its pods have no other name */
-    masterName: string;
-    wake: () => void;
-    onEvent: (event: SentinelEvent) => void;
-    /** the TLS options for a server with the certificate of this Secret; undefined: not known yet */
-    tls?: (secretName: string) => ConnectionOptions | undefined;
-  }) {
-    this.#defaultMasterName = options.masterName;
+  constructor(options: Options) {
+    this.#options = options;
     this.#masterName = options.masterName;
-    this.#wake = options.wake;
-    this.#onEvent = options.onEvent;
-    this.#tls = options.tls ?? (() => undefined);
   }
 
   /**
@@ -90,7 +88,7 @@ export class GroupLinks {
     this.#passwords = password === undefined ? others : [password, ...others];
     // The webhook refuses another name for a running group. If pods differ all the same, the oldest one counts.
     const [oldest] = pods.filter(({ ended }) => !ended).sort((a, b) => a.createdAt - b.createdAt);
-    if (oldest !== undefined) this.#masterName = oldest.settings.masterName ?? this.#defaultMasterName;
+    if (oldest !== undefined) this.#masterName = oldest.settings.masterName ?? this.#options.masterName;
     const present = new Set(pods.map((pod) => pod.uid));
     for (const [uid, member] of this.#members) {
       if (present.has(uid)) continue;
@@ -144,13 +142,14 @@ export class GroupLinks {
         let outsider = this.#outsiders.get(pod.uid);
         if (outsider === undefined) {
           const { ip, port } = pod.address;
-          const link = new Link({ host: ip, port, passwords: this.#loginInClear, name: "redis-ha", onChange: this.#wake });
+          const { cpu, wake } = this.#options;
+          const link = new Link({ host: ip, port, cpu, passwords: this.#loginInClear, name: "redis-ha", onChange: wake });
           outsider = { address: pod.address, link, open: this.#password === undefined };
           this.#outsiders.set(pod.uid, outsider);
         }
         const { link } = outsider;
         const [info, config] = await link.all([["INFO"], ["CONFIG", "GET", "requirepass"]]);
-        const redis = info instanceof Error ? undefined : redisFact(info, []);
+        const redis = info instanceof Error ? undefined : parseCharged(this.#options.cpu, () => redisFact(info, []));
         outsider.open = flatFields(config).get("requirepass") === "";
         return { ...pod, redis: redis ?? { ...downFact(link), last: undefined }, open: outsider.open };
       }),
@@ -213,7 +212,7 @@ export class GroupLinks {
 
   #open(pod: PodFact, ip: string): Member {
     const { tlsSecret } = pod.settings;
-    const tls = tlsSecret === undefined ? {} : { tls: () => this.#tls(tlsSecret) };
+    const tls = tlsSecret === undefined ? {} : { tls: () => this.#options.tls?.(tlsSecret) };
     // Send no password to an ended pod: its address may already belong to a pod of another tenant. With TLS the
     // certificate is checked first.
     const passwords = (): readonly Credential[] => {
@@ -221,13 +220,13 @@ export class GroupLinks {
       if (ended && tlsSecret === undefined) return [];
       return settings.users === undefined ? this.#passwords : this.#own;
     };
-    const common = { host: ip, passwords, onChange: this.#wake, ...tls };
+    const common = { host: ip, passwords, cpu: this.#options.cpu, onChange: this.#options.wake, ...tls };
     return {
       pod,
       ip,
       redis: pod.hasRedis ? new Link({ ...common, port: pod.port, name: "redis-ha" }) : undefined,
       sentinel: pod.hasSentinel ? new Link({ ...common, port: SENTINEL_PORT, name: "redis-ha" }) : undefined,
-      events: pod.hasSentinel ? listen({ ...common, port: SENTINEL_PORT, onEvent: this.#onEvent }) : undefined,
+      events: pod.hasSentinel ? listen({ ...common, port: SENTINEL_PORT, onEvent: this.#options.onEvent }) : undefined,
       settings: new SettingsReader(),
       lastRedis: undefined,
       orphanSince: undefined,
@@ -249,7 +248,8 @@ export class GroupLinks {
       const isDue = member.settings.isDue(member.lastRedis);
       const [info, config, all] = await link.all([["INFO"], ["CONFIG", "GET", ...names], ...(isDue ? [ALL_SETTINGS] : [])]);
       // Use a complete answer only: CONFIG GET returns the boot report, which identifies the process.
-      const fact = info instanceof Error || config instanceof LinkError ? undefined : redisFact(info, config);
+      const incomplete = info instanceof Error || config instanceof LinkError;
+      const fact = incomplete ? undefined : parseCharged(link.options.cpu, () => redisFact(info, config));
       if (fact !== undefined) {
         if (isDue) member.settings.take(all, fact.runId);
         member.lastRedis = { ...fact, settings: member.settings.of(fact.runId) };
@@ -281,7 +281,8 @@ export class GroupLinks {
       // incomplete one would look like a sentinel without peers.
       const idle = master instanceof Error && /No such master/i.test(master.message);
       const read = (idle ? [myId, info] : replies).every((reply) => !(reply instanceof Error));
-      if (read) return sentinelFact(myId, info, master, sentinels, replicas, debug, current, name);
+      const parse = (): SentinelFact => sentinelFact(myId, info, master, sentinels, replicas, debug, current, name);
+      if (read) return parseCharged(link.options.cpu, parse);
     }
     return downFact(link);
   }

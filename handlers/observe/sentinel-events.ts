@@ -39,7 +39,9 @@ export function epochOf(event: SentinelEvent): number | undefined {
 export function listen({
   onEvent,
   ...options
-}: Pick<LinkOptions, "host" | "port" | "passwords" | "tls" | "onChange"> & { onEvent: (event: SentinelEvent) => void }): Link {
+}: Pick<LinkOptions, "host" | "port" | "cpu" | "passwords" | "tls" | "onChange"> & {
+  onEvent: (event: SentinelEvent) => void;
+}): Link {
   return new Link({
     ...options,
     name: "redis-ha-events",

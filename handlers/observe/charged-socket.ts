@@ -1,0 +1,84 @@
+/** A connection to a tenant's server. The CPU time for each byte that it receives counts against a budget. */
+import { connect, type Socket } from "node:net";
+import { Duplex } from "node:stream";
+import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
+import { CpuBudget } from "./cpu-budget.ts";
+
+export interface Peer {
+  readonly host: string;
+  readonly port: number;
+  /** the budget of the server's namespace; default: one for this connection alone */
+  readonly cpu?: CpuBudget | undefined;
+}
+
+/** Takes bytes, which are valid only during the call. Returns for how many ms the connection must not be read. */
+export type Receiver = (bytes: Buffer) => number;
+
+/**
+ * All connections read into this memory: Node fills it and calls back before it reads from another connection. libuv
+ * reads up to 32 times from one connection before it turns to the next, so more memory would delay the others.
+ */
+const received = Buffer.allocUnsafeSlow(16 * 1024);
+/** Many connections may wait for one budget, and each try costs CPU time too. */
+const SHORTEST_WAIT_MS = 50;
+
+/** Connects without TLS. The socket emits no `data`. */
+export function connectCharged({ host, port, cpu = new CpuBudget() }: Peer, receive: Receiver): Socket {
+  let held: Buffer | undefined;
+  let timer: NodeJS.Timeout | undefined;
+  /** Returns whether the connection may be read on. */
+  const take = (more: Buffer): boolean => {
+    const bytes = held === undefined ? more : Buffer.concat([held, more]);
+    // Wait before the work. Otherwise each of many connections could exceed the budget once.
+    const overMs = cpu.waitMs();
+    held = overMs > 0 ? Buffer.from(bytes) : undefined;
+    const waitMs = overMs > 0 ? Math.max(overMs, SHORTEST_WAIT_MS) : cpu.charge(() => receive(bytes));
+    if (waitMs === 0) return true;
+    clearTimeout(timer);
+    timer = setTimeout(() => (held === undefined || take(Buffer.alloc(0))) && socket.resume(), waitMs);
+    return false;
+  };
+  const socket = connect({ host, port, onread: { buffer: received, callback: (count) => take(received.subarray(0, count)) } });
+  cpu.connections += 1;
+  return socket.once("close", () => {
+    cpu.connections -= 1;
+    clearTimeout(timer);
+  });
+}
+
+/**
+ * Connects with TLS. The server chooses the certificates that OpenSSL checks. OpenSSL gets its bytes through a stream,
+ * because its work cannot be measured if it reads a socket itself.
+ */
+export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: Receiver): TLSSocket {
+  let waitMs = 0;
+  const tcp = connectCharged(peer, (bytes) => {
+    waitMs = 0;
+    // `push` could defer the work.
+    if (!socket.destroyed) encrypted.emit("data", bytes);
+    return waitMs;
+  });
+  const encrypted = new Duplex({
+    read: () => undefined,
+    write: (bytes: Buffer, _, done) => tcp.write(bytes, () => done()),
+    final: (done) => tcp.end(() => done()),
+  });
+  const socket: TLSSocket = connectTls({ ...tls, host: peer.host, socket: encrypted });
+  // Node ignores `onread` for TLS over a stream.
+  const push = socket.push.bind(socket);
+  socket.push = (bytes: Buffer | null) => {
+    if (bytes === null) return push(null);
+    waitMs = Math.max(waitMs, receive(bytes));
+    return true;
+  };
+  // Node leaves the socket open after an error of TLS, and ioredis listens for only one error.
+  socket.on("error", () => socket.destroy());
+  // Without `connecting`, ioredis would write the password before the server's certificate is checked.
+  Object.assign(socket, { connecting: true, setKeepAlive: tcp.setKeepAlive.bind(tcp) });
+  tcp.setNoDelay();
+  tcp.once("connect", () => Object.assign(socket, { connecting: false }).emit("connect"));
+  tcp.once("end", () => encrypted.push(null));
+  tcp.on("error", (error) => socket.destroy(error));
+  tcp.once("close", () => socket.destroy());
+  return socket.once("close", () => tcp.destroy());
+}

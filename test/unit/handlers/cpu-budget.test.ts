@@ -1,0 +1,88 @@
+/** The CPU time that the servers of a namespace may cost. The tests set both clocks. */
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { createServer } from "node:tls";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
+import { connectChargedTls } from "../../../handlers/observe/charged-socket.ts";
+import { CpuBudget } from "../../../handlers/observe/cpu-budget.ts";
+import { Link } from "../../../handlers/observe/link.ts";
+
+function newBudget() {
+  const time = { cpu: 0, now: 0 };
+  const exceeded = vi.fn();
+  const cpu = new CpuBudget(exceeded, { cpu: () => time.cpu, now: () => time.now });
+  const pass = (clock: keyof typeof time, ms: number): undefined => {
+    time[clock] += ms;
+  };
+  return { cpu, pass, exceeded };
+}
+
+async function tlsServer(greeting = "") {
+  const authority = await makeAuthority(3_600_000, Date.now());
+  const heard: unknown[] = [];
+  const server = createServer(await issueLeaf(authority, ["x"], 3_600_000, Date.now()), (socket) => {
+    socket.on("error", () => undefined).on("data", (bytes) => heard.push(bytes));
+    socket.write(greeting);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return { host: "127.0.0.1", port: (server.address() as AddressInfo).port, ca: authority.cert, heard };
+}
+
+test("waiting for a busy machine costs nothing", () => {
+  const { cpu, pass } = newBudget();
+  cpu.charge(() => pass("now", 60_000));
+  expect(cpu.waitMs()).toBe(0);
+});
+
+test("the connections of 1,000 groups may use a whole core", () => {
+  const { cpu, pass } = newBudget();
+  cpu.connections = 9000;
+  for (let step = 0; step < 100; step += 1) {
+    cpu.charge(() => pass("cpu", 100));
+    pass("now", 100);
+    expect(cpu.waitMs()).toBe(0);
+  }
+});
+
+test("after a costly handshake the connections of this namespace wait and lose no bytes, and others do not wait", async () => {
+  const { cpu, pass, exceeded } = newBudget();
+  const server = await tlsServer("hello");
+  const heard: string[] = [];
+  const open = (name: string, budget: CpuBudget, costMs = 0) => {
+    const tls = { ca: server.ca, checkServerIdentity: () => pass("cpu", costMs) };
+    const socket = connectChargedTls({ ...server, cpu: budget }, tls, (bytes) => {
+      heard.push(`${bytes} ${name}`);
+      return 0;
+    });
+    onTestFinished(() => void socket.destroy());
+    return socket;
+  };
+  await once(open("costly", cpu, 1010), "secureConnect");
+  expect(exceeded).toHaveBeenCalled();
+  open("same", cpu);
+  open("other", new CpuBudget());
+  await expect.poll(() => heard, { timeout: 30_000 }).toEqual(["hello other"]);
+  pass("now", 1000);
+  await expect.poll(() => heard.toSorted(), { timeout: 30_000 }).toEqual(["hello costly", "hello other", "hello same"]);
+});
+
+test("a server with a wrong certificate gets no password, and a closed link no longer counts", async () => {
+  const { cpu } = newBudget();
+  const server = await tlsServer();
+  const tls = { ca: server.ca, servername: "another" };
+  const link = new Link({ ...server, cpu, tls: () => tls, passwords: () => ["secret"], name: "test", onChange: vi.fn() });
+  await expect.poll(() => link.state, { timeout: 30_000 }).toBe("denied");
+  link.close();
+  await expect.poll(() => cpu.connections, { timeout: 30_000 }).toBe(0);
+  expect(server.heard).toEqual([]);
+});
+
+test("replies are checked also with TLS", async () => {
+  const server = await tlsServer("*1\r\n".repeat(10));
+  const tls = { ca: server.ca, servername: "x" };
+  const link = new Link({ ...server, tls: () => tls, name: "test", onChange: vi.fn() });
+  onTestFinished(() => link.close());
+  await expect.poll(() => link.invalidReply, { timeout: 30_000 }).toContain("nested too deeply");
+});
