@@ -59,6 +59,7 @@ export class Group {
     this.#memory = freshMemory(steadyNow());
     this.#links = new GroupLinks({
       masterName: masterName(options.group.namespace, options.group.cluster),
+      cpu: options.cpu,
       wake: () => this.wake(),
       onEvent: (event) => {
         this.#hints.add(event, this.#links.masterName);
@@ -180,9 +181,11 @@ export class Group {
     const { source, metrics } = this.#options;
     const pods = source.pods();
     const settings = source.settings();
-    if (!(await this.#prepared(pods, settings))) return;
+    if (!(await this.#prepared(pods, settings)) || this.#stopped) return;
     const { passwords, users } = this.#objects;
     await passwords.carryOut(this.#facts?.members ?? [], this.#links, this.#plan);
+    // A group that was stopped meanwhile must not open connections, or act on what it has read.
+    if (this.#stopped) return;
     this.#links.sync(pods, passwords.inUse, passwords.others, this.#objects.systemLogins);
     users.carryOut(pods, this.#links, this.#facts, this.#plan);
     const observed = performance.now();
@@ -190,8 +193,9 @@ export class Group {
     // other order, a patch with old facts could undo a newer route.
     const masterService = source.masterService(source.masterServiceName());
     const members = await this.#links.read(pods);
+    if (this.#stopped) return;
     const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts);
-    if (outsiders === undefined) return;
+    if (outsiders === undefined || this.#stopped) return;
     const facts = this.#gather(members, settings, outsiders, masterService);
     const decided = performance.now();
     const decision = decide(facts, this.#memory);

@@ -2,6 +2,7 @@
  * Finds the groups from their pods and runs one loop for each. The watches only start rounds; the loops read the
  * watches' data.
  */
+
 import type { Kube } from "../kube/client.ts";
 import { electLeader, type Leadership } from "../kube/lease.ts";
 import { PATH } from "../kube/paths.ts";
@@ -17,6 +18,7 @@ import type { Reporter } from "../report/report.ts";
 import { Schedule } from "./group/schedule.ts";
 import { Group, type GroupView } from "./group.ts";
 import { groupSource, podReader } from "./group-source.ts";
+import { NamespaceBudgets } from "./namespace-budgets.ts";
 import { watchAbandoned } from "./owned/abandoned-services.ts";
 import { groupSummary } from "./status/group-summary.ts";
 import { onCordon } from "./watch/cordons.ts";
@@ -26,6 +28,7 @@ import { indexes } from "./watch/indexes.ts";
 import { groupOf } from "./watch/pod-spec.ts";
 import { watchProxies } from "./watch/proxy-watch.ts";
 import { watchUninjected } from "./watch/uninjected.ts";
+import { usedOfBudget, usedOfPod, usedOfPolicy, usedOfService, usedOfSlice } from "./watch/used-fields.ts";
 import { WorkloadRefs } from "./watch/workloads.ts";
 
 export interface HandlersOptions {
@@ -88,11 +91,27 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
     return entry;
   };
 
+  const forget = (key: string, { group }: Entry): void => {
+    group.stop();
+    entries.delete(key);
+    forgetGroup(metrics, group.view().group);
+  };
+  const limits: NamespaceBudgets = new NamespaceBudgets({
+    reporter,
+    pods: () => pods.items().values(),
+    onIncomplete: (namespace) => {
+      for (const [key, entry] of entries) if (key.startsWith(`${namespace}/`)) forget(key, entry);
+    },
+    onComplete: () => pods.items().forEach(onPod),
+  });
+  const { memory } = limits;
+
   const restarted = (kind: string) => (cause: string) => metrics.watchRestarts.inc({ kind, cause });
-  const common = { kube, log, labelSelector: LABEL.cluster };
+  const common = { kube, log, memory, labelSelector: LABEL.cluster };
   const pods = watchObjects<Pod>({
     ...common,
     path: PATH.pods(inNamespace),
+    used: usedOfPod,
     labelSelector: LABEL.instance,
     onEvent: (_, pod) => onPod(pod),
     onSync: (all) => all.forEach(onPod),
@@ -101,6 +120,7 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   const services = watchObjects<Service>({
     ...common,
     path: PATH.services(inNamespace),
+    used: usedOfService,
     // The managed fields show which program changed a selector.
     keepManagedFields: true,
     onEvent: (_, service) => wakeOwner(service),
@@ -109,12 +129,14 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   const slices = watchObjects<EndpointSlice>({
     ...common,
     path: PATH.endpointSlices(inNamespace),
+    used: usedOfSlice,
     onEvent: (_, slice) => wakeOwner(slice)?.endpoints.changed(),
     onRestart: restarted("EndpointSlice"),
   });
   const proxies = watchProxies({
     kube,
     log,
+    memory,
     ...(inNamespace === undefined ? {} : { namespace: inNamespace }),
     onRestart: restarted("ProxyEndpointSlice"),
   });
@@ -123,7 +145,9 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   const budgets = watchObjects<PodDisruptionBudget>({
     kube,
     log,
+    memory,
     path: PATH.podDisruptionBudgets(inNamespace),
+    used: usedOfBudget,
     onRestart: restarted("PodDisruptionBudget"),
   });
   // Watch all policies, not only those of redis-ha: if a user's policy selects the same pods, the policy of redis-ha
@@ -131,7 +155,9 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   const policies = watchObjects<NetworkPolicy>({
     kube,
     log,
+    memory,
     path: PATH.networkPolicies(inNamespace),
+    used: usedOfPolicy,
     onRestart: restarted("NetworkPolicy"),
   });
   const nodes =
@@ -150,15 +176,16 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   function onPod(pod: Pod): void {
     const namespace = pod.metadata?.namespace;
     const cluster = groupOf(pod);
-    if (namespace === undefined || cluster === undefined) return;
+    if (namespace === undefined || cluster === undefined || !memory.isComplete(namespace)) return;
     const key = `${namespace}/${cluster}`;
     const entry = entries.get(key);
     entry?.group.wake();
     if (entry !== undefined) return;
     const group = { namespace, cluster };
     const source = groupSource(watches, group);
+    const cpu = limits.cpuOf(namespace);
     entries.set(key, {
-      group: new Group({ kube, group, source, schedule, reporter, metrics, log, handlersNamespace: options.namespace }),
+      group: new Group({ kube, group, source, schedule, reporter, metrics, log, cpu, handlersNamespace: options.namespace }),
       endpoints: source.endpoints,
     });
   }
@@ -191,7 +218,7 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
     reporter,
     log,
     leading,
-    services: () => services.items().values(),
+    services: () => [...services.items().values()].filter(({ metadata }) => memory.isComplete(metadata?.namespace ?? "")),
     pods: () => pods.items().values(),
   });
   options.onReady?.();
@@ -199,19 +226,20 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   const deletedGroups = new DeletedGroups(kube);
   const housekeeping = setInterval(() => {
     const states = new Map<string, number>();
+    const withGroups = new Set<string>();
     const podsOf = Map.groupBy([...pods.items().values()].filter(groupOf), keyOfLabels);
     const withService = new Set([...services.items().values()].map(keyOfLabels));
     for (const [key, entry] of entries) {
       const view = entry.group.view();
       if (deletedGroups.has(key, podsOf.get(key) ?? [], withService.has(key), steadyNow())) {
-        entry.group.stop();
-        entries.delete(key);
-        forgetGroup(metrics, view.group);
+        forget(key, entry);
         continue;
       }
+      withGroups.add(view.group.namespace);
       const { state } = groupSummary(view);
       if (state !== "unknown") states.set(state, (states.get(state) ?? 0) + 1);
     }
+    limits.review(withGroups);
     metrics.groups.reset();
     for (const [state, count] of states) metrics.groups.set({ state }, count);
   }, 5000);

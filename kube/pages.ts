@@ -3,9 +3,9 @@ import { KubeError, TOO_LARGE } from "./error.ts";
 import type { KubeList } from "./types.ts";
 
 /**
- * The longest page in characters, except for a page of one object. A parsed page takes several times as much memory.
+ * The longest page in characters, except for a page of one object. A parsed page takes up to 20 times as much memory.
  */
-const MOST = 4 * 1024 * 1024;
+const MOST = 2 * 1024 * 1024;
 
 /**
  * Reads a list page by page. A tenant can make each object a megabyte large, so the caller should keep little of a page

@@ -9,10 +9,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Logger, logFault } from "../report/log.ts";
 import { type Kube, type Query, queryString } from "./client.ts";
 import { isGone, KubeError } from "./error.ts";
+import type { MemoryBudget } from "./memory-budget.ts";
 import { pagesOf } from "./pages.ts";
-import { type Change, createStore } from "./store.ts";
+import { type Change, createStore, versionOf } from "./store.ts";
 import { trim } from "./trim.ts";
-import type { KubeList, KubeObject } from "./types.ts";
+import { type KubeList, type KubeObject, keyOf } from "./types.ts";
 
 export interface WatchOptions<T extends KubeObject> {
   kube: Kube;
@@ -37,6 +38,10 @@ export interface WatchOptions<T extends KubeObject> {
   identityOnly?: boolean;
   /** Keep metadata.managedFields of each object. Default false, since they can be half of an object's size. */
   keepManagedFields?: boolean;
+  /** Returns the parts of an object to keep. Default: all. */
+  used?: (object: T) => T;
+  /** An object without room in this budget is left out, or stays in its former version. Default: no limit. */
+  memory?: MemoryBudget | undefined;
   /** The longest silence of a stream. The server sends a bookmark about once a minute. Default 65 s. */
   silentMs?: number;
   /** How often to list again. Default 5 minutes, ± 10 %. */
@@ -80,6 +85,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
   let lastEventAt = 0;
   let changes = 0;
 
+  const account = options.memory?.account();
   const store = createStore<T>((type, object) => {
     changes += 1;
     guarded(() => options.onEvent?.(type, object));
@@ -97,8 +103,10 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
 
   async function list(whileStreaming: boolean): Promise<void> {
     const finish = whileStreaming ? store.beginMerge() : store.replace;
-    const answer = await pages();
+    const settle = account?.beginList();
+    const answer = await pages(whileStreaming);
     finish(answer);
+    settle?.(store.items);
     lastEventAt = performance.now();
     if (!whileStreaming) resourceVersion = answer.metadata?.resourceVersion;
     synced.resolve();
@@ -106,22 +114,33 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
   }
 
   /** Reads a list in pages, and trims each before it reads the next one. So a large list needs little memory. */
-  async function pages(): Promise<KubeList<T>> {
+  async function pages(whileStreaming: boolean): Promise<KubeList<T>> {
     const items: T[] = [];
     let metadata: KubeList<T>["metadata"];
     const form = slim ? { accept: METADATA.list } : {};
     const options = { query: selectors, timeoutMs: 10_000, signal: stopping.signal, ...form };
     for await (const page of pagesOf<T>(kube, path, PAGE, options)) {
-      page.items.forEach(keep);
-      items.push(...page.items);
+      // Empty the page, because it stays in memory until the next one is parsed.
+      items.push(...page.items.splice(0).flatMap((object) => keep(object, whileStreaming) ?? []));
       metadata = page.metadata;
     }
     return { items, ...(metadata === undefined ? {} : { metadata }) };
   }
 
-  function keep(object: T): void {
+  function reduce(whole: T): T {
+    const object = options.used?.(whole) ?? whole;
     if (slim) keepIdentity(object);
     else trim(object, { keepManagedFields: options.keepManagedFields === true });
+    return object;
+  }
+
+  /** The version of an object to store; undefined: none. Prefers the known one, so that a list makes no second copy. */
+  function keep(whole: T, newerWins = true): T | undefined {
+    const known = store.items.get(keyOf(whole));
+    if (known !== undefined && known.metadata?.resourceVersion === whole.metadata?.resourceVersion) return known;
+    if (known !== undefined && newerWins && versionOf(known) > versionOf(whole)) return known;
+    const object = reduce(whole);
+    return account?.admit(object) === false ? known : object;
   }
 
   function onLine(line: string): void {
@@ -139,8 +158,10 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       });
     }
     resourceVersion = object.metadata?.resourceVersion ?? resourceVersion;
-    keep(object);
-    if (type !== "BOOKMARK") store.apply(type as Change, object);
+    if (type === "BOOKMARK") return;
+    if (type === "DELETED") account?.release(keyOf(object));
+    const kept = type === "DELETED" ? reduce(object) : keep(object);
+    if (kept !== undefined) store.apply(type as Change, kept);
   }
 
   async function stream(): Promise<void> {
@@ -192,8 +213,8 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     },
     items: () => store.items,
     learn: (object) => {
-      keep(object);
-      store.learn(object);
+      const known = store.items.get(keyOf(object));
+      if (known !== undefined && known.metadata?.uid === object.metadata?.uid) store.learn(keep(object) ?? known);
     },
     synced: synced.promise,
     get changes() {

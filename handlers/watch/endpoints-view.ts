@@ -1,14 +1,19 @@
 /**
  * The addresses behind the master Service, from its EndpointSlices. Lets an action wait until the Service has moved.
  */
+
 import type { Kube } from "../../kube/client.ts";
+import { sizeOf } from "../../kube/memory-budget.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { EndpointSlice } from "../../kube/types.ts";
+import { usedOfSlice } from "./used-fields.ts";
 
 /** How long to wait for each answer of the API server. */
 const ASK_MS = 1500;
 const PAGE = 100;
+/** Reading stops after this much memory, in bytes: about 500 endpoints. A master Service has one. */
+const MOST_BYTES = 256 * 1024;
 
 /**
  * Reads the EndpointSlices of a Service from the API server, in case the watch is silent. Empty if there is no answer.
@@ -16,9 +21,15 @@ const PAGE = 100;
 export async function askSlices(kube: Kube, namespace: string, service: string): Promise<readonly EndpointSlice[]> {
   const query = { labelSelector: `kubernetes.io/service-name=${service}` };
   const slices: EndpointSlice[] = [];
+  let bytes = 0;
   try {
     const pages = pagesOf<EndpointSlice>(kube, PATH.endpointSlices(namespace), PAGE, { query, timeoutMs: ASK_MS });
-    for await (const { items } of pages) slices.push(...items);
+    for await (const { items } of pages)
+      for (const slice of items.map(usedOfSlice)) {
+        slices.push(slice);
+        bytes += sizeOf(slice);
+        if (bytes > MOST_BYTES) return slices;
+      }
     return slices;
   } catch {
     return [];

@@ -2,7 +2,9 @@
  * Follows the changes that make every kube-proxy of the cluster busy: those of EndpointSlices, except of headless
  * Services.
  */
+
 import type { Kube } from "../../kube/client.ts";
+import type { MemoryBudget } from "../../kube/memory-budget.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { EndpointSlice } from "../../kube/types.ts";
 import { watchObjects } from "../../kube/watch.ts";
@@ -25,6 +27,7 @@ const NOT_HEADLESS = "!service.kubernetes.io/headless";
 export function watchProxies(options: {
   kube: Kube;
   log: Logger;
+  memory?: MemoryBudget;
   namespace?: string;
   onRestart?: (cause: string) => void;
 }): ProxyWatch {
@@ -35,6 +38,7 @@ export function watchProxies(options: {
     log,
     path: PATH.endpointSlices(namespace),
     labelSelector: NOT_HEADLESS,
+    memory: options.memory,
     identityOnly: true,
     onEvent: () => {
       schedule = afterChange(schedule, performance.now());

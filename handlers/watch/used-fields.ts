@@ -1,0 +1,92 @@
+/** The fields of watched objects that the handlers read. Add a field here before you read it. Pure. */
+import type { EndpointSlice, NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kube/types.ts";
+import { ENV, LABEL, MANAGED_BY } from "../../model/names.ts";
+
+/** true: the whole value. The fields of a list apply to each of its elements. */
+type Fields<T> = true | (T extends readonly (infer E)[] ? Fields<E> : { readonly [K in keyof T]?: Fields<NonNullable<T[K]>> });
+
+function copy(value: unknown, fields: unknown): unknown {
+  if (typeof fields !== "object" || typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map((one) => copy(one, fields));
+  const kept: Record<string, unknown> = {};
+  for (const key in fields) {
+    const found: unknown = Reflect.get(value, key);
+    if (found !== undefined) kept[key] = copy(found, Reflect.get(fields, key));
+  }
+  return kept;
+}
+
+const pick = <T>(object: T, fields: Fields<NoInfer<T>>): T => copy(object, fields) as T;
+
+const METADATA = { name: true, namespace: true, uid: true, resourceVersion: true, labels: true } as const;
+const CONTAINER = {
+  name: true,
+  command: true,
+  env: true,
+  ports: { name: true, containerPort: true },
+  volumeMounts: { name: true },
+} as const;
+const STATE = { running: {}, terminated: { exitCode: true, message: true } } as const;
+const STATUS = { name: true, restartCount: true, state: STATE, lastState: STATE } as const;
+const POD: Fields<Pod> = {
+  metadata: {
+    ...METADATA,
+    annotations: true,
+    ownerReferences: true,
+    creationTimestamp: true,
+    deletionTimestamp: true,
+    deletionGracePeriodSeconds: true,
+  },
+  spec: {
+    nodeName: true,
+    terminationGracePeriodSeconds: true,
+    readinessGates: true,
+    containers: CONTAINER,
+    initContainers: CONTAINER,
+    volumes: { name: true, secret: { secretName: true }, persistentVolumeClaim: true },
+  },
+  status: {
+    phase: true,
+    podIP: true,
+    conditions: { type: true, status: true },
+    containerStatuses: STATUS,
+    initContainerStatuses: STATUS,
+  },
+};
+const VARIABLES: ReadonlySet<string> = new Set([ENV.cluster, ENV.chosenMasterName, ENV.password, ENV.systemPassword]);
+
+/** Keeps only the variables that pod-spec.ts reads, so the values of users do not stay in memory. */
+export function usedOfPod(whole: Pod): Pod {
+  const pod = pick(whole, POD);
+  for (const container of [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])])
+    if (container.env) container.env = container.env.filter(({ name }) => VARIABLES.has(name));
+  return pod;
+}
+
+/** Keeps of the managed fields only who wrote the selector. */
+export function usedOfService(service: Service): Service {
+  const { metadata } = service;
+  if (metadata?.managedFields === undefined) return service;
+  const fieldsV1: object = { "f:spec": { "f:selector": {} } };
+  const managedFields = pick(metadata.managedFields, { manager: true, time: true, fieldsV1 });
+  return { ...service, metadata: { ...metadata, managedFields } };
+}
+
+/** Keeps which pods are behind the Service. */
+export const usedOfSlice = (slice: EndpointSlice): EndpointSlice =>
+  pick(slice, { metadata: METADATA, endpoints: { addresses: true, conditions: { ready: true }, targetRef: { uid: true } } });
+
+/** Keeps the spec, and how many pods Kubernetes expects. */
+export const usedOfBudget = (budget: PodDisruptionBudget): PodDisruptionBudget =>
+  pick(budget, {
+    metadata: { ...METADATA, generation: true },
+    spec: true,
+    status: { observedGeneration: true, expectedPods: true },
+  });
+
+/** Keeps the rules only of a policy that redis-ha made. */
+export const usedOfPolicy = (policy: NetworkPolicy): NetworkPolicy =>
+  pick(policy, {
+    metadata: METADATA,
+    spec: policy.metadata?.labels?.[LABEL.managedBy] === MANAGED_BY ? true : { podSelector: true, policyTypes: true },
+  });
