@@ -139,6 +139,11 @@ ask_failover() {
   "$epoch $HA_POD_IP $HA_PORT "*) ;;
   *) return 0 ;;
   esac
+  # The handlers may have promoted this server meanwhile. The sentinels then name the same address as before.
+  case $(role_of "$HA_LOCAL" "$HA_PORT") in
+  slave*) ;;
+  *) return 0 ;;
+  esac
   reply=$(cli 2 "$sentinel" "$HA_SENTINEL_PORT" sentinel failover "$HA_NAME")
   log "asked the sentinel $sentinel for a failover of $HA_NAME, as this restarted pod was still named its master after $held s: ${reply:-no answer}"
 }

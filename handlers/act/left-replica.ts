@@ -10,9 +10,8 @@ import { redisFact } from "../observe/replies.ts";
 const CONNECT_MS = 2000;
 
 /**
- * Makes the server a master if it is a replica without a link to its master. Returns whether it did. If the server
- * waits for a copy, the source must be the group's last master, whose node is gone: another source may still send the
- * data.
+ * Makes the server a master if it follows the group's last master, or has lost another master. Returns whether it did.
+ * The link to the last master may still look up: after the loss of a node that lasts until `repl-timeout`, 60 s.
  * @param lastMaster the IP address of the group's last master
  * @param passwords those that the server may accept
  * @param leading false: another process of redis-ha decides, so nothing is changed
@@ -26,8 +25,8 @@ export async function promotePlainReplica(
   const link = await connected(ip, port, passwords);
   try {
     const redis = redisFact(await link.call(["INFO"]).catch(() => undefined), []);
-    if (redis?.role !== "replica" || redis.linkUp || !leading()) return false;
-    if (redis.syncing && redis.master?.ip !== lastMaster) return false;
+    if (redis?.role !== "replica" || !leading()) return false;
+    if ((redis.linkUp || redis.syncing) && redis.master?.ip !== lastMaster) return false;
     await link.call(["REPLICAOF", "NO", "ONE"]);
     return true;
   } finally {

@@ -47,19 +47,28 @@ export class Partitions {
    * Like `troublesOn`, for hosts that are cut off from the others. A master there takes writes only if it still has
    * enough replicas for min-replicas-to-write. Even then the other side can elect a master, if the sentinels have their
    * own pods or a new pod started on these hosts during the partition (ADR 0069).
+   * @param reached the hosts that these hosts can still reach
    */
-  severed(hosts: readonly Host[]): () => void {
+  severed(hosts: readonly Host[], reached = hosts): () => void {
     const { ledger, shape } = this.#group;
     const here = new Set(hosts);
     // The rule of ADR 0069, written a second time: a check that uses the product's own function cannot find an error in
     // that function.
     const minReplicas = Math.floor((shape.replicas - 1) / 2);
-    const writesOn = (): boolean => this.#group.pods.filter(({ host }) => here.has(host)).length > minReplicas;
+    const writesOn = (): boolean => this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
     return ledger.troubleOn(here, () => (writesOn() ? "parted" : "cut off"));
   }
 
+  /** The nodes of the handlers can hold pods too. A host that loses most sentinels with them counts as cut off. */
+  #partlySevered(host: Host, others: readonly Host[]): () => void {
+    const { sentinelPods, nodes } = this.#group;
+    const reached = nodes.filter((node) => node === host || !others.includes(node));
+    const lost = sentinelPods.filter((pod) => !reached.includes(pod.host));
+    return lost.length * 2 > this.#group.sentinels ? this.severed([host], reached) : () => undefined;
+  }
+
   cutOff(host: Host, others: readonly Host[], way: Way, ms: number, from: Others): void {
-    const end = from === "handlers" || from === "api" ? () => undefined : this.severed([host]);
+    const end = from === "handlers" || from === "api" ? this.#partlySevered(host, others) : this.severed([host]);
     const pairs = others
       .filter((other) => other !== host)
       .flatMap((other): Pair[] => [

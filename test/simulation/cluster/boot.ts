@@ -159,6 +159,7 @@ export class Watcher {
     if (await this.#failoverIsOn()) return;
     const [word] = await askSentinels(pod, [sentinel]);
     if (word === undefined || word.epoch !== this.#best.epoch || word.ip !== pod.ip) return;
+    if ((await roleOf(pod, pod.ip))[0] !== "slave") return;
     const reply = await call(pod, sentinel, SENTINEL_PORT, [["SENTINEL", "FAILOVER", pod.group]], 2000);
     pod.log(`asked the sentinel ${sentinel} for a failover: ${String(reply?.[0] ?? "no answer")}`);
   }
