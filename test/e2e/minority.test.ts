@@ -1,0 +1,57 @@
+/** A node with the master and one replica of five pods is cut off (ADR 0069; the simulator found it with seed 750268). */
+import { expect, inject } from "vitest";
+import { ANNOTATION, REDIS_PORT } from "../../model/names.ts";
+import { heal, nodeExec, nodeNames, partition } from "../cluster/cluster.ts";
+import { WHOLE_MS } from "./lib/group.ts";
+import { test } from "./lib/scenario.ts";
+import { waitUntil } from "./lib/wait.ts";
+
+const FIVE = { replicas: 4, sentinels: 5 };
+
+function deploymentOn(nodeName: string, replicas: number): { yaml: string } {
+  const labels = { app: nodeName };
+  const annotations = { [ANNOTATION.cluster]: "cache" };
+  const containers = [{ name: "redis", image: "docker.io/library/redis:7", imagePullPolicy: "IfNotPresent" }];
+  const template = { metadata: { labels, annotations }, spec: { nodeName, containers } };
+  const spec = { replicas, selector: { matchLabels: labels }, template };
+  return { yaml: JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: nodeName }, spec }) };
+}
+
+/** The reply to a write from the network of a node. The client pod cannot be asked while its node is cut off. */
+async function writeFrom(node: string, ip: string, password: string): Promise<string> {
+  const script = `exec 3<>/dev/tcp/${ip}/${REDIS_PORT}; printf 'AUTH ${password}\\nSET side ${node}\\n' >&3; sed -n '2{p;q}' <&3`;
+  return (await nodeExec(node, ["bash", "-c", script], { name: inject("cluster"), timeoutMs: 5000 })).stdout.trim();
+}
+
+test("two of five pods are cut off: their master refuses writes, and the other three go on", { timeout: 300_000 }, async ({
+  space,
+}) => {
+  const cluster = { name: inject("cluster") };
+  const [small = "", large = ""] = nodeNames(cluster);
+  const group = space.group();
+  await space.apply(deploymentOn(small, 2));
+  await waitUntil("a first master", WHOLE_MS, async () => await group.master());
+  await space.apply(deploymentOn(large, 3));
+  await waitUntil("a group of five", WHOLE_MS, async () => await group.whole(FIVE));
+  const password = await group.password();
+  const old = await group.master();
+  expect(old.pod.spec?.nodeName).toBe(small);
+  await waitUntil("the master to need two replicas", WHOLE_MS, async () => {
+    expect(await space.client.command(await group.at(old.ip), "CONFIG", "GET", "min-replicas-to-write")).toContain("2");
+  });
+  const others = (await group.pods()).flatMap(({ spec, status }) => (spec?.nodeName === large ? (status?.podIP ?? []) : []));
+
+  await partition(small, cluster);
+  try {
+    await waitUntil("a master among the three", WHOLE_MS, async () => {
+      expect(await Promise.all(others.map((ip) => writeFrom(large, ip, password)))).toContain("+OK");
+    });
+    await waitUntil("the old master to refuse writes", 5000, async () => {
+      expect(await writeFrom(small, old.ip, password)).toMatch(/^-NOREPLICAS/);
+    });
+  } finally {
+    await heal(small, cluster);
+  }
+  await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(FIVE));
+  expect(await space.client.command(await group.at(old.ip), "GET", "side")).toBe(large);
+});
