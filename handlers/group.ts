@@ -47,8 +47,9 @@ export class Group {
   #facts: GroupFacts | undefined;
   #plan: Plan | undefined;
   #wanted = true;
-  /** a routine round waits for its turn, and when the last such wait ended */
+  /** a routine round waits for its turn */
   #isQueued = false;
+  /** when the last such wait ended */
   #waitedUntil = 0;
   #running = false;
   #stopped = false;
@@ -151,7 +152,7 @@ export class Group {
     if (!this.#stopped) this.#planNextRound();
   }
 
-  /** A round for a certain time, or for a group that has lost its master, does not wait for other groups. */
+  /** A round that is due at a fixed time, or of a group without its master, does not wait for other groups. */
   #planNextRound(): void {
     const pauseMs = this.#pauseMs();
     const isUrgent = pauseMs < ROUTINE.roundMs || this.#plan?.state === "masterless";

@@ -23,7 +23,7 @@ export function unusable(value: string, options: Options): Notice | undefined {
   const refused = (message: string): Notice => ({ reason: REASON.PasswordNotChanged, message });
   if (value === "")
     return refused(
-      `Secret ${name} has no password under the key ${key}, or too long a one. ${stays}, but new pods do not work. Store a password under this key`,
+      `Secret ${name} has no password under the key ${key}, or the password is too long. ${stays}, but new pods do not work. Store a password under this key`,
     );
   if (!CONTROL.test(value)) return undefined;
   return refused(

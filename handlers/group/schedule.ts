@@ -1,6 +1,6 @@
 /**
  * Limits the routine work of all groups of one process, so that its cost does not grow with their number (ADR 0080).
- * A round that an event starts never waits here.
+ * The first round of a group waits here too. After that, events of the group start their rounds at once.
  */
 import { steadyNow } from "../../model/clock.ts";
 import { ROUTINE } from "../../model/timing.ts";

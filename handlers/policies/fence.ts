@@ -3,7 +3,7 @@
  * its clients.
  */
 import type { MemberFact } from "../../model/facts.ts";
-import { nameOf, quorumReached, redisUp, sameAddress, sentinelElecting } from "../../model/members.ts";
+import { addressOf, nameOf, quorumReached, redisUp, sameAddress, sentinelElecting } from "../../model/members.ts";
 import { REASON } from "../../model/reasons.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 
@@ -14,16 +14,12 @@ import { NOTHING, type Policy, type Step } from "./policy.ts";
  */
 export const fence: Policy = ({ facts, found }): Step => {
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
-  const second = redisUp(facts).filter(({ member, redis }) => redis.role === "master" && member !== found.member);
-  if (second.length === 0) return NOTHING;
-  if (!quorumReached(facts)) return { actions: [], state: "degraded", stop: true };
-  if (sentinelElecting(facts) || facts.hint !== undefined) {
-    const hinted = second.some(
-      ({ redis, member }) =>
-        redis.role === "master" && sameAddress(facts.hint?.address, { ip: member.pod.ip ?? "", port: member.pod.port }),
-    );
-    if (hinted || sentinelElecting(facts)) return { actions: [], state: "degraded", stop: true };
-  }
+  const others = redisUp(facts).filter(({ member, redis }) => redis.role === "master" && member !== found.member);
+  if (others.length === 0) return NOTHING;
+  const isElecting = sentinelElecting(facts) || others.some(({ member }) => sameAddress(facts.hint?.address, addressOf(member)));
+  // A promotion begins a new history. So a server with the history before the confirmed master's is the former master.
+  const second = isElecting ? others.filter(({ redis }) => redis.replid === found.redis.replid2) : others;
+  if (!quorumReached(facts) || second.length === 0) return { actions: [], state: "degraded", stop: true };
   const message = (member: MemberFact): string =>
     `${nameOf(member)} is a master too, although ${nameOf(found.member)} is the master of epoch ${found.epoch}. redis-ha demotes ${member.pod.name} and disconnects its clients`;
   return {

@@ -1,6 +1,6 @@
 /** Finds which of several restarted servers has the freshest data (ADR 0013). Pure. */
 import type { GroupFacts, MasterRecord } from "../../model/facts.ts";
-import { monitoring, type RedisMember } from "../../model/members.ts";
+import { monitoring, type RedisMember, redisUp } from "../../model/members.ts";
 
 /** Whether this is the last confirmed master's pod, or has its volume. */
 export function isLastMaster({ member }: RedisMember, record: MasterRecord): boolean {
@@ -13,8 +13,11 @@ export function isLastMaster({ member }: RedisMember, record: MasterRecord): boo
  */
 export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterRecord {
   const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
-  const { volume: _, ...rest } = record;
-  return isReplaced ? { ...rest, uid: "" } : record;
+  if (!isReplaced) return record;
+  const { volume: _, replid = "", ...rest } = record;
+  // A snapshot of the later master does not name the recorded history. Only a server that never restarted does.
+  const isContinued = redisUp(facts).some(({ redis }) => redis.replid2 === replid);
+  return { ...rest, uid: "", replid: isContinued ? replid : "" };
 }
 
 /** When a data file was last modified before the server started, in ms since 1970. 0: there was no file. */

@@ -104,3 +104,11 @@ a process that still runs after the end of its pod is fenced:
       sentinels: { a: a 7, b: a 7, d: a 7 }
       service: { selects: a, record: a epoch 7 }
       plan: [fence c below a]
+
+the former master is fenced while Sentinel still moves the replicas:
+  about: that takes seconds, in which the former master took writes that were lost (found by simulation, seed 2304979)
+  rounds:
+    - redis: { a: master 1500, b: master 1000 replid=history-2 replid2=history-1, c: replica a 1000 }
+      sentinels: { a: a 7, b: b 8, c: b 8 electing }
+      service: { selects: b, record: b epoch 8 replid=history-2 }
+      plan: [fence a below b]

@@ -517,3 +517,12 @@ the recorded master has no preference if Sentinel replaced it before the outage:
       redis: { e: replica none 1 keys=90 replid=history-5 aof=-30s }
       plan: ["promote e for recovery after none: votes 0 epoch 9 others d f told d e f"]
       because: [newest data files]
+
+the recorded history has no preference either if Sentinel replaced that master:
+  about: the snapshot of the later master has a history that the record does not know
+  rounds:
+    - redis: { d: replica none 100 replid=history-1 rdb=-600s, e: replica none 900 replid=history-2 rdb=-30s }
+      pods: { d: volume=data-0, e: volume=data-1 }
+      sentinels: { d: a 7, e: b 8 }
+      service: { selects: a, record: a epoch 7 volume=data-0 replid=history-1 }
+      plan: ["promote e for recovery after none: votes 0 epoch 9 others d told d e"]

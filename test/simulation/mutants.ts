@@ -50,7 +50,7 @@ export const MUTANTS: readonly Mutant[] = [
         'return { end: "replica" };',
       ),
       // Without this second change `fence` would hide the mutant: it demotes a second master in the next round.
-      change("handlers/policies/fence.ts", "if (second.length === 0) return NOTHING;", "if (second.length >= 0) return NOTHING;"),
+      change("handlers/policies/fence.ts", "if (others.length === 0) return NOTHING;", "if (others.length >= 0) return NOTHING;"),
     ],
   },
   {
@@ -109,7 +109,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: "a second master is ignored",
     law: "a second master is demoted",
     changes: [
-      change("handlers/policies/fence.ts", "if (second.length === 0) return NOTHING;", "if (second.length >= 0) return NOTHING;"),
+      change("handlers/policies/fence.ts", "if (others.length === 0) return NOTHING;", "if (others.length >= 0) return NOTHING;"),
     ],
   },
   {

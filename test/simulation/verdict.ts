@@ -151,10 +151,8 @@ export class Ledger {
    * write, for example because the outage interrupted its election.
    */
   #lastMastersDisk(promotion: RecordedPromotion, at: number): boolean {
-    const tookWrites = (one: RecordedPromotion): boolean =>
-      [...this.#accepted.values()].some((write) => write.server === one.by && write.at >= one.at);
     const earlier = this.#promotions.slice(0, this.#promotions.indexOf(promotion));
-    const last = earlier.findLast((one) => one.by.disk === promotion.by.disk || tookWrites(one))?.by;
+    const last = earlier.findLast((one) => one.by.disk === promotion.by.disk || this.#firstWrite(one) !== undefined)?.by;
     return promotion.by.disk === last?.disk && promotion.by.disk.kind === "aof" && (this.#startedAt.get(promotion.by) ?? 0) > at;
   }
 
@@ -251,6 +249,19 @@ export class Ledger {
     return { lost, wrong };
   }
 
+  /**
+   * When this promotion replaced `server`. If `server` was promoted later, the promotion had been given up. It then
+   * counts from its first write.
+   */
+  #replacedAt(server: RedisServer, promotion: RecordedPromotion): number {
+    const isGivenUp = this.#promotions.some((one) => one.by === server && one.at > promotion.at);
+    return (isGivenUp ? this.#firstWrite(promotion)?.at : undefined) ?? promotion.at;
+  }
+
+  #firstWrite({ by, at }: RecordedPromotion): AcceptedWrite | undefined {
+    return [...this.#accepted.values()].find((write) => write.server === by && write.at >= at);
+  }
+
   #whyWrong(accepted: AcceptedWrite, line: ReadonlySet<Entry>): string | undefined {
     const { server, entry, at } = accepted;
     // The promotion that discarded this write: the first in the final history after the last entry that both histories
@@ -261,7 +272,7 @@ export class Ledger {
     while (common !== undefined && !line.has(common)) common = common.before;
     const promotion = this.#promotions.find((one) => line.has(one.entry) && !own.has(one.entry) && has(one.entry, common));
     if (promotion !== undefined && this.#isFalselyElected(promotion)) return undefined;
-    const until = promotion?.at ?? Number.POSITIVE_INFINITY;
+    const until = promotion === undefined ? Number.POSITIVE_INFINITY : this.#replacedAt(server, promotion);
     const trouble = (this.#troubles.get(server) ?? []).find((one) => this.#excuses(one, accepted, until));
     if (trouble === undefined) {
       const by =

@@ -77,7 +77,7 @@ async function goodReplicas(pod: Pod, maxLagS: number): Promise<string[]> {
 async function eligibleReplicas(pod: Pod, sentinel: string): Promise<string[]> {
   const eligible = new Set(await goodReplicas(pod, 6));
   for (const { ip, flags } of await replicasOf(pod, sentinel)) {
-    if (!/s_down|disconnected/.test(flags) && Number(await infoValue(pod, ip, "slave_priority")) > 0) eligible.add(ip);
+    if (!/s_down|disconnected/.test(flags) && (await infoValue(pod, ip, "slave_priority")) !== "0") eligible.add(ip);
   }
   return [...eligible];
 }
