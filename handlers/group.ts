@@ -51,6 +51,8 @@ export class Group {
   #isQueued = false;
   /** when the last such wait ended */
   #waitedUntil = 0;
+  /** an event has come while the group was calm: its master may have failed */
+  #isDisturbed = false;
   #running = false;
   #stopped = false;
   #timer: NodeJS.Timeout | undefined;
@@ -84,6 +86,7 @@ export class Group {
   /** Starts a round soon, because something may have changed. Cheap: many calls lead to one round. */
   wake(): void {
     if (this.#activeAt === undefined) return;
+    this.#isDisturbed ||= this.#isCalm;
     this.#activeAt = steadyNow();
     this.#start();
   }
@@ -136,7 +139,10 @@ export class Group {
     while (this.#wanted && !this.#stopped) {
       const wait = this.#pace.next(steadyNow());
       if (wait > 0) await sleep(wait);
+      const batch = this.#schedule.batches.enter(this.#isDisturbed || this.#plan?.state === "masterless");
+      if (batch !== undefined) await batch;
       if (this.#stopped) break;
+      this.#isDisturbed = false;
       this.#wanted = false;
       try {
         await this.#round();

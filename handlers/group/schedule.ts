@@ -4,6 +4,7 @@
  */
 import { steadyNow } from "../../model/clock.ts";
 import { ROUTINE } from "../../model/timing.ts";
+import { Batches } from "./batches.ts";
 import { Pace } from "./pace.ts";
 
 type Start = () => void;
@@ -39,6 +40,8 @@ class Queue {
 }
 
 export class Schedule {
+  /** for all rounds, also those after an event */
+  readonly batches = new Batches();
   readonly #queues = { calm: new Queue(ROUTINE.everyMs.calm), unsettled: new Queue(ROUTINE.everyMs.unsettled) };
 
   /** Calls `start` when its turn has come. With few groups that is at once. */

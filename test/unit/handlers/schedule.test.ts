@@ -49,3 +49,17 @@ test("a cordon and its end start rounds, but a status report of a node does not"
   });
   expect(calls).toEqual([0, 1, 1, 2]);
 });
+
+test("of many rounds only a few start together, and an urgent round overtakes those that wait", async () => {
+  const { batches } = new Schedule();
+  const started: string[] = [];
+  const names = [...Array.from({ length: 100 }, () => "other"), "urgent"];
+  const all = names.map(async (name) => {
+    await batches.enter(name === "urgent");
+    started.push(name);
+  });
+  await all[0];
+  expect(started).toHaveLength(4);
+  await vi.runAllTimersAsync();
+  expect([started.length, started.indexOf("urgent")]).toEqual([101, 4]);
+});
