@@ -68,10 +68,11 @@ export default defineConfig({
         },
       },
       {
-        // Run it with `npm run test:release`. It is not part of `npm test`: it builds two whole releases.
+        // Run it with `npm run test:release`. It is not part of `npm test`: it builds several whole releases.
         test: {
           name: "release",
           include: ["test/release/**/*.test.ts"],
+          fileParallelism: false,
           testTimeout: 900_000,
           hookTimeout: 900_000,
         },

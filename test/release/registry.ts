@@ -1,4 +1,4 @@
-/** A real registry on loopback, with a password: Debian's package of the distribution project. */
+/** A real registry on loopback: Debian's package of the distribution project. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
@@ -16,19 +16,28 @@ export interface Registry {
   stop(): Promise<void>;
 }
 
+export interface RegistryOptions {
+  /** without a password */
+  readonly open?: boolean;
+  /** commands that run a program in another network namespace; each gets a server with the same files and port */
+  readonly alsoIn?: readonly (readonly string[])[];
+}
+
 /** Starts a registry with its files in `folder`, and waits until it answers. */
-export async function startRegistry(folder: string): Promise<Registry> {
+export async function startRegistry(folder: string, { open = false, alsoIn = [] }: RegistryOptions = {}): Promise<Registry> {
   await installPackage("docker-registry", "/usr/bin/docker-registry");
   const host = `127.0.0.1:${await freePort()}`;
   const [users, config] = [join(folder, "htpasswd"), join(folder, "registry.json")];
   const storage = { filesystem: { rootdirectory: join(folder, "registry") } };
-  const auth = { htpasswd: { realm: "test", path: users } };
+  const auth = open ? undefined : { htpasswd: { realm: "test", path: users } };
   writeFileSync(users, `${USER}:${PASSWORD_BCRYPT}\n`);
   writeFileSync(config, JSON.stringify({ version: "0.1", storage, auth, http: { addr: host } }));
-  const server = spawn("docker-registry", ["serve", config], { stdio: "ignore" });
-  const ended = once(server, "exit");
+  const servers = [[], ...alsoIn].map((before) =>
+    spawn("env", [...before, "docker-registry", "serve", config], { stdio: "ignore" }),
+  );
+  const ended = Promise.all(servers.map((server) => once(server, "exit")));
   const stop = async (): Promise<void> => {
-    server.kill();
+    for (const server of servers) server.kill();
     await ended;
   };
   try {
