@@ -4,7 +4,7 @@
  * between, the votes expire. If a server was promoted and no sentinel names it yet, `failover` does the rest.
  */
 import type { Address, MemberFact } from "../../model/facts.ts";
-import { nameAt } from "../../model/members.ts";
+import { memberAt, nameAt, ownRedis } from "../../model/members.ts";
 import type { PromoteAction } from "../../model/plan.ts";
 import { CONNECTION, FAILOVER } from "../../model/timing.ts";
 import { redisFact } from "../observe/replies.ts";
@@ -41,6 +41,7 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
     action.since,
   );
   if (action.since !== undefined) watch.mark("detected");
+  const startedAt = performance.now();
   let epoch = action.epoch;
   if (action.votes > 0) {
     const election = await winVotes(context, action.sentinels, action.votes, epoch);
@@ -58,6 +59,8 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
   // If the candidates took long to answer, check again for another election.
   if (rival || (performance.now() - askedAt > CONNECTION.answerMs && (await rivals())))
     return refused("redis-ha promotes no replica, because a sentinel was elected and promotes a replica itself");
+  if (performance.now() - startedAt > CONNECTION.answerMs && (await isMasterBack(context, action)))
+    return refused("redis-ha promotes no replica, because the master answers again");
   // Check this in spite of the votes: some promotions need no votes, and a newer leader may have won newer votes.
   if (!context.leading()) return refused(NOT_LEADING);
   if (chosen === undefined) return failed("no replica that can be promoted answers");
@@ -89,6 +92,20 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
   if (action.votes === 0 && !byMonitor(context, action)) await announceRecoveredMaster(context, action, master, epoch);
   return finish(context, action, { member: chosen, history: await history, master, epoch, watch, following, others });
 }
+
+/**
+ * Whether the silent master of a failover answers as a master again. Its new writes would be lost. A promotion that has
+ * begun is completed all the same.
+ */
+async function isMasterBack(context: ActContext, { cause, old, candidates }: PromoteAction): Promise<boolean> {
+  const hasBegun = candidates.some((member) => ownRedis(member)?.role === "master");
+  if (cause !== "failover" || old === undefined || hasBegun) return false;
+  // A server that answered before is not the master, but another process at its address.
+  const link = memberAt(context.facts, old)?.redis?.state === "up" ? undefined : context.links.redisLinkAt(old);
+  return link?.state === "up" && isMasterRole(await link.call(["ROLE"]).catch(() => undefined));
+}
+
+const isMasterRole = (reply: unknown): boolean => Array.isArray(reply) && String(reply[0]) === "master";
 
 /**
  * Whether to announce the master by REMOVE and MONITOR, not by a hello: `promotion: sentinel` forbids the hello, or the
@@ -173,8 +190,7 @@ export async function makeMaster({ name, link }: Server): Promise<string | undef
   const answers = await link.all([["REPLICAOF", "NO", "ONE"], ["ROLE"]]);
   const error = answers.find((answer) => answer instanceof Error);
   if (error !== undefined) return `${name}: ${messageOf(error)}`;
-  const role = answers[1];
-  return Array.isArray(role) && String(role[0]) === "master" ? undefined : `${name} did not become master`;
+  return isMasterRole(answers[1]) ? undefined : `${name} did not become master`;
 }
 
 /** The replicas that are to follow the new master. */

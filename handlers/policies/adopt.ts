@@ -115,12 +115,13 @@ export function hasOwnData({ outsiders }: Pick<GroupFacts, "outsiders">, redis: 
  * adoption or a release was interrupted): the oldest replica with data and no link to its master. A syncing replica
  * still has its data, but counts only if its master is a pod of the group, which may have restarted empty.
  */
-function predecessor({ outsiders, members }: GroupFacts): OutsiderFact | undefined {
+function predecessor({ outsiders, members, masterService }: GroupFacts): OutsiderFact | undefined {
   const masters = outsiders.filter(({ redis }) => redis.state !== "up" || redis.role === "master");
   const ofGroup = ({ master }: RedisUp): boolean => members.some((member) => sameAddress(master, addressOf(member)));
-  const replicas = outsiders.filter(
-    ({ redis }) => redis.state === "up" && redis.keys > 0 && !redis.linkUp && (!redis.syncing || ofGroup(redis)),
-  );
+  // After the loss of the last master's node, the link to that master looks up until `repl-timeout`.
+  const hasLostMaster = (redis: RedisUp): boolean =>
+    redis.master?.ip === masterService?.record?.ip || (!redis.linkUp && (!redis.syncing || ofGroup(redis)));
+  const replicas = outsiders.filter(({ redis }) => redis.state === "up" && redis.keys > 0 && hasLostMaster(redis));
   return [...(masters.length > 0 ? masters : replicas)].sort((a, b) => a.createdAt - b.createdAt)[0];
 }
 

@@ -269,3 +269,12 @@ a plain Redis with a password cannot be read by a group with TLS:
       says: [Adopting]
       because: ["redis-ha sends no password without encryption"]
       state: waiting
+
+the node of the new master loses its power directly after the adoption:
+  about: the plain Redis has the only copy, and its link to the former address still looks up (found by simulation, seed 3031339)
+  rounds:
+    - redis: { a: replica none 0 keys=0 }
+      sentinels: { a: idle }
+      outside: { f: replica e 500 no-report }
+      service: { selects: a, record: a epoch 0 ip=10.0.0.5 }
+      plan: [copy from f promoted to a]

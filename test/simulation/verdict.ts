@@ -201,10 +201,13 @@ export class Ledger {
 
   /**
    * The latest time at which a replica's report can reach a master that has been cut off since `from`. TCP repeats a
-   * delayed report when another fault of the network ends.
+   * delayed report when another fault of the network ends, at the master or at the replica.
    */
   #lastReportAt({ server, at }: AcceptedWrite, from: number): number {
-    const ends = (this.#troubles.get(server) ?? []).filter(({ to }) => to > from && to < at).map(({ to }) => to + SLOW_AFTER_MS);
+    const cuts = [...this.#troubles.values()].flat().filter(({ kind }) => kind === "cut off");
+    const ends = [...(this.#troubles.get(server) ?? []), ...cuts]
+      .filter(({ to }) => to > from && to < at)
+      .map(({ to }) => to + SLOW_AFTER_MS);
     return Math.max(from, ...ends);
   }
 
