@@ -50,7 +50,13 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
       change(
         "handlers/observe/silence-watch.ts",
         "this.#since = steadyNow();",
-        "this.times = (this.times ?? 0) + 1; this.#since = this.times > 3 ? 0 : steadyNow();",
+        "this.#since = this.#options.endpoint.silences > 2 ? 0 : steadyNow();",
+      ),
+      // Only silences of a second count, which a slow network does not cause.
+      change(
+        "handlers/observe/silence-watch.ts",
+        "() => this.#trySecond(), CONNECTION.besideMs",
+        "() => { const to = this.#options.endpoint; to.silences = (to.silences ?? 0) + 1; this.#trySecond(); }, CONNECTION.besideMs",
       ),
       change(
         "handlers/policies/proof.ts",

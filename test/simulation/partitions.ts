@@ -59,7 +59,7 @@ export class Partitions {
     return ledger.troubleOn(here, () => (writesOn() ? "parted" : "cut off"));
   }
 
-  /** The nodes of the handlers can hold pods too. A host that loses most sentinels with them counts as cut off. */
+  /** Marks `host` as cut off if most sentinels run on `others`, which it no longer reaches. */
   #partlySevered(host: Host, others: readonly Host[]): () => void {
     const { sentinelPods, nodes } = this.#group;
     const reached = nodes.filter((node) => node === host || !others.includes(node));
@@ -69,13 +69,15 @@ export class Partitions {
 
   cutOff(host: Host, others: readonly Host[], way: Way, ms: number, from: Others): void {
     const end = from === "handlers" || from === "api" ? this.#partlySevered(host, others) : this.severed([host]);
+    // With several members on `host`, the other nodes can be the minority.
+    const ends = [end, ...others.map((other) => this.#partlySevered(other, [host]))];
     const pairs = others
       .filter((other) => other !== host)
       .flatMap((other): Pair[] => [
         ...(way === "in" ? [] : [[host, other] as const]),
         ...(way === "out" ? [] : [[other, host] as const]),
       ]);
-    this.#cut(pairs, ms, end);
+    this.#cut(pairs, ms, ends);
   }
 
   /**
@@ -101,17 +103,15 @@ export class Partitions {
       return this.severed(hosts);
     });
     const pairs = [...here].flatMap((one) => there.flatMap((other): Pair[] => [[one, other] as const, [other, one] as const]));
-    this.#cut(pairs, ms, () => {
-      for (const end of ends) end();
-    });
+    this.#cut(pairs, ms, ends);
   }
 
-  #cut(pairs: readonly Pair[], ms: number, end: () => void): void {
+  #cut(pairs: readonly Pair[], ms: number, ends: readonly (() => void)[]): void {
     const { network } = this.#group;
     for (const [from, to] of pairs) network.cut(from, to);
     this.#untilOver(ms, () => {
       for (const [from, to] of pairs) network.mend(from, to);
-      end();
+      for (const end of ends) end();
     });
   }
 
