@@ -74,7 +74,7 @@ function counts(member: MemberFact, master: MemberFact): boolean {
 /**
  * Whether min-replicas-to-write may follow the group's size now (ADR 0070). Raise it only when the master has that many
  * replicas in sync. Do not lower it for a master that may be replaced, since pods behind a partition may look
- * deleted; and wait REPLACED_MS, unless the master would refuse writes.
+ * deleted; and wait REPLACED_MS, unless too few replicas are left.
  */
 function mayFollow(
   facts: GroupFacts,
@@ -84,11 +84,12 @@ function mayFollow(
   smallerSince: number | undefined,
 ): boolean {
   const address = addressOf(master.member);
-  const inSync = redisUp(facts).filter(
-    ({ redis }) => redis.role === "replica" && sameAddress(redis.master, address) && redis.linkUp && !redis.loading,
+  const replicas = redisUp(facts).filter(
+    ({ redis }) => redis.role === "replica" && sameAddress(redis.master, address) && !redis.loading,
   );
-  if (wanted > present) return inSync.length >= wanted;
-  const staying = inSync.filter(({ member }) => !member.pod.terminating && !member.pod.orphan);
+  if (wanted > present) return replicas.filter(({ redis }) => redis.linkUp).length >= wanted;
+  // A replica that cannot connect counts too: the master may be cut off, and must then refuse writes.
+  const staying = replicas.filter(({ member, redis }) => !member.pod.terminating && !member.pod.orphan && !redis.syncing);
   return !mayBeReplaced(facts) && (staying.length < present || facts.at - (smallerSince ?? facts.at) >= REPLACED_MS);
 }
 

@@ -212,7 +212,7 @@ a master that the sentinels are replacing keeps its min-replicas-to-write:
   about: redis-ha reaches the master, but the other pods do not; with 0 it would take writes beside the new master (found by simulation, seed 2304979)
   show: [configure-redis]
   rounds:
-    - redis: { a: master 1000 min=1, b: replica a 900 min=1 down=1s, c: replica a 900 min=1 }
+    - redis: { a: master 1000 min=1, b: replica a 900 min=1 syncing, c: replica a 900 min=1 }
       sentinels: { a: a 7, b: a 7 s_down, c: a 7 s_down }
       pods: { c: terminating }
       service: { selects: a, record: a epoch 7 }
@@ -221,4 +221,13 @@ a master that the sentinels are replacing keeps its min-replicas-to-write:
       when: Sentinel promotes b, which closes the connections of redis-ha
       redis: { b: unknown known }
       sentinels: { b: a 7, c: a 7 electing }
+      plan: []
+
+a master that its last replica cannot reach keeps its min-replicas-to-write:
+  about: the third pod is being replaced; with 0 the master took writes during the whole partition (found by simulation, seed 3046479)
+  show: [configure-redis]
+  rounds:
+    - redis: { a: master 1000 min=1, b: replica a 1000 min=1 down=0s, c: "-" }
+      sentinels: { a: a 7, b: a 7 }
+      service: { selects: a, record: a epoch 7 }
       plan: []
