@@ -1,7 +1,7 @@
 /** Users of applications from a Secret (`redis-ha.io/users-from`), and changes of this Secret while the server runs. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { test } from "vitest";
 import { ENV, REDIS_PORT, USERS_FILE } from "../../model/names.ts";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import { ask } from "./ask.ts";
@@ -20,44 +20,41 @@ something else
 const NO_LOGIN = /WRONGPASS|closed/;
 const SECOND = "user app on >changed ~app:* +get\r\n";
 
-test.concurrent.each(SUPPORTED)(
-  "%s",
-  async (version) => {
-    const sandbox = await Sandbox.make(await serverBinary(version), version === "valkey 8.1" ? "ash" : "dash");
-    try {
-      const pod = await sandbox.pod();
-      const folder = join(pod.home, "users");
-      await mkdir(folder);
-      await writeFile(join(folder, USERS_FILE), FIRST);
-      const as = (username: string, password: string, ...words: string[]): Promise<string> =>
-        ask(pod.ip, REDIS_PORT, { username, password, tls: undefined }, words).then(
-          (lines) => lines.join(),
-          (error: unknown) => String(error),
-        );
-      pod.startRedis([], { env: { [ENV.usersFolder]: folder } });
-      await until("the users", async () => (await pod.call("acl", "users")).includes("reader"));
-      await pod.call("replicaof", "no", "one");
+test.concurrent.for(SUPPORTED)("%s", { timeout: 60_000 }, async (version, { expect }) => {
+  const sandbox = await Sandbox.make(await serverBinary(version), version === "valkey 8.1" ? "ash" : "dash");
+  try {
+    const pod = await sandbox.pod();
+    const folder = join(pod.home, "users");
+    await mkdir(folder);
+    await writeFile(join(folder, USERS_FILE), FIRST);
+    const as = (username: string, password: string, ...words: string[]): Promise<string> =>
+      ask(pod.ip, REDIS_PORT, { username, password, tls: undefined }, words).then(
+        (lines) => lines.join(),
+        (error: unknown) => String(error),
+      );
+    pod.startRedis([], { env: { [ENV.usersFolder]: folder } });
+    await until("the users", async () => (await pod.call("acl", "users")).includes("reader"));
+    await pod.call("replicaof", "no", "one");
 
-      const password = String.raw`pa"ss\w%s`;
-      expect(await as("app", password, "set", "app:1", "x")).toBe("OK");
-      expect(await as("app", password, "get", "shared:1")).toBe("");
-      expect(await as("app", password, "set", "shared:1", "x")).toMatch(/NOPERM/);
-      expect(await as("reader", "r", "get", "app:1")).toBe("x");
-      expect(await as("default", "any", "ping")).toMatch(NO_LOGIN);
-      expect((await pod.call("acl", "users")).toSorted()).toEqual(["app", "default", "reader"]);
-      const log = await pod.redis.log();
-      expect(log).toMatch(/error: the server refuses the rules of the user 'broken' .*no-such-command/);
-      expect(log).toContain("has rules for the user 'default' of redis-ha, which are ignored; use another name");
-      expect(log).toContain("does not have the form 'user NAME RULES', and is ignored");
+    const password = String.raw`pa"ss\w%s`;
+    expect(await as("app", password, "set", "app:1", "x")).toBe("OK");
+    expect(await as("app", password, "get", "shared:1")).toBe("");
+    expect(await as("app", password, "set", "shared:1", "x")).toMatch(/NOPERM/);
+    expect(await as("reader", "r", "get", "app:1")).toBe("x");
+    expect(await as("default", "any", "ping")).toMatch(NO_LOGIN);
+    // The script may still be at the later lines of the file.
+    const log = () => expect.poll(() => pod.redis.log(), { timeout: 30_000 });
+    await log().toMatch(/error: the server refuses the rules of the user 'broken' .*no-such-command/);
+    await log().toContain("has rules for the user 'default' of redis-ha, which are ignored; use another name");
+    await log().toContain("does not have the form 'user NAME RULES', and is ignored");
+    expect((await pod.call("acl", "users")).toSorted()).toEqual(["app", "default", "reader"]);
 
-      await writeFile(join(folder, USERS_FILE), SECOND);
-      await until("the changed users", async () => (await as("app", "changed", "get", "app:1")) === "x");
-      expect(await as("app", password, "get", "app:1")).toMatch(NO_LOGIN);
-      expect(await as("app", "changed", "set", "app:1", "y")).toMatch(/NOPERM/);
-      await until("the end of the user reader", async () => NO_LOGIN.test(await as("reader", "r", "get", "app:1")));
-    } finally {
-      await sandbox.close();
-    }
-  },
-  60_000,
-);
+    await writeFile(join(folder, USERS_FILE), SECOND);
+    await until("the changed users", async () => (await as("app", "changed", "get", "app:1")) === "x");
+    expect(await as("app", password, "get", "app:1")).toMatch(NO_LOGIN);
+    expect(await as("app", "changed", "set", "app:1", "y")).toMatch(/NOPERM/);
+    await until("the end of the user reader", async () => NO_LOGIN.test(await as("reader", "r", "get", "app:1")));
+  } finally {
+    await sandbox.close();
+  }
+});

@@ -145,13 +145,13 @@ describe.each(["dash", "ash"])("%s", (kind) => {
       expect(await safe([], ["me"])).toBe(false);
       expect(await safe([], [])).toBe(false);
     });
-    test("no failover is requested while Sentinel runs one, or after another server has become the master", async () => {
-      const asked = async (inProgress: boolean, answer: string): Promise<boolean> => {
+    test("no failover is requested while Sentinel runs one, or after any server has become the master", async () => {
+      const asked = async (inProgress: boolean, answer: string, role = "slave me 6378 connect"): Promise<boolean> => {
         const stubs = [
           "HA_POD_IP=me HA_PORT=6379 HA_LOCAL=me HA_NAME=group failover_asked=0",
           "hold() { held=99; }; majority() { :; }; failover_is_safe() { :; }; log() { :; }",
           'ask() { named="me 6379" epoch=1 answers="1 me 6379 2 other"; }',
-          `failover_is_on() { ${inProgress}; }; ask_sentinel() { echo '${answer}'; }`,
+          `failover_is_on() { ${inProgress}; }; ask_sentinel() { echo '${answer}'; }; role_of() { echo '${role}'; }`,
           'cli() { case "$*" in *"sentinel failover"*) echo ASKED >&2 ;; esac; }',
         ];
         return (await sh(`${stubs.join("; ")}; ask_failover 2>&1; true`)).includes("ASKED");
@@ -159,6 +159,7 @@ describe.each(["dash", "ash"])("%s", (kind) => {
       expect(await asked(false, "1 me 6379 2 other")).toBe(true);
       expect(await asked(true, "1 me 6379 2 other")).toBe(false);
       expect(await asked(false, "2 new 6379 2 other")).toBe(false);
+      expect(await asked(false, "1 me 6379 2 other", "master")).toBe(false);
     });
   });
 });

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";
 import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { Running } from "../boot/running.ts";
+import { until } from "../boot/wait.ts";
 import type { ServerBinary } from "../servers/install.ts";
 import { asText, NO_ANSWER, type ServerName, type TestConnection, type TestServers } from "./servers.ts";
 
@@ -103,7 +104,9 @@ export async function realServers(binary: ServerBinary, password?: string): Prom
     freeze: (server) => running.get(server)?.signal("SIGSTOP"),
     thaw: (server) => running.get(server)?.signal("SIGCONT"),
     reload: async (server) => {
-      await (await connection(server)).send("SAVE");
+      // The server refuses SAVE until it has noticed the end of the process that made the copy for a replica.
+      const saving = await connection(server);
+      await until("the snapshot", async () => (await saving.send("SAVE")) === "OK");
       const old = running.get(server);
       old?.kill();
       // The port is free only when the old process has ended.
