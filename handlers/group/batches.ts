@@ -3,7 +3,7 @@
  * once, the process reads the answers too late, and each time limit that ends starts another round (ADR 0080).
  */
 
-/** A round needs about 4 ms of CPU time, so a batch takes far less than a server may take to answer. */
+/** A round needs about 7 ms of CPU time, so a batch takes far less than a server may take to answer. */
 const BATCH = 4;
 
 export class Batches {
