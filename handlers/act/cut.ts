@@ -11,6 +11,7 @@ import type { Link } from "../observe/link.ts";
 import { askSlices, servedAddresses } from "../watch/endpoints-view.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE } from "./context.ts";
+import { isMaster } from "./redis.ts";
 
 /** Limits of the wait for routing. */
 interface Patience {
@@ -118,11 +119,6 @@ async function cutAgain(link: Link, pausesMs: readonly number[]): Promise<number
     count += await killClients(link);
   }
   return count;
-}
-
-async function isMaster(link: Link): Promise<boolean> {
-  const role = await link.call(["ROLE"]).catch(() => undefined);
-  return Array.isArray(role) && String(role[0]) === "master";
 }
 
 /**

@@ -13,6 +13,7 @@ import { type ActContext, messageOf, redisLink, sentinelLink, serverOf, serversO
 import { PAUSE } from "./demote.ts";
 import { allEqual } from "./offsets.ts";
 import { othersThan, pointTo } from "./promote.ts";
+import { isMaster } from "./redis.ts";
 import type { NotPromoted, Paused, Promoted } from "./transfer.ts";
 
 const POLL_MS = 5;
@@ -69,14 +70,8 @@ async function untilMaster(
 ): Promise<MemberFact | undefined> {
   const deadline = performance.now() + withinMs;
   for (;;) {
-    const roles = await Promise.all(
-      candidates.map((member) =>
-        redisLink(context, member)
-          ?.call(["ROLE"])
-          .catch(() => undefined),
-      ),
-    );
-    const found = candidates.find((_, at) => Array.isArray(roles[at]) && String(roles[at]?.[0]) === "master");
+    const promoted = await Promise.all(candidates.map((member) => isMaster(redisLink(context, member))));
+    const found = candidates.find((_, at) => promoted[at]);
     if (found !== undefined || performance.now() > deadline) return found;
     await sleep(POLL_MS);
   }

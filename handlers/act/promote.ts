@@ -7,7 +7,7 @@ import type { Address, MemberFact } from "../../model/facts.ts";
 import { memberAt, nameAt, ownRedis } from "../../model/members.ts";
 import type { PromoteAction } from "../../model/plan.ts";
 import { CONNECTION, FAILOVER } from "../../model/timing.ts";
-import { redisFact } from "../observe/replies.ts";
+import { isMasterRole, redisFact } from "../observe/replies.ts";
 import { announceMaster, announceRecoveredMaster, remonitor } from "./announce.ts";
 import {
   type ActContext,
@@ -24,7 +24,7 @@ import {
 } from "./context.ts";
 import { cutAfterRouting } from "./cut.ts";
 import { Stopwatch } from "./keep-timeline.ts";
-import { historyOf, untilAttached } from "./redis.ts";
+import { historyOf, isMaster, untilAttached } from "./redis.ts";
 import { rivalElected } from "./rival.ts";
 import { writeRoute } from "./route-service.ts";
 import { winVotes } from "./votes.ts";
@@ -102,10 +102,8 @@ async function isMasterBack(context: ActContext, { cause, old, candidates }: Pro
   if (cause !== "failover" || old === undefined || hasBegun) return false;
   // A server that answered before is not the master, but another process at its address.
   const link = memberAt(context.facts, old)?.redis?.state === "up" ? undefined : context.links.redisLinkAt(old);
-  return link?.state === "up" && isMasterRole(await link.call(["ROLE"]).catch(() => undefined));
+  return link?.state === "up" && (await isMaster(link));
 }
-
-const isMasterRole = (reply: unknown): boolean => Array.isArray(reply) && String(reply[0]) === "master";
 
 /**
  * Whether to announce the master by REMOVE and MONITOR, not by a hello: `promotion: sentinel` forbids the hello, or the

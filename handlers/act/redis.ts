@@ -4,7 +4,8 @@ import type { Address, MemberFact } from "../../model/facts.ts";
 import type { AttachAction, ConfigureRedisAction, UnpauseAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CONNECTION } from "../../model/timing.ts";
-import { infoFields } from "../observe/replies.ts";
+import type { Link } from "../observe/link.ts";
+import { infoFields, isMasterRole } from "../observe/replies.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, redisLink, refused, type Server } from "./context.ts";
 
@@ -37,6 +38,11 @@ export async function unpause(context: ActContext, { member }: UnpauseAction): P
   const link = redisLink(context, member);
   if (link === undefined) return refused(`redis-ha is not connected to ${member.pod.name}`);
   return (await callWithRetry(link, ["CLIENT", "UNPAUSE"])) ? DONE : failed(`${member.pod.name} does not answer`);
+}
+
+/** Asks a server whether it is a master. Returns false if the server does not answer. */
+export async function isMaster(link: Link | undefined): Promise<boolean> {
+  return isMasterRole(await link?.call(["ROLE"]).catch(() => undefined));
 }
 
 /**

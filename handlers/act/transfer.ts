@@ -194,8 +194,8 @@ async function goBack(
   { why, changed = [], toldToFollow = false }: Failure,
 ): Promise<NotTransferred> {
   // The next leader may have paused the old master for its own transfer. That pause must last.
-  const mayBeReplaced = !context.leading() && performance.now() - since > LEADERSHIP.marginMs;
-  if (mayBeReplaced) return { done: false, result: refused(NOT_LEADING) };
+  const anotherMayLead = !context.leading() && performance.now() - since > LEADERSHIP.marginMs;
+  if (anotherMayLead) return { done: false, result: refused(NOT_LEADING) };
   // Writes must not go on before the sentinels have confirmed the old master, and the first pause is short.
   if (sentinels.length > 0 && context.leading()) old.link.call(PAUSE).catch(() => undefined);
   await pointTo(changed, old.address);

@@ -264,3 +264,6 @@ export function sentinelFact(
     ...(others.length === 0 ? {} : { others }),
   };
 }
+
+/** Whether a reply to ROLE names the role master. */
+export const isMasterRole = (reply: unknown): boolean => Array.isArray(reply) && String(reply[0]) === "master";
