@@ -21,6 +21,8 @@ export interface BootReport {
   readonly holdsKeys: boolean;
   /** a checksum of the user's configuration; undefined: an older boot script, which does not report it */
   readonly configuration: string | undefined;
+  /** replica-priority in the user's configuration. INFO shows 0 instead, until the server has followed a master. */
+  readonly priority: number | undefined;
 }
 
 /**
@@ -31,8 +33,8 @@ export type DefaultUser = "requirepass" | "aclfile" | "config";
 
 /**
  * Reads `redis-ha uid=… boot=… rdb=MTIME:BYTES aof=MTIME:BYTES stale=yes|no aof-on=yes|no
- * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM`, with times in ms. Returns undefined for any
- * other text: the boot script did not start that process.
+ * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER`, with times in ms. Returns
+ * undefined for any other text: the boot script did not start that process.
  */
 export function parseBootReport(text: string): BootReport | undefined {
   const [word, ...pairs] = text.trim().split(/\s+/);
@@ -58,6 +60,7 @@ export function parseBootReport(text: string): BootReport | undefined {
     defaultUser: defaultUser(field.get("default-user")),
     holdsKeys: field.get("keys") === "yes",
     configuration: field.get("conf"),
+    priority: field.has("priority") ? numbers(field.get("priority"))[0] : undefined,
   };
 }
 

@@ -116,10 +116,12 @@ $1 "}
 # settings.
 boot_report() {
   data_files
+  setting replica-priority 100
+  own_priority=$value
   setting replica-serve-stale-data yes
-  printf 'redis-ha uid=%s boot=%s000 rdb=%s aof=%s stale=%s aof-on=%s default-user=%s keys=%s conf=%s' "${REDIS_HA_POD_UID:-unknown}" "$(now)" \
+  printf 'redis-ha uid=%s boot=%s000 rdb=%s aof=%s stale=%s aof-on=%s default-user=%s keys=%s conf=%s priority=%s' "${REDIS_HA_POD_UID:-unknown}" "$(now)" \
     "$(file_times "$rdb")" "$(file_times "$dir/$aof" "$aof_dir/$aof".*)" "$(yes_or_no "$value")" "${appendonly:-no}" "${decides:-requirepass}" "${certain:-no}" \
-    "$(shared_settings | LC_ALL=C sort | sha1sum | cut -c 1-12)"
+    "$(shared_settings | LC_ALL=C sort | sha1sum | cut -c 1-12)" "$own_priority"
 }
 
 # shared_settings: the user's settings without those that charts make for each pod, such as its address

@@ -22,7 +22,7 @@ import { ANNOTATION, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { proxiesAreReady, wanted } from "./proxies.ts";
-import { handoverCandidates, lacksData, rank } from "./successor.ts";
+import { handoverCandidates, lacksData, priorityOf, rank } from "./successor.ts";
 
 /**
  * The request on the Service. It is ignored until the Service records the present master: before that, the watch may
@@ -71,7 +71,7 @@ function askedFor(context: Context, candidates: readonly RedisMember[]): RedisMe
  */
 function sentinelMayChoose(facts: GroupFacts, master: Address): RedisMember[] | string {
   const others = redisMembers(facts).filter(
-    (member) => !sameAddress(addressOf(member), master) && !member.pod.orphan && member.pod.settings.priority !== 0,
+    (member) => !sameAddress(addressOf(member), master) && !member.pod.orphan && priorityOf(member) !== 0,
   );
   const up = redisUp(facts);
   const successors: RedisMember[] = [];

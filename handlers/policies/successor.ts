@@ -73,7 +73,16 @@ function isFit(one: RedisMember, replid: string, lostFor: number): boolean {
 }
 
 function isEligible(one: RedisMember, replid: string): boolean {
-  return inLine(one, replid) && !one.member.pod.orphan && one.member.pod.settings.priority !== 0;
+  return inLine(one, replid) && !one.member.pod.orphan && priorityOf(one.member) !== 0;
+}
+
+/** The default of replica-priority in Redis. */
+const DEFAULT_PRIORITY = 100;
+
+/** The priority of a replica, from its annotation or else from the user's configuration. 0: it must not be promoted. */
+export function priorityOf({ pod, redis }: MemberFact): number {
+  const lastAnswer = redis?.state === "up" ? redis : redis?.last;
+  return pod.settings.priority ?? lastAnswer?.report?.priority ?? DEFAULT_PRIORITY;
 }
 
 /** Whether this pod will probably still run in a minute. */
@@ -105,7 +114,7 @@ export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOf
     if (byOffset && a.redis.offset !== b.redis.offset) return b.redis.offset - a.redis.offset;
     return (
       score(b) - score(a) ||
-      (a.member.pod.settings.priority ?? 100) - (b.member.pod.settings.priority ?? 100) ||
+      priorityOf(a.member) - priorityOf(b.member) ||
       b.redis.offset - a.redis.offset ||
       (a.member.pod.name < b.member.pod.name ? -1 : 1)
     );
@@ -134,7 +143,7 @@ export function handoverCandidates(facts: GroupFacts, master: Address): RedisMem
       !member.pod.terminating &&
       !member.pod.orphan &&
       !member.pod.ended &&
-      member.pod.settings.priority !== 0,
+      priorityOf(member) !== 0,
   );
   return rank(
     facts,

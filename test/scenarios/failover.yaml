@@ -228,6 +228,15 @@ priority 0 is never chosen:
       service: { selects: a, record: a epoch 7 }
       plan: ["promote c for failover after a: votes 2 epoch 8 others b told a b c"]
 
+replica-priority 0 in the user's configuration counts, unless the annotation sets a priority:
+  about: Sentinel does not promote such a replica either
+  rounds:
+    - redis: { a: refused, b: replica a 1000 down=0s priority=0, c: replica a 900 down=0s priority=0 }
+      pods: { c: priority=50 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: ["promote c for failover after a: votes 2 epoch 8 others b told a b c"]
+
 a replica that is receiving a full copy still has its former data:
   about: until it loads the copy, the offsets show which replica is fresher
   rounds:

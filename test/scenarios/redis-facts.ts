@@ -89,6 +89,7 @@ export function redisOf(
           defaultUser: "requirepass",
           holdsKeys: words.has("files-hold-keys"),
           configuration: words.text("conf") ?? "conf-1",
+          priority: words.number("priority", 100),
         },
     linkDownMs: down ?? (noMaster ? Number.MAX_SAFE_INTEGER : 0),
   };
