@@ -6,6 +6,7 @@ import type { MemberFact } from "../../model/facts.ts";
 import { redisMembers, sameAddress } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
+import { waitsForProxies } from "./proxies.ts";
 
 /** A replica has caught up when it lacks less than this of the master's replication stream. */
 export const CAUGHT_UP_BYTES = 1024 * 1024;
@@ -24,7 +25,10 @@ export function inSync({ found }: Context, member: MemberFact): boolean | undefi
   return follows && found.redis.offset - redis.offset < CAUGHT_UP_BYTES;
 }
 
-/** Updates labels and readiness gates. Only the leader does. */
+/**
+ * Updates labels and readiness gates. Only the leader does. A new replica is marked after a waiting hand-over: its marks
+ * change EndpointSlices, and kube-proxy would then apply the new master a second late (ADR 0016).
+ */
 export const marks: Policy = (context): Step => {
   const { facts, found } = context;
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
@@ -35,6 +39,8 @@ export const marks: Policy = (context): Step => {
     const synced = member.pod.hasGate ? inSync(context, member) : undefined;
     const newRole = member.pod.roleLabel === role ? undefined : role;
     const newSync = synced === undefined || synced === member.pod.inSync ? undefined : synced;
+    const isNewReplica = role === "replica" && (member.pod.roleLabel === undefined || member.pod.inSync !== true);
+    if (isNewReplica && waitsForProxies(context)) continue;
     if (newRole !== undefined || newSync !== undefined)
       actions.push({ kind: "mark-pod", pod: member.pod, role: newRole, inSync: newSync });
   }

@@ -26,3 +26,8 @@ export function proxiesAreReady(
   if (waited < (going ? PROXIES.deletionMs : leaving?.nodeGoing === true ? PROXIES.evictionMs : 0)) return false;
   return facts.proxiesFreeInMs <= 0;
 }
+
+/** Whether a planned change of master has begun to wait for kube-proxy, and its time limit has not passed. */
+export function waitsForProxies({ facts, memory }: Context): boolean {
+  return memory.handoverWanted !== undefined && facts.at - memory.handoverWanted.since < PROXIES.waitMs;
+}

@@ -27,3 +27,20 @@ without a confirmed master the marks stay:
       sentinels: { a: a 7, b: a 7, c: a 7 }
       service: { selects: a, record: a epoch 7 }
       plan: []
+
+a new replica becomes Ready after a hand-over that waits for kube-proxy:
+  about: its readiness changes the -replicas Service, and kube-proxy then applied the new master a second late
+  show: [mark-pod]
+  rounds:
+    - redis: { a: master 1000, b: replica a 1000, c: replica a 1000 syncing, d: replica a 1000 }
+      pods: { a: terminating grace=30s gate in-sync, b: gate in-sync, c: gate in-sync, d: gate }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      proxiesFreeInMs: 800
+      plan: [mark c not in sync]
+    - at: 1s
+      when: b has taken over
+      redis: { a: replica b 1000, b: master 1000, c: replica b 1000, d: replica b 1000 }
+      sentinels: { a: b 8, b: b 8, c: b 8 }
+      service: { selects: b, record: b epoch 8 }
+      plan: [mark d in sync]
