@@ -217,6 +217,12 @@ export interface MarkServiceAction {
   readonly clearRequests: readonly ("handover" | "promote")[];
 }
 
+/** Pauses the writes of a master that Sentinel is replacing. The pause expires after `FAILOVER.pauseMs`. */
+export interface PauseAction {
+  readonly kind: "pause";
+  readonly member: MemberFact;
+}
+
 /** Lifts a pause that an earlier leader may have left (CLIENT UNPAUSE). */
 export interface UnpauseAction {
   readonly kind: "unpause";
@@ -239,6 +245,7 @@ export type Action =
   | SentinelFailoverAction
   | HandoverAction
   | FenceAction
+  | PauseAction
   | CopyAction
   | AdoptAction
   | ReleaseAction

@@ -66,6 +66,8 @@ export const FAILOVER = {
   agreeMs: 600,
   /** The hint that Sentinel is promoting a replica is dropped after this time, if no promotion followed. */
   hintMs: 3000,
+  /** How long a master that Sentinel is replacing stays paused. Each round extends the pause, until the hint is dropped. */
+  pauseMs: 1500,
   /** The pause before the next try. */
   nextTryMs: {
     /** Another replica of redis-ha or a sentinel is promoting. */

@@ -9,7 +9,7 @@ import { fence } from "./fence.ts";
 import { handover } from "./handover.ts";
 import { claim, markPod, markService, restoreRecord } from "./marks.ts";
 import { promote } from "./promote.ts";
-import { attach, configureRedis, unpause } from "./redis.ts";
+import { attach, configureRedis, pause, unpause } from "./redis.ts";
 import { release } from "./release.ts";
 import { route } from "./route-service.ts";
 import { forget, giveSlot, hello, monitor, restartSentinel, sentinelFailover, setSentinel } from "./sentinel-commands.ts";
@@ -44,6 +44,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   "sentinel-failover": { run: sentinelFailover, phase: "first", changesRoles: false, retry: "election" },
   handover: { run: handover, phase: "first", changesRoles: true, retry: "handover" },
   fence: { run: fence, phase: "first", changesRoles: true, retry: "next-round" },
+  pause: { run: pause, phase: "first", changesRoles: false, retry: "next-round" },
   copy: { run: copy, phase: "first", changesRoles: false, retry: "next-round" },
   adopt: { run: adopt, phase: "first", changesRoles: true, retry: "handover" },
   release: { run: release, phase: "first", changesRoles: true, retry: "handover" },

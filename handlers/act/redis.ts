@@ -1,13 +1,14 @@
-/** Simple actions on one Redis: follow the master, set parameters, lift a pause. */
+/** Simple actions on one Redis: follow the master, set parameters, pause and resume writes. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
-import type { AttachAction, ConfigureRedisAction, UnpauseAction } from "../../model/plan.ts";
+import type { AttachAction, ConfigureRedisAction, PauseAction, UnpauseAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { CONNECTION } from "../../model/timing.ts";
+import { CONNECTION, FAILOVER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
 import { infoFields, isMasterRole } from "../observe/replies.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, redisLink, refused, type Server } from "./context.ts";
+import { pauseFor } from "./demote.ts";
 
 async function send(context: ActContext, member: AttachAction["member"], command: readonly string[]): Promise<ActResult> {
   const link = redisLink(context, member);
@@ -32,6 +33,10 @@ export async function configureRedis(context: ActContext, action: ConfigureRedis
   if (result.outcome === "done")
     context.log.info({ reason: REASON.ReplicaConfigured, pod: action.member.pod.name, ...action.parameters }, "parameters set");
   return result;
+}
+
+export async function pause(context: ActContext, { member }: PauseAction): Promise<ActResult> {
+  return await send(context, member, pauseFor(FAILOVER.pauseMs));
 }
 
 export async function unpause(context: ActContext, { member }: UnpauseAction): Promise<ActResult> {

@@ -16,7 +16,9 @@ export const fence: Policy = ({ facts, found }): Step => {
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
   const others = redisUp(facts).filter(({ member, redis }) => redis.role === "master" && member !== found.member);
   if (others.length === 0) return NOTHING;
-  const isElecting = sentinelElecting(facts) || others.some(({ member }) => sameAddress(facts.hint?.address, addressOf(member)));
+  const elected = others.find(({ member }) => sameAddress(facts.hint?.address, addressOf(member)));
+  if (elected?.redis.replid2 === found.redis.replid) return pauseReplaced(found.member, elected.member);
+  const isElecting = sentinelElecting(facts) || elected !== undefined;
   // A promotion begins a new history. So a server with the history before the confirmed master's is the former master.
   const second = isElecting ? others.filter(({ redis }) => redis.replid === found.redis.replid2) : others;
   if (!quorumReached(facts) || second.length === 0) return { actions: [], state: "degraded", stop: true };
@@ -37,3 +39,14 @@ export const fence: Policy = ({ facts, found }): Step => {
     stop: true,
   };
 };
+
+/** The old master's writes would be lost. Only pause them, because Sentinel may still abort its failover (ADR 0084). */
+function pauseReplaced(old: MemberFact, elected: MemberFact): Step {
+  const message = `Sentinel has promoted ${nameOf(elected)}. redis-ha pauses the writes of ${nameOf(old)} until the sentinels name the new master`;
+  return {
+    actions: [{ kind: "pause", member: old }],
+    notices: [{ reason: REASON.StaleMasterFenced, message }],
+    state: "degraded",
+    stop: true,
+  };
+}

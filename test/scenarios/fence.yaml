@@ -112,3 +112,13 @@ the former master is fenced while Sentinel still moves the replicas:
       sentinels: { a: a 7, b: b 8, c: b 8 electing }
       service: { selects: b, record: b epoch 8 replid=history-2 }
       plan: [fence a below b]
+
+a master is paused as soon as Sentinel has promoted one of its replicas:
+  about: the sentinels name the new master up to a second later, and the writes of that second were lost (found by simulation)
+  rounds:
+    - redis: { a: master 1500, b: master 1000 replid=history-2 replid2=history-1, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 electing }
+      service: { selects: a, record: a epoch 7 }
+      hint: b
+      plan: [pause a]
+      says: [StaleMasterFenced]

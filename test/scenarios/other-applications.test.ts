@@ -66,6 +66,7 @@ function redisesOf(action: Action): readonly MemberFact[] {
       return [action.from, ...action.candidates, ...action.others];
     case "attach":
     case "fence":
+    case "pause":
     case "unpause":
     case "configure-redis":
     case "adopt":

@@ -65,8 +65,9 @@ export function render(action: Action): string {
       const cleared = action.clearRequests.length === 0 ? "" : ` clear ${action.clearRequests.join(" ")}`;
       return `mark service ${action.halted === undefined ? "not halted" : `halted ${action.halted.split(":")[0] ?? ""}`}${cleared}`;
     }
+    case "pause":
     case "unpause":
-      return `unpause ${action.member.pod.name}`;
+      return `${action.kind} ${action.member.pod.name}`;
     case "cut":
       return `cut ${nameAt(action.previous.ip)}`;
   }
