@@ -3,6 +3,7 @@
  * In such a restart no boot script runs.
  */
 import { expect, test } from "vitest";
+import { parseBootReport } from "../../model/boot-report.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
 import { serverBinaries } from "../servers/install.ts";
 import { Sandbox } from "./sandbox.ts";
@@ -22,6 +23,7 @@ test("a master that restarts itself with its rewritten configuration is a waitin
       const stale = async (): Promise<string | undefined> => Object.values(await pod.config("replica-serve-stale-data"))[0];
       await until("the end of the waiting", async () => (await stale()) === "yes");
       expect(await pod.config("replica-priority")).toEqual({ "replica-priority": "70" });
+      expect(parseBootReport((await pod.config("syslog-ident"))["syslog-ident"] ?? "")?.priority).toBe(70);
       expect(await pod.call("set", "key", "value")).toEqual(["OK"]);
       // Sentinel sends CONFIG REWRITE to every server that it reconfigures.
       expect(await pod.call("config", "rewrite")).toEqual(["OK"]);

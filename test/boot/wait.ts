@@ -17,3 +17,8 @@ export async function until<T>(what: string, probe: () => Promise<T | undefined 
 export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
+
+/**
+ * A step that takes longer than this, in ms, is stuck. If a wait had no time limit, its step would take 25 s or more.
+ */
+export const STUCK_MS = 15_000;

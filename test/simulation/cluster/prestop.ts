@@ -16,11 +16,10 @@ const HANDLERS_MS = 2000;
 const ROUTED_MS = 3000;
 
 export async function preStop(pod: Pod, graceMs: number): Promise<void> {
-  const own = (...command: string[]) => call(pod, pod.ip, REDIS_PORT, [command]);
   const started = Date.now();
   const elapsed = (): number => Date.now() - started;
   const bound = Math.max(1000, graceMs - 5000);
-  const handlersThere = / name=redis-ha/.test(String((await own("CLIENT", "LIST"))?.[0] ?? ""));
+  const handlersThere = await handlersAreThere(pod);
   const handlersWaitMs = handlersThere ? Math.min(5 * HANDLERS_MS, bound / 2) : HANDLERS_MS;
   const noReplicaWaitMs = handlersThere ? Math.min(5000, handlersWaitMs) : 2000;
   let silentTries = 0;
@@ -65,6 +64,10 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
     await sleep(100);
   }
   if (followingSince === undefined) pod.log("prestop: still the master, ending nevertheless");
+}
+
+async function handlersAreThere(pod: Pod): Promise<boolean> {
+  return / name=redis-ha/.test(String((await call(pod, pod.ip, REDIS_PORT, [["CLIENT", "LIST"]]))?.[0] ?? ""));
 }
 
 async function goodReplicas(pod: Pod, maxLagS: number): Promise<string[]> {
@@ -128,6 +131,7 @@ async function demote(pod: Pod, ip: string): Promise<boolean> {
  */
 async function caughtUp(pod: Pod, sentinel: string): Promise<string[] | undefined> {
   const own = await info(pod, pod.ip);
+  if (own.get("role") !== "master") return undefined;
   const hasEveryByte = (replica: ReadonlyMap<string, string>): boolean =>
     replica.get("master_replid") === own.get("master_replid") &&
     Number(replica.get("slave_repl_offset")) >= Number(own.get("master_repl_offset"));
@@ -155,12 +159,13 @@ async function handOver(pod: Pod, mayGoOn: () => boolean): Promise<boolean> {
   if (await followMovedRole(pod)) return true;
   const { ip, sentinel, byMajority } = await named(pod);
   if (ip !== pod.ip || sentinel === undefined || !byMajority) return false;
+  if ((await caughtUp(pod, sentinel)) === undefined) return false;
   if ((await own("PUBLISH", "redis-ha:prestop", "look")) === undefined) return false;
   pod.log(`prestop: handing over by the sentinel ${sentinel}`);
   await own("CLIENT", "PAUSE", "10000", "WRITE");
   const resumeWrites = async (): Promise<false> => {
     const now = await named(pod);
-    if (now.ip === undefined || now.ip === pod.ip) await own("CLIENT", "UNPAUSE");
+    if ((now.ip === undefined || now.ip === pod.ip) && !(await handlersAreThere(pod))) await own("CLIENT", "UNPAUSE");
     return false;
   };
   const replicas = await caughtUp(pod, sentinel);
@@ -174,6 +179,7 @@ async function handOver(pod: Pod, mayGoOn: () => boolean): Promise<boolean> {
     if (to === undefined) return false;
     return await demote(pod, to);
   };
+  await own("CLIENT", "PAUSE", "10000", "WRITE");
   const waited = Date.now();
   while (Date.now() - waited <= 4000) {
     if (await followPromoted()) return true;

@@ -131,7 +131,7 @@ describe("the boot scripts", () => {
       const promotionS = read("prestop", /now\) - waited\)\) -le (\d+)/);
       const pauseMs = read("prestop", /client pause (\d+) write/);
       expect(pauseMs).toBe(TRANSFER.pauseMs);
-      expect(equalS + failoverS + promotionS).toBeLessThanOrEqual(attemptS);
+      expect(2 * equalS + failoverS + promotionS).toBeLessThanOrEqual(attemptS);
       expect(attemptS * 1000).toBeLessThan(pauseMs);
     });
   });
