@@ -1,4 +1,4 @@
-/** The address of the API server and the credentials of a pod. kubeconfig.ts has those of people and tests. */
+/** The address of the API server and the credentials of a pod. Outside a pod, kubeconfig.ts provides both. */
 
 import { readFile } from "node:fs/promises";
 import type { SecureContextOptions } from "node:tls";

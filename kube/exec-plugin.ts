@@ -35,9 +35,9 @@ const EARLY_MS = 60_000;
 const cache = new WeakMap<ExecConfig, { credential: ExecCredential; until: number }>();
 
 /**
- * Runs the plugin, or returns its last answer while that is valid. If the command is a relative path, it starts at the
- * folder of the kubeconfig.
- * @param refused the API server has refused the last answer, so the plugin runs again, as with kubectl
+ * Runs the plugin, or returns the cached credentials while they are valid.
+ * @param directory the folder of the kubeconfig. A relative command path is resolved against this folder
+ * @param refused the API server has refused the cached credentials, so the plugin runs again, as with kubectl
  */
 export async function execCredential(
   config: ExecConfig,

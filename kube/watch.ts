@@ -40,7 +40,10 @@ export interface WatchOptions<T extends KubeObject> {
   keepManagedFields?: boolean;
   /** Returns the parts of an object to keep. Default: all. */
   used?: (object: T) => T;
-  /** An object without room in this budget is left out, or stays in its former version. Default: no limit. */
+  /**
+   * Limits the stored objects. If an object does not fit, the watch ignores it and keeps any version that is already
+   * stored. Default: no limit.
+   */
   memory?: MemoryBudget | undefined;
   /** The longest silence of a stream. The server sends a bookmark about once a minute. Default 65 s. */
   silentMs?: number;
@@ -134,7 +137,10 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     return object;
   }
 
-  /** The version of an object to store; undefined: none. Prefers the known one, so that a list makes no second copy. */
+  /**
+   * Returns the object to store, or undefined if a new object does not fit in the memory budget. Reuses the stored
+   * object if the resourceVersion is unchanged, so that a list does not duplicate objects in memory.
+   */
   function keep(whole: T, newerWins = true): T | undefined {
     const known = store.items.get(keyOf(whole));
     if (known !== undefined && known.metadata?.resourceVersion === whole.metadata?.resourceVersion) return known;

@@ -15,8 +15,9 @@ export interface Memory {
   /** since when there is no confirmed master; undefined while there is one */
   readonly lostAt: number | undefined;
   /**
-   * while there is no confirmed master: since when a majority of the sentinels has answered, and since when it has been
-   * missing again. Waits for missing data start at `since`: the time in which this process was cut off does not count
+   * Set only while there is no confirmed master. `since`: when a majority of the sentinels began to answer.
+   * `missingSince`: when that majority stopped answering. Waits for missing data start at `since`, so they exclude the
+   * time in which this process could not reach the sentinels.
    */
   readonly majority: { readonly since: number; readonly missingSince: number | undefined } | undefined;
   /** when the group was first seen */
@@ -68,8 +69,8 @@ export interface Memory {
       }
     | undefined;
   /**
-   * for each replica without a link to the master, by pod UID: the master's `fullSyncs` when the link was first seen to
-   * be missing. `master` is the run ID of that master
+   * Detects replicas whose full synchronization fails repeatedly. `master` is the run ID of the master. `firstAt` maps
+   * the pod UID of a replica to the master's `fullSyncs` count in the first round in which the replica's link was down.
    */
   readonly copies: { readonly master: string; readonly firstAt: ReadonlyMap<string, number> } | undefined;
 }

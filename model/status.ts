@@ -37,8 +37,9 @@ export interface GroupSummary extends GroupId {
   /** `up`: servers that answer. `attached`: replicas whose link to their master is up */
   readonly redis: { readonly up: number; readonly all: number; readonly attached: number };
   /**
-   * `up`: they answer and are not in TILT; a sentinel that watches no group counts even in TILT. `watching`: they also
-   * watch the group, so they can vote. `needed`: the votes that elect a master, a majority of all sentinels with a vote
+   * `up`: sentinels that answer, except those that monitor the group and are in TILT mode.
+   * `watching`: sentinels that are up and monitor the group. These sentinels can vote.
+   * `needed`: the number of votes that elect a master, which is a majority of all voters.
    */
   readonly sentinels: { readonly up: number; readonly all: number; readonly watching: number; readonly needed: number };
   /** the largest lag of a replica; absent without a confirmed master or a replica that is connected to it */

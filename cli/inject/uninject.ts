@@ -1,6 +1,7 @@
 /**
- * The operations that remove from a pod what redis-ha injected. Pull Secrets stay, because their names depend on the
- * installation, and so does the longer time limit of probes that run a command. Pure. The parts are found by name, so this works on files, templates and running pods.
+ * Computes the operations that remove the injected parts from a file, a template or a running pod. Finds the parts by
+ * name. Pure. Image pull Secrets stay, because their names depend on the installation. Exec probes keep the
+ * `timeoutSeconds` that the webhook raised.
  */
 import { ENV, IN_SYNC_GATE, INJECTED, LABEL, PREFIX } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";

@@ -52,8 +52,8 @@ export class GroupNotifier {
   }
 
   /**
-   * Reports a condition once, and again when its text changes. A process that becomes leader repeats a warning: while
-   * no process leads, as after a restart of all of them, no Event is written.
+   * Reports a condition once, and again when its text changes. A new leader repeats the warnings that it reported as a
+   * follower. Their Events may be missing, because there may have been no leader at that time.
    */
   raise({ reason, message }: Notice, subject?: string): void {
     const key = keyOf(reason, subject);

@@ -8,14 +8,16 @@ export function isLastMaster({ member }: RedisMember, record: MasterRecord): boo
 }
 
 /**
- * The record for the choice of data. It names no pod and no volume if a sentinel knows of a later master: Sentinel
- * failed over while redis-ha could not record it, and clients of Sentinel may have written to that master.
+ * Returns the master record to rank by. If a sentinel reports a later master, the result has no pod UID and no volume.
+ * In that case Sentinel failed over, and redis-ha could not record the change. Clients of Sentinel may have written to
+ * the later master.
  */
 export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterRecord {
   const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
   if (!isReplaced) return record;
   const { volume: _, replid = "", ...rest } = record;
-  // A snapshot of the later master does not name the recorded history. Only a server that never restarted does.
+  // Keep the recorded replication ID only if a server reports it as its previous ID (`replid2`). A server that
+  // restarted from a snapshot of the later master no longer has that ID.
   const isContinued = redisUp(facts).some(({ redis }) => redis.replid2 === replid);
   return { ...rest, uid: "", replid: isContinued ? replid : "" };
 }
@@ -30,8 +32,9 @@ export const isAheadOf = ({ redis: a }: RedisMember, { redis: b }: RedisMember):
   a.replid !== "" && a.replid === b.replid && a.offset > b.offset;
 
 /**
- * Whether a waiting server has no keys although its files hold some: it did not load them, and no empty start may
- * overwrite them (ADR 0060). A server that copied from a master since it started is as empty as that master.
+ * Whether a waiting server did not load the keys in its data files. The group must not start empty and overwrite these
+ * files (ADR 0060). Returns false if the server has synchronized with a master since it started, because that master
+ * may have been empty.
  */
 export function missesItsFiles({ redis }: RedisMember): boolean {
   const copied = redis.role === "master" || redis.linkDownMs !== Number.MAX_SAFE_INTEGER;
@@ -58,8 +61,8 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
     record !== undefined && isLastMaster(one, record) && !comparable(one, record) ? 1 : 0,
     // the offset in the last master's history
     ofHistory(one, record) ? one.redis.offset : 0,
-    // the offset in the history of the last master's snapshot: a master that was killed may come back with an older
-    // snapshot than a replica that was shut down in order
+    // the offset, if the server has the replication ID of the last master's snapshot. A killed master may restart with
+    // an older snapshot than a replica that shut down cleanly
     besideSnapshot(one) ? one.redis.offset : 0,
     // the last master, unless its snapshot is from before its promotion
     hasLastData(one) ? 1 : 0,

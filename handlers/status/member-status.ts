@@ -11,9 +11,9 @@ interface Lag {
 }
 
 /**
- * How far a replica is behind the confirmed master; undefined if there is none, or if it does not list the replica as
- * online. `lagBytes`: the master's offset minus the highest known offset of the replica. INFO of the replica is usually
- * newer than its acknowledgement, which it sends once a second. A silent replica has only the acknowledgement.
+ * Returns the lag of a replica, or undefined unless a confirmed master lists the replica as online. `lagBytes` uses the
+ * higher of two offsets: the replica's acknowledgement to the master (sent once a second), and the replica's own INFO.
+ * INFO is usually newer, but is missing if the replica does not answer.
  */
 export function lagOf(member: MemberFact, found: FoundMaster): Lag | undefined {
   if (found.kind !== "confirmed") return undefined;
