@@ -67,6 +67,7 @@ export const REASON = {
   HandoverAborted: "HandoverAborted",
   HandoverImpossible: "HandoverImpossible",
   // fence
+  MasterPaused: "MasterPaused",
   StaleMasterFenced: "StaleMasterFenced",
   WritesLost: "WritesLost",
   // attach

@@ -45,7 +45,7 @@ function pauseReplaced(old: MemberFact, elected: MemberFact): Step {
   const message = `Sentinel has promoted ${nameOf(elected)}. redis-ha pauses the writes of ${nameOf(old)} until the sentinels name the new master`;
   return {
     actions: [{ kind: "pause", member: old }],
-    notices: [{ reason: REASON.StaleMasterFenced, message }],
+    notices: [{ reason: REASON.MasterPaused, message }],
     state: "degraded",
     stop: true,
   };

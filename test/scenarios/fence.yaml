@@ -121,4 +121,4 @@ a master is paused as soon as Sentinel has promoted one of its replicas:
       service: { selects: a, record: a epoch 7 }
       hint: b
       plan: [pause a]
-      says: [StaleMasterFenced]
+      says: [MasterPaused]
