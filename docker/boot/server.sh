@@ -8,6 +8,8 @@
 . "$HA_BIN/config.sh"
 # shellcheck source=data.sh
 . "$HA_BIN/data.sh"
+# shellcheck source=damaged.sh
+. "$HA_BIN/damaged.sh"
 # shellcheck source=acl.sh
 . "$HA_BIN/acl.sh"
 # shellcheck source=users.sh
@@ -93,6 +95,8 @@ check_data_folder
 check_separate_users
 check_default_user
 check_more_users
+move_damaged_files
+: >"$folder/unsettled"
 choose_data
 report=$(boot_report)
 explain_overrides

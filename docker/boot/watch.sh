@@ -41,6 +41,7 @@ say() {
 settle() {
   if [ "$settled" = no ]; then
     settled=yes
+    rm -f "$HA_HOME/redis/unsettled"
     said=
     log "$1"
     stop_placeholder

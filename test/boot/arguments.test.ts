@@ -31,6 +31,7 @@ async function check(sandbox: Sandbox, command: StartCommand): Promise<void> {
     const folder = join(pod.home, "programs");
     for (const [name, text] of Object.entries(command.programs)) await put(join(folder, name), `#!/bin/sh${fill(text)}\n`, 0o755);
     env.PATH = `${folder}:${sandbox.path}`;
+    env.REDIS_HA_IMAGE_ROOT = folder;
   }
   pod.startRedis(command.words.map(fill), { ...command, env });
   await expectWaiting(pod, command.title);

@@ -17,6 +17,7 @@ const boot = join(import.meta.dirname, "../../docker/boot");
 const OWN: Readonly<Record<string, string>> = {
   REDIS_HA_HOME: "where the volume is mounted (tests)",
   REDIS_HA_POD_INFO: "where the downward API volume is mounted (tests)",
+  REDIS_HA_IMAGE_ROOT: "the folder with the files of the image (tests)",
   REDIS_HA_LOCAL: "where the pod's own processes are reached (tests)",
   REDIS_HA_BIND: "what the servers bind (tests)",
   REDIS_HA_PLACEHOLDER_HOST: "the placeholder address (tests)",

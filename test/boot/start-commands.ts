@@ -27,6 +27,25 @@ found=$(command -v "$1")
 [ "$(realpath "$found")" != "{bin}/{server}" ] || set -- "$@" --databases 7
 exec "$@"`;
 
+/** Like Bitnami's images: the entrypoint makes the configuration, and both scripts put the real server first in PATH. */
+const BITNAMI = {
+  "opt/bitnami/scripts/redis/entrypoint.sh": `
+PATH={bin}:$PATH
+case "$*" in */run.sh*) echo 'hz 59' >{home}/made.conf ;; esac
+exec "$@"`,
+  "opt/bitnami/scripts/redis/run.sh": `
+PATH={bin}:$PATH
+exec {server} {home}/made.conf "$@"`,
+};
+/** Like redis-stack: the start script builds the server's full path from a variable. */
+const STACK = {
+  "opt/redis-stack/lib": "",
+  "entrypoint.sh": `
+FOLDER={bin}
+SERVER=\${FOLDER}/{server}
+$SERVER --hz 61 $REDIS_ARGS`,
+};
+
 const CONF = `# a comment
 port 6379
 bind 127.0.0.1 -::1
@@ -180,6 +199,33 @@ export const START_COMMANDS: readonly StartCommand[] = [
     files: { "user.conf": "hz 53" },
     programs: { "docker-entrypoint.sh": ENTRYPOINT_BY_LINK },
     expected: { hz: "53", maxclients: "777", databases: "7" },
+  },
+  {
+    title: "the entrypoint of valkey-bundle",
+    words: [],
+    programs: { "docker-entrypoint.sh": '\nexec "$@"', "bundle-docker-entrypoint.sh": ENTRYPOINT },
+    expected: { maxclients: "777" },
+  },
+  { title: "Bitnami's image", words: [], programs: BITNAMI, expected: { hz: "59" } },
+  {
+    title: "Bitnami's start script with options",
+    words: ["{home}/programs/opt/bitnami/scripts/redis/run.sh", "--databases", "5"],
+    programs: BITNAMI,
+    expected: { hz: "59", databases: "5" },
+  },
+  {
+    title: "the image redis-stack",
+    words: [],
+    programs: STACK,
+    env: { REDIS_ARGS: "--databases 5" },
+    expected: { hz: "61", databases: "5" },
+  },
+  {
+    title: "the start script of redis-stack as command",
+    words: ["{home}/programs/entrypoint.sh"],
+    command: true,
+    programs: STACK,
+    expected: { hz: "61" },
   },
   {
     title: "settings that stay in force, and one that is replaced",

@@ -1,0 +1,39 @@
+# shellcheck shell=sh
+# shellcheck disable=SC2154 # set by data.sh and server.sh
+# A server ends if it cannot load its files, and a person cannot enter such a container. While the group has a master,
+# the files are moved aside, and the server copies the master's data. No file is deleted.
+
+# passes_check rdb|aof FILE: false if the server reports the file as damaged. Under the name of its checker the server
+# checks a file and ends (server.c, main).
+passes_check() {
+  checker=$folder/${HA_SERVER_NAME%-server}-check-$1
+  ln -sf "$server" "$checker" || return 0
+  "$checker" "$2" </dev/null >/dev/null 2>&1
+}
+
+# True if the server can load the files that it would choose.
+files_are_intact() {
+  find_newest_data
+  case $newest in
+  rdb) passes_check rdb "$rdb" ;;
+  aof) if [ -e "$aof_dir/$aof.manifest" ]; then passes_check aof "$aof_dir/$aof.manifest"; else passes_check aof "$dir/$aof"; fi ;;
+  damaged) return 1 ;;
+  esac
+}
+
+# True if a majority of the sentinels names another pod, and that pod reports the role master.
+another_is_master() {
+  # shellcheck disable=SC2046 # five words
+  set -- $(ask_sentinels | best_answer)
+  [ $# -eq 5 ] && [ $(($4 * 2)) -gt "$5" ] && [ "$1" != "$HA_POD_IP" ] && [ "$(role_of "$1" "$2")" = master ]
+}
+
+# A check reads all data. So it runs only after a start in which the server never followed a master (watch.sh: settle).
+move_damaged_files() {
+  [ -e "$folder/unsettled" ] && another_is_master && ! files_are_intact || return 0
+  aside=$dir/damaged-$(now)
+  for name in "$rdb" "$dir/$aof" "$aof_dir"; do
+    [ ! -e "$name" ] || { mkdir -p "$aside" && mv "$name" "$aside"; } || die "refused: cannot move the damaged $name to $aside"
+  done
+  log "error: the data files are damaged, and were moved to $aside. This server copies the data of the master. Delete that folder afterwards"
+}

@@ -1,0 +1,56 @@
+/** A replica with damaged files copies the data of the master, and keeps the files. */
+import { readdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { SUPPORTED, serverBinary } from "../servers/supported.ts";
+import { startPair } from "./pair.ts";
+import type { Pod } from "./pod.ts";
+import { Sandbox } from "./sandbox.ts";
+import { until } from "./wait.ts";
+
+const FILES = [
+  { file: "dump.rdb", text: "REDIS0009 no snapshot" },
+  { file: "appendonly.aof", text: "*1\r\n$4\r\nPING\r\nno command\r\n*1\r\n$4\r\nPING\r\n" },
+] as const;
+
+const foldersAside = async (pod: Pod): Promise<string[]> =>
+  (await readdir(pod.data)).filter((name) => name.startsWith("damaged-"));
+
+async function startFails(pod: Pod): Promise<void> {
+  expect(await pod.startRedis([]).ended).not.toBe(0);
+  pod.kill();
+}
+
+async function startCopies(pod: Pod): Promise<void> {
+  pod.startRedis([]);
+  await until("the master's data", async () => (await pod.call("get", "key"))[0] === "value");
+}
+
+test.for(SUPPORTED)("%s moves only damaged files, and only while the group has a master", async (name) => {
+  const sandbox = await Sandbox.make(await serverBinary(name));
+  onTestFinished(() => sandbox.close());
+  const [master] = await startPair(sandbox);
+  await master.call("set", "key", "value");
+  for (const { file, text } of FILES) {
+    const pod = await sandbox.pod();
+    await writeFile(join(pod.data, file), text);
+    await startFails(pod);
+    await startCopies(pod);
+    const [aside = "none"] = await foldersAside(pod);
+    expect(await readdir(join(pod.data, aside), { recursive: true })).toContainEqual(expect.stringContaining(file));
+
+    // The snapshot from the master is intact, so a check leaves it in place.
+    pod.kill();
+    await pod.redis.ended;
+    await writeFile(join(pod.home, "redis", "unsettled"), "");
+    await startCopies(pod);
+    expect(await foldersAside(pod)).toEqual([aside]);
+  }
+
+  await sandbox.publish([]);
+  const alone = await sandbox.pod();
+  await writeFile(join(alone.data, FILES[0].file), FILES[0].text);
+  await startFails(alone);
+  await startFails(alone);
+  expect(await foldersAside(alone)).toEqual([]);
+});
