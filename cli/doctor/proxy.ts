@@ -1,7 +1,9 @@
 /** What leads connections to the endpoints of a Service in this cluster, and doctor's check of it. */
 import type { Kube } from "../../kube/client.ts";
+import type { Pod } from "../../kube/types.ts";
 import { shell } from "../../model/shell.ts";
 import { type Check, type Finding, finding } from "./findings.ts";
+import { groupsOf } from "./group-pods.ts";
 
 interface ConfigMap {
   readonly data?: Readonly<Record<string, string>>;
@@ -36,10 +38,25 @@ export function untestedProxy(proxy: string, mend: string): Finding[] {
   return [finding("hint", "network", message, mend)];
 }
 
-export const proxies: Check = ({ proxy, groups: [group] }) =>
-  proxy === undefined || group === undefined
-    ? []
-    : untestedProxy(
-        proxy,
-        shell`redis-ha switchover ${`${group.namespace}/${group.cluster}`}   (while a client writes, to see how long it waits)`,
-      );
+/** The sidecars of service meshes, by container name. */
+const MESHES: ReadonlyMap<string, string> = new Map([
+  ["istio-proxy", "Istio"],
+  ["linkerd-proxy", "Linkerd"],
+  ["consul-dataplane", "Consul"],
+  ["kuma-sidecar", "Kuma"],
+]);
+
+/** The service mesh and the IP families of a pod, if redis-ha was not tested with them. */
+function untestedNetworks({ spec, status }: Pod): string[] {
+  const meshes = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].flatMap(({ name }) => MESHES.get(name) ?? []);
+  if ((status?.podIPs ?? []).length > 1) return [...meshes, "a dual-stack network"];
+  return status?.podIP?.includes(":") === true ? [...meshes, "an IPv6 network"] : meshes;
+}
+
+export const proxies: Check = (facts) => {
+  const [group] = facts.groups;
+  if (group === undefined) return [];
+  const ofPods = groupsOf(facts).flatMap(({ redis }) => redis.flatMap(({ pod }) => untestedNetworks(pod)));
+  const mend = shell`redis-ha switchover ${`${group.namespace}/${group.cluster}`}   (while a client writes, to see how long it waits)`;
+  return [...new Set([facts.proxy ?? [], ofPods].flat())].flatMap((network) => untestedProxy(network, mend));
+};

@@ -10,7 +10,7 @@ import { annotate, type GroupPods, groupsOf, kubectlFor, scale, workloadOf } fro
 export const risks: Check = (facts) => {
   const groups = groupsOf(facts);
   return [
-    ...groups.flatMap((group) => [...shape(group), ...settings(group), ...disruption(group, facts)]),
+    ...groups.flatMap((group) => [...shape(group), ...sharedClaim(group), ...settings(group), ...disruption(group, facts)]),
     ...sharedPasswords(groups),
   ];
 };
@@ -93,6 +93,19 @@ function shape({ name, redis, sentinels }: GroupPods): Finding[] {
       ),
     );
   return found;
+}
+
+/** The webhook refuses such a workload, but it is not called for `kubectl scale`. */
+function sharedClaim({ name, redis }: GroupPods): Finding[] {
+  const hasOwnFolder = ({ spec }: Pod): boolean =>
+    spec?.containers.some(({ volumeMounts = [] }) => volumeMounts.some(({ subPathExpr }) => subPathExpr !== undefined)) === true;
+  const claims = redis.flatMap(({ pod, fact }) => (fact.terminating || hasOwnFolder(pod) ? [] : (fact.volume ?? [])));
+  const shared = claims.find((claim, index) => claims.indexOf(claim) < index);
+  if (shared === undefined) return [];
+  const message = `several pods of ${name} use the PersistentVolumeClaim ${shared}, and can overwrite each other's files`;
+  return [
+    finding("warning", "data", message, "use a StatefulSet with volumeClaimTemplates, as in manifests/examples/statefulset.yaml"),
+  ];
 }
 
 function settings({ name, redis }: GroupPods): Finding[] {

@@ -6,9 +6,9 @@ import { type Check, finding } from "./findings.ts";
 import { annotate, groupsOf } from "./group-pods.ts";
 
 /**
- * Many charts have a Service that selects every pod. Its clients also reach replicas, which refuse writes. This is only
- * a hint, because such a Service is right for clients that only read. Headless Services are left out: they give the
- * pods of a StatefulSet their names.
+ * Many charts have a Service that selects every pod, or the first pod. Its clients can reach replicas, which refuse
+ * writes. This is only a hint, because such a Service is right for clients that only read. Headless Services are left
+ * out: they give the pods of a StatefulSet their names.
  */
 export const clientServices: Check = (facts) =>
   groupsOf(facts).flatMap(({ name, namespace, redis }) => {
@@ -16,13 +16,13 @@ export const clientServices: Check = (facts) =>
     return facts.services
       .filter(({ metadata, spec }) => metadata?.namespace === namespace && spec?.clusterIP !== "None")
       .filter(({ metadata }) => redis.every(({ fact }) => fact.settings.masterService !== metadata?.name))
-      .filter((service) => !isManaged(service) && redis.every(({ pod }) => leadsTo(service, pod.metadata?.labels ?? {})))
+      .filter((service) => !isManaged(service) && redis.some(({ pod }) => leadsTo(service, pod.metadata?.labels ?? {})))
       .map(({ metadata }) => {
         const service = metadata?.name ?? "?";
         return finding(
           "hint",
           "services",
-          `Service ${namespace}/${service} leads to all Redis pods of ${name}. Replicas refuse writes`,
+          `Service ${namespace}/${service} selects Redis pods of ${name} whatever their role is. Replicas refuse writes`,
           `${annotate(redis[0]?.pod, ANNOTATION.masterService, service)}   (then it leads to the master; not needed if its clients only read)`,
         );
       });

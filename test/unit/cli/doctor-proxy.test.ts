@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { examine } from "../../../cli/doctor/examine.ts";
 import { readProxy } from "../../../cli/doctor/proxy.ts";
 import type { Kube } from "../../../kube/client.ts";
-import { healthy } from "./doctor-facts.ts";
+import { healthy, redis } from "./doctor-facts.ts";
 
 /** A cluster with these ConfigMaps in kube-system. */
 const cluster = (maps: Readonly<Record<string, object>>): Kube =>
@@ -30,4 +30,16 @@ test.each([
   expect(await readProxy(cluster(maps))).toBe(proxy);
   const messages = examine({ ...healthy(), proxy }).map(({ message }) => message);
   expect(messages.some((message) => message.includes("was not tested with it"))).toBe(isNamed);
+});
+
+test.each([
+  ["Istio", { initContainers: [{ name: "istio-proxy" }] }, {}],
+  ["an IPv6 network", {}, { podIP: "fd00::1" }],
+  ["a dual-stack network", {}, { podIP: "10.0.0.1", podIPs: [{ ip: "10.0.0.1" }, { ip: "fd00::1" }] }],
+])("%s is named", (network, spec, status) => {
+  const pod = redis("a");
+  const pods = [{ ...pod, spec: { containers: [], ...pod.spec, ...spec }, status }];
+  expect(examine({ ...healthy(), pods }).map(({ message }) => message)).toContainEqual(
+    expect.stringContaining(`${network} leads`),
+  );
 });

@@ -69,7 +69,7 @@ const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string
     () => ({ services: [service("shop-redis", { app: "cache" })] }),
     "hint",
     "services",
-    /Service shop\/shop-redis leads to all Redis pods of shop\/cache/,
+    /Service shop\/shop-redis selects Redis pods of shop\/cache/,
     /patch deployment cache .*"redis-ha.io\/master-service":"shop-redis"/,
   ],
   ["no webhook", () => ({ webhook: MISSING }), "broken", "webhook", /no MutatingWebhookConfiguration/, /redis-ha install/],
@@ -341,4 +341,11 @@ test.each([
 test("doctor does not report a Service that the group is about to take over", () => {
   const pods = ["a", "b", "c"].map((name) => redis(name, { annotations: { "redis-ha.io/master-service": "shop-redis" } }));
   expect(examine({ ...healthy(), pods, services: [service("shop-redis", { app: "cache" })] })).toEqual([]);
+});
+
+test("pods that share a claim, and a Service that selects only the first pod, are named", () => {
+  const pods = ["a", "b", "c"].map((name) => ({ ...redis("a"), metadata: redis(name, { labels: { name } }).metadata ?? {} }));
+  const messages = examine({ ...healthy(), pods, services: [service("first", { name: "a" })] }).map(({ message }) => message);
+  expect(messages).toContainEqual(expect.stringContaining("use the PersistentVolumeClaim a,"));
+  expect(messages).toContainEqual(expect.stringContaining("Service shop/first selects Redis pods"));
 });
