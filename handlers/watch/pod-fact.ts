@@ -55,7 +55,7 @@ export function podFact(pod: Pod, nodeGoing: (node: string) => boolean, forbidde
       status.state?.running === undefined &&
       (status.state?.terminated ?? status.lastState?.terminated) !== undefined,
     restarts: status?.restartCount ?? 0,
-    lastError: lastErrorOf(status),
+    lastError: lacksShell(pod) ? NO_SHELL : lastErrorOf(status),
     nodeGoing: node !== undefined && nodeGoing(node),
     slot: Number.isInteger(slot) ? slot : undefined,
     roleLabel: labels[LABEL.role],
@@ -74,6 +74,17 @@ export function podFact(pod: Pod, nodeGoing: (node: string) => boolean, forbidde
 function lastErrorOf(status: ContainerStatus | undefined): string {
   const end = status?.state?.terminated ?? status?.lastState?.terminated;
   return end === undefined || end.exitCode === 0 || end.exitCode >= 128 ? "" : lastError(end.message ?? "");
+}
+
+const NO_SHELL = "the image has no /bin/sh, which the boot scripts need. Use a variant of the image with a shell";
+
+/** If the interpreter of a script is missing, the container runtime reports the script itself as missing (execve(2)). */
+function lacksShell({ status }: Pod): boolean {
+  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(({ state, lastState }) => {
+    const message = (state?.terminated ?? lastState?.terminated)?.message ?? "";
+    const namesScript = [INJECTED.sentinelCommand, INJECTED.redisCommand].some((script) => message.includes(script));
+    return namesScript && /^\W*(msg\W+)?exec .*no such file or directory/i.test(message);
+  });
 }
 
 /** The claim of the volume that the Redis container mounts; the first one if there are several. */

@@ -7,7 +7,8 @@ import { ROOT } from "../bundle.ts";
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
 const OF_DEPLOYMENT = `The chart runs the server in a Deployment. redis-ha copies the data from the old pod only if the Deployment starts the new
-pod first. With the strategy \`Recreate\`, data in memory is lost.`;
+pod first. With the strategy \`Recreate\`, data in memory is lost. The Deployment keeps one pod during the copy:
+after the rollout, run \`kubectl scale deployment NAME --replicas=3\`.`;
 const OF_STATEFUL_SET = `The chart runs the server in a StatefulSet, which ends an old pod before it starts the new one. Data that the server has
 not saved on its volume is lost.`;
 

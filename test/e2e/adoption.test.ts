@@ -136,9 +136,9 @@ async function gap(group: Group, what: string): Promise<number> {
   return servedGapMs(window);
 }
 
-async function adopt(group: Adopted, auth: Auth, old: string): Promise<void> {
+async function adopt(group: Adopted, auth: Auth, old: string, more: readonly string[] = []): Promise<void> {
   await group.client.window(true);
-  await annotate(group, ["cluster=cache", "master-service=legacy", `auth=${auth.annotation}`]);
+  await annotate(group, ["cluster=cache", "master-service=legacy", `auth=${auth.annotation}`, ...more]);
   await waitUntil("the adoption", 90_000, async () => {
     await group.whole({ replicas: 0, sentinels: 1 });
     const names = (await group.workloadPods()).map(({ metadata }) => metadata?.name ?? "");
@@ -149,7 +149,7 @@ async function adopt(group: Adopted, auth: Auth, old: string): Promise<void> {
 async function release(group: Adopted): Promise<void> {
   await group.client.calm();
   await group.client.window(true);
-  await annotate(group, ["cluster-", "master-service-", "auth-"]);
+  await annotate(group, ["cluster-", "master-service-", "auth-", "replicas-"]);
   await waitUntil("one plain redis", 90_000, async () => {
     const pods = await group.workloadPods();
     const names = pods.map((pod) => `${pod.metadata?.name}${injected(pod) ? " (injected)" : ""}`);
@@ -168,7 +168,8 @@ async function expectGivenBack(group: Adopted): Promise<void> {
 
 test("a plain redis is adopted, grows to three, and is given back", { timeout: TEST_MS }, async ({ k8s, space }) => {
   const { group, clusterIp, pod } = await plainRedis(space, OPEN);
-  await adopt(group, OPEN, pod);
+  // The number of pods must not rise before the data is copied.
+  await adopt(group, OPEN, pod, ["replicas=3"]);
   expect(await gap(group, "adoption")).toBeLessThan(GAP_MS);
   await expectNothingLost(group, "adoption");
   expect((await group.service()).spec?.clusterIP).toBe(clusterIp);

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect } from "vitest";
 import { ANNOTATION, SENTINEL_PORT, sentinelServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
+import { PAUSE_IMAGE } from "../cluster/versions.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { underFault, verdict } from "./lib/fault.ts";
 import { WHOLE_MS } from "./lib/group.ts";
@@ -41,6 +42,29 @@ describe("every supported server", () => {
       expect((await verdict(group)).missing).toBeLessThanOrEqual(8);
     },
   );
+
+  test("a change of the image from Redis 7.0 to Valkey 8 and 9 loses no write", { timeout: 360_000 }, async ({ k8s, space }) => {
+    const group = space.group();
+    await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
+    await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
+    await space.client.startWriters(await group.throughService());
+    for (const [image, version] of SERVERS.slice(2)) {
+      await k8s.kubectl(["-n", space.namespace, "set", "image", "deployment/cache", `redis=${image}`]);
+      await waitUntil(`a whole group of ${image}`, 2 * WHOLE_MS, async () => {
+        await k8s.kubectl(["-n", space.namespace, "rollout", "status", "deployment/cache", "--timeout=1s"]);
+        await group.whole(EXPECTED, { lists: false });
+      });
+      expect(await space.client.command(await group.throughService(), "INFO", "server")).toMatch(version);
+    }
+    expect((await verdict(group)).missing).toBe(0);
+  });
+
+  test("an image without a shell is reported", async ({ k8s, space }) => {
+    const quickstart = readFileSync(join(EXAMPLES, "quickstart.yaml"), "utf8");
+    await space.apply({ yaml: quickstart.replaceAll("docker.io/library/redis:7", PAUSE_IMAGE) });
+    const event = await waitForEvent(k8s, space.namespace, "Deployment", "cache", REASON.StartRefused, { withinMs: 60_000 });
+    expect(event.message).toContain("the image has no /bin/sh");
+  });
 
   test("an image that cannot read the data is reported, and the data stays until the roll-out is undone", async ({
     k8s,

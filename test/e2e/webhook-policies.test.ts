@@ -20,6 +20,14 @@ metadata: { name: all-must-say }
 spec:
   hard: { requests.cpu: "4", requests.memory: 4Gi, limits.cpu: "16", limits.memory: 4Gi, requests.ephemeral-storage: 4Gi }
 ---
+# redis-ha gives the pods no PriorityClass, so a quota on priorities does not refuse them.
+apiVersion: v1
+kind: ResourceQuota
+metadata: { name: no-priority }
+spec:
+  hard: { pods: "0" }
+  scopeSelector: { matchExpressions: [{ scopeName: PriorityClass, operator: Exists }] }
+---
 # The default resources of the injected containers are too small for this.
 apiVersion: v1
 kind: LimitRange

@@ -41,20 +41,25 @@ function versionOf(image = ""): Version | undefined {
 }
 
 /**
- * Whether `reader` can load the files of `writer` (RDB_VERSION in rdb.h of both products). Valkey loads files of Redis
- * up to 7.2. Redis loads files of Valkey up to 8; the check ignores that Redis must be 7.2 or newer. A lower major
- * version of the same product counts as unable, unless both versions write the same format.
+ * Whether `reader` can load the files of `writer`. Both products share the formats up to that of Redis 7.2. Later
+ * formats of one product are unknown to the other.
  */
 function canRead(reader: Version, writer: Version): boolean {
-  if (reader.product === writer.product) return reader.major >= writer.major || hasSameFormat(reader, writer);
-  if (reader.product === "redis") return writer.major < 9;
-  return writer.major < 7 || (writer.major === 7 && (writer.minor ?? 0) < 4);
+  const format = formatOf(writer);
+  return formatOf(reader) >= format && (reader.product === writer.product || format <= LAST_SHARED_FORMAT);
 }
 
-/** Valkey 7.2 and 8 write the same format, and so do Redis 7.4 and 8.0. */
-function hasSameFormat(reader: Version, { product, major, minor }: Version): boolean {
-  if (product === "valkey") return reader.major >= 7 && major < 9;
-  return reader.major === 7 && (reader.minor ?? 0) >= 4 && major === 8 && minor === 0;
+const LAST_SHARED_FORMAT = 11;
+
+/**
+ * RDB_VERSION in rdb.h. A tag without a minor version is the newest one: `redis:7` is 7.4. Formats after Redis 8.0 and
+ * Valkey 9 are assumed to change with the major version.
+ */
+function formatOf({ product, major, minor = Number.POSITIVE_INFINITY }: Version): number {
+  if (product === "valkey") return major < 9 ? LAST_SHARED_FORMAT : 80 + (major - 9);
+  if (major < 7) return 9;
+  if (major === 7 && minor < 4) return minor < 2 ? 10 : LAST_SHARED_FORMAT;
+  return 12 + Math.max(0, major - 8);
 }
 
 const nameOf = ({ product, major, minor }: Version): string => `${product} ${major}${minor === undefined ? "" : `.${minor}`}`;

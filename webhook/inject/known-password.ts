@@ -1,31 +1,52 @@
 /**
- * Suggests the annotation `auth` with the Secret from which the container already gets its password. Without the
- * annotation the group gets another password, and the clients of a chart are refused.
+ * Warns about containers whose password would stop working. Without the annotation `auth` the group gets a new
+ * password, so the clients of a chart and its exporter are refused.
  */
-import { ANNOTATION } from "../../model/names.ts";
+import { ANNOTATION, SECRET_KEY, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
-import { asObject, asString, at, field, type JsonObject, objects } from "../json.ts";
+import { asString, at, field, type JsonObject, objects, strings } from "../json.ts";
 
 /** Variables with which the usual images and charts set the password of the server. */
-const PASSWORDS = ["REDIS_PASSWORD", "VALKEY_PASSWORD", "REDISCLI_AUTH", "VALKEYCLI_AUTH"];
+const PASSWORD = /^(REDIS|VALKEY)(_PASSWORD(_FILE)?|CLI_AUTH)$/;
+/** The server's option, with the name of its variable if the value is `$(NAME)`, `${NAME}` or `$NAME`. */
+const OPTION = /--requirepass\s(?:["']?\$[({]?(\w+))?/;
 
-/** The warning with the annotation to copy; empty if none is needed. */
-export function knownPassword(
-  annotations: Readonly<Record<string, string>>,
-  container: JsonObject,
-  { role }: GroupSettings,
-): string[] {
-  if (annotations[ANNOTATION.auth] !== undefined || role === "sentinel") return [];
-  const found = objects(field(container, "env")).find(
-    ({ object }) => PASSWORDS.includes(asString(field(object, "name")) ?? "") && secretOf(object) !== undefined,
-  );
-  const secret = found === undefined ? undefined : secretOf(found.object);
-  return secret === undefined ? [] : [`to keep the password of this container, set ${ANNOTATION.auth}: ${secret}`];
+/** Returns warnings with the annotation or the Secret to copy. `server` is the Redis container of `pod`. */
+export function knownPassword(pod: JsonObject, server: JsonObject, { auth, role, cluster }: GroupSettings): string[] {
+  if (auth.kind === "none" || role === "sentinel") return [];
+  const secret = auth.kind === "secret" ? `${auth.name}/${auth.key}` : `${secretName(cluster)}/${SECRET_KEY}`;
+  const isChosen = at(pod, "metadata", "annotations", ANNOTATION.auth) !== undefined;
+  const ofServer = isChosen ? [] : serverWarning(server);
+  // Clients in the pod usually have the server's own password, so the annotation repairs them too.
+  if (ofServer.length > 0) return ofServer;
+  return objects(at(pod, "spec", "containers"))
+    .filter(({ object }) => object !== server && isClient(object))
+    .filter(({ object }) => !variablesOf(object).some((variable) => secretOf(variable) === secret || readsFile(variable)))
+    .map(({ object }) => `container ${nameOf(object)} needs the password: set its REDIS_PASSWORD from the Secret ${secret}`);
 }
 
-/** The value for the annotation `auth`: `secret:NAME/KEY`; undefined if the variable does not refer to a Secret. */
+function serverWarning(server: JsonObject): string[] {
+  const variables = variablesOf(server);
+  const values = variables.flatMap((variable) => asString(field(variable, "value")) ?? []);
+  const words = ["command", "args"].flatMap((key) => strings(field(server, key)) ?? []);
+  const option = OPTION.exec([...words, ...values].join(" "));
+  const passwords = variables.filter((variable) => nameOf(variable) === option?.[1] || PASSWORD.test(nameOf(variable)));
+  if (option === null && passwords.length === 0) return [];
+  const secret = passwords.flatMap((variable) => secretOf(variable) ?? [])[0] ?? "NAME/KEY";
+  return [`to keep the password of this container, set ${ANNOTATION.auth}: secret:${secret}`];
+}
+
+/** Whether a container probably connects to the server, judged by its name, its image and its variables. */
+const isClient = (container: JsonObject): boolean =>
+  /exporter|metrics/.test(`${nameOf(container)} ${asString(field(container, "image"))}`) ||
+  variablesOf(container).some((variable) => /^(REDIS|VALKEY)_(ADDR|HOST|URL|PASSWORD)$/.test(nameOf(variable)));
+
+const readsFile = (variable: JsonObject): boolean => nameOf(variable).endsWith("_PASSWORD_FILE");
+const nameOf = (object: JsonObject): string => asString(field(object, "name")) ?? "";
+const variablesOf = (container: JsonObject): JsonObject[] => objects(field(container, "env")).map(({ object }) => object);
+
+/** `NAME/KEY` of the Secret to which a variable refers; undefined if it refers to none. */
 function secretOf(variable: JsonObject): string | undefined {
-  const reference = asObject(at(variable, "valueFrom", "secretKeyRef"));
-  const [name, key] = [asString(field(reference, "name")), asString(field(reference, "key"))];
-  return name === undefined || key === undefined ? undefined : `secret:${name}/${key}`;
+  const [name, key] = ["name", "key"].map((part) => asString(at(variable, "valueFrom", "secretKeyRef", part)));
+  return name === undefined || key === undefined ? undefined : `${name}/${key}`;
 }

@@ -48,7 +48,7 @@ export function injectPod(value: unknown, context: InjectContext): InjectResult 
   const target = chooseContainer(pod, settings);
   if ("error" in target) errors.push(target.error);
   errors.push(...checkPod(pod, settings, "error" in target ? undefined : asString(field(target.object, "name"))));
-  if (!("error" in target)) warnings.push(...knownPassword(annotations, target.object, settings));
+  if (!("error" in target)) warnings.push(...knownPassword(pod, target.object, settings));
   const auditAnnotations = { cluster: settings.cluster, role: settings.role };
   if ("error" in target || errors.length > 0) return { operations: [], warnings, errors, auditAnnotations };
 
@@ -68,7 +68,7 @@ function inject(view: PodView, warnings: string[]): readonly Operation[] {
   injectInitContainers(view, patch);
   injectSpread(view, patch, warnings);
   if (view.redis) {
-    injectRedis(view, patch);
+    injectRedis(view, patch, warnings);
     injectProbes(view, patch, warnings);
     injectPreStop(view, patch, warnings);
     injectReadinessGate(view, patch);

@@ -1,6 +1,6 @@
 /** The user's Redis container: wraps its command, adds variables and mounts, and sets the terminationMessagePolicy. */
 import { ENV, INJECTED } from "../../model/names.ts";
-import { covers, field, type JsonObject, named, strings } from "../json.ts";
+import { asString, covers, field, type JsonObject, named, strings } from "../json.ts";
 import { groupEnv, injectEnv } from "./env.ts";
 import type { Patch } from "./patch.ts";
 import { type PodView, startsWithOurs } from "./view.ts";
@@ -9,10 +9,15 @@ import { injectMounts, redisMounts } from "./volumes.ts";
 /** With this terminationMessagePolicy the kubelet uses the end of the log if a failed container wrote no message. */
 export const END_OF_LOG = "FallbackToLogsOnError";
 
-export function injectRedis(view: PodView, patch: Patch): void {
+/** Images whose start the boot script keeps (docker/boot/image.sh). */
+const KNOWN_IMAGE = /(^|\/)(redis|redis-stack|redis-stack-server|valkey|valkey-bundle)([:@]|$)/;
+
+export function injectRedis(view: PodView, patch: Patch, warnings: string[]): void {
   const { object, index } = view.target;
   const path = ["spec", "containers", index];
   injectEnv(view, patch, object, path, groupEnv(view));
+  if (strings(field(object, "command")) === undefined && !KNOWN_IMAGE.test(asString(field(object, "image")) ?? ""))
+    warnings.push("redis-ha cannot read ENTRYPOINT and CMD of this image. If the image has its own, copy them into `command`");
   if (!startsWithOurs(object, INJECTED.redisCommand)) wrapCommand(patch, object, path);
   injectMounts(patch, object, path, redisMounts(view));
   // A server that refuses its files or settings only logs the reason. This way its last lines get into the pod's

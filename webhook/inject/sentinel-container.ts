@@ -4,6 +4,7 @@ import { field, type JsonObject, strings } from "../json.ts";
 import { groupEnv, injectEnv } from "./env.ts";
 import type { Patch } from "./patch.ts";
 import { aliveProbe } from "./probes.ts";
+import { END_OF_LOG } from "./redis-container.ts";
 import { injectedResources } from "./resources.ts";
 import { sentinelSecurity } from "./security.ts";
 import { type PodView, startsWithOurs } from "./view.ts";
@@ -29,6 +30,7 @@ export function sentinelSidecar(view: PodView): JsonObject {
     resources: injectedResources(pod, context.config.sentinelResources, view.settings.injectedResources),
     securityContext: sentinelSecurity(view),
     volumeMounts: sentinelMounts(view),
+    terminationMessagePolicy: END_OF_LOG,
   };
 }
 

@@ -5,6 +5,7 @@
 import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 import { asObject, asString, at, field, type JsonObject, objects, stringMap } from "../json.ts";
 import type { Patch } from "./patch.ts";
+import { isAsked } from "./pod.ts";
 import { chooseContainer } from "./target.ts";
 
 export interface Shape {
@@ -14,36 +15,56 @@ export interface Shape {
   readonly change: (patch: Patch) => void;
 }
 
-/** @param pod the pod that the workload would create */
-export function shapeOf(workload: JsonObject, pod: JsonObject): Shape {
+/**
+ * @param pod the pod that the workload would create
+ * @param old the workload before an update
+ */
+export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject): Shape {
   const spec = asObject(at(workload, "spec"));
   const isDeployment = at(workload, "kind") === "Deployment";
   const settings = settingsOf(pod);
   const wanted = settings.replicas;
   const given = Number(field(spec, "replicas") ?? 1);
   // 0 and numbers above 1 are the choice of a person or of an autoscaler.
-  const replicas = given === 1 && wanted !== undefined ? wanted : given;
-  const claim = isDeployment ? sharedClaim(pod, settings) : undefined;
+  const asked = given === 1 && wanted !== undefined ? wanted : given;
+  const replicas = isDeployment && settings.role !== "sentinel" && mayRunPlainPod(old) ? Math.min(asked, 1) : asked;
+  const templates = objects(field(spec, "volumeClaimTemplates")).map(({ object }) => at(object, "metadata", "name"));
+  const claim = sharedClaims(pod, settings).find((name) => !templates.includes(name));
   const warnings: string[] = [];
   const isRecreated = at(spec, "strategy", "type") === "Recreate";
   const inMemory = isRecreated && isDeployment && !objects(at(pod, "spec", "volumes")).some(isClaim);
   if (inMemory) warnings.push("spec.strategy: redis-ha sets RollingUpdate, because Recreate would lose all data in memory");
   else if (isRecreated)
     warnings.push("spec.strategy: Recreate ends all pods of a rollout at once: use RollingUpdate to keep a master");
-  if (replicas !== given) warnings.push(`spec.replicas: redis-ha sets ${replicas} instead of 1 (redis-ha.io/replicas)`);
+  if (replicas < asked)
+    warnings.push(
+      `spec.replicas: stays 1 until the data is copied. After the rollout, run kubectl scale with --replicas=${asked}`,
+    );
+  else if (replicas !== given) warnings.push(`spec.replicas: redis-ha sets ${replicas} instead of 1 (redis-ha.io/replicas)`);
   const orderly = at(workload, "kind") === "StatefulSet" && field(spec, "podManagementPolicy") !== "Parallel";
   if (orderly)
     warnings.push(
       "spec.podManagementPolicy: use Parallel. Otherwise a restart of all pods may wait long for the pod with the data",
     );
   return {
-    errors: claim === undefined || replicas <= 1 ? [] : [sharedFolder(claim)],
+    errors: claim === undefined || asked <= 1 ? [] : [sharedFolder(claim)],
     warnings,
     change: (patch) => {
       if (replicas !== given) patch.set(["spec"], spec, "replicas", replicas);
       if (inMemory) patch.replace(["spec", "strategy"], { type: "RollingUpdate" });
     },
   };
+}
+
+/**
+ * Whether a Deployment of one pod may still run a Redis without redis-ha. Kubernetes scales the old ReplicaSet before a
+ * rollout (deployment/sync.go, scale). So more pods would be empty masters behind the same Service.
+ */
+function mayRunPlainPod(old: JsonObject | undefined): boolean {
+  const count = (name: string): number => Number(at(old, "status", name) ?? 0);
+  if (at(old, "spec", "replicas") !== 1 || count("replicas") === 0) return false;
+  const maps = (name: string) => stringMap(at(old, "spec", "template", "metadata", name));
+  return !isAsked(maps("annotations"), maps("labels")) || count("updatedReplicas") < count("replicas");
 }
 
 const settingsOf = (pod: JsonObject): GroupSettings => {
@@ -54,12 +75,12 @@ const settingsOf = (pod: JsonObject): GroupSettings => {
 const isClaim = ({ object }: { readonly object: JsonObject }): boolean => field(object, "persistentVolumeClaim") !== undefined;
 
 /**
- * The name of a volume with a PersistentVolumeClaim in which all pods of the Deployment would write to the same folder;
- * undefined: none. With `subPathExpr` each pod has its own folder.
+ * The names of the volumes in which all pods with the same PersistentVolumeClaim write to the same folder.
+ * With `subPathExpr` each pod has its own folder.
  */
-function sharedClaim(pod: JsonObject, settings: GroupSettings): string | undefined {
+function sharedClaims(pod: JsonObject, settings: GroupSettings): string[] {
   const target = chooseContainer(pod, settings);
-  if ("error" in target || settings.role === "sentinel") return undefined;
+  if ("error" in target || settings.role === "sentinel") return [];
   const claims = new Set(
     objects(at(pod, "spec", "volumes")).flatMap((volume) =>
       isClaim(volume) && at(volume.object, "persistentVolumeClaim", "readOnly") !== true
@@ -71,9 +92,8 @@ function sharedClaim(pod: JsonObject, settings: GroupSettings): string | undefin
     const name = asString(field(object, "name")) ?? "";
     const own = field(object, "readOnly") === true || field(object, "subPathExpr") !== undefined;
     return !own && claims.has(name) ? name : [];
-  })[0];
+  });
 }
 
 const sharedFolder = (volume: string): string =>
-  `spec.template: all pods would write into the same folder of volume "${volume}"; use a StatefulSet with volumeClaimTemplates, ` +
-  "or give each pod its own folder with subPathExpr: $(POD_NAME)";
+  `spec.template: all pods would write into the same folder of volume "${volume}"; use a StatefulSet with volumeClaimTemplates`;

@@ -38,7 +38,7 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
   const removed = toRemove(workload, old);
   const next = templatePod(workload, copied, removed);
   const pod = injectPod(next, context);
-  const shape = shapeOf(workload, next);
+  const shape = shapeOf(workload, next, old);
   const errors = [
     ...checkSelector(workload),
     ...pod.errors,

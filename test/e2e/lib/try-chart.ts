@@ -34,12 +34,14 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = Array.from({ length: 1000 }, (_, at) => `key-${at}`);
 /** Writes that a killed master may have acknowledged and not sent to its replicas; see failover.test.ts. */
 const KILL_LOST = 8;
+/** The longest time in which the Service may take no writes, in ms. A change that meets a busy kube-proxy takes longer. */
+const GAP_MS = 1000;
 
 async function hasAllKeys(group: Group): Promise<void> {
   expect(await group.client.command(await group.throughService(), "EXISTS", ...KEYS)).toBe(KEYS.length);
 }
 
-/** Fails if a step loses a key, or if the group is not whole afterwards. */
+/** Fails if a step loses a key or interrupts writes for too long, or if the group is not whole afterwards. */
 export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...space }: Space): Promise<void> {
   const { name, folder, container } = chart;
   const group = space.group();
@@ -64,6 +66,7 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
     });
     const { gapMs, acked } = await client.window();
     say(`${name}, ${what}: gap ${Math.round(gapMs)} ms, ${acked} writes`);
+    expect.soft(gapMs, what).toBeLessThan(GAP_MS);
     await hasAllKeys(group);
   };
 
@@ -78,6 +81,7 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
     async (pod) => await signal(k8s, namespace, pod, container, "SIGKILL"),
   );
   say(`${name}, kill -9: gap ${Math.round(killed.gapMs)} ms`);
+  expect.soft(killed.gapMs, "kill -9").toBeLessThan(GAP_MS);
   await hasAllKeys(group);
   await step("the deletion of the master", async () => {
     await k8s.kubectl(["-n", namespace, "delete", "pod", (await group.master()).name, "--wait=false"]);

@@ -11,6 +11,9 @@ test.each([
   ["docker.io/library/redis:7.4.2-alpine", "valkey/valkey:9.0"],
   ["redis/redis-stack-server:7.4.0-v3", "valkey/valkey-bundle:8.1"],
   ["redis:8.0", "redis:7.2"],
+  ["redis:7", "valkey/valkey:8"],
+  ["redis:7.4", "redis:7.2"],
+  ["valkey/valkey:8", "redis:7.0"],
   ["valkey/valkey:9", "valkey/valkey:8.1"],
   ["valkey/valkey:9", "redis:8"],
 ])("reported: %s to %s", (from, to) => {

@@ -199,7 +199,7 @@ describe("warnings", () => {
     [
       "a preStop hook of the user",
       {},
-      { containers: [{ name: "redis", image: "x", lifecycle: { preStop: { sleep: {} } } }] },
+      { containers: [{ name: "redis", image: "redis", lifecycle: { preStop: { sleep: {} } } }] },
       "own preStop hook is kept",
     ],
     ["an unknown key", { quorm: "2" }, {}, "did you mean redis-ha.io/quorum?"],
