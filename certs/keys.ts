@@ -1,4 +1,7 @@
-/** Which keys of a tenant redis-ha uses. It computes with them in its only thread, which serves all groups. Pure. */
+/**
+ * Decides which TLS keys redis-ha accepts from a tenant. One thread serves all groups, so a slow key operation delays
+ * every group. Pure.
+ */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 
 /** The limits of an RSA key, and the bytes that such a key needs as DER. All other allowed keys are shorter. */

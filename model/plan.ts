@@ -159,7 +159,7 @@ export interface MonitorAction {
   readonly member: MemberFact;
   readonly master: Address;
   readonly settings: SentinelSettings;
-  /** the sentinel watches another address and keeps it: REMOVE first */
+  /** the sentinel monitors another address, so the action sends SENTINEL REMOVE first */
   readonly replace: boolean;
 }
 

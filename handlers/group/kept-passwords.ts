@@ -20,7 +20,7 @@ const LENGTH = { key: 32, nonce: 12, tag: 16 } as const;
 export const limited = (passwords: readonly string[]): readonly string[] =>
   passwords.toSpliced(PASSWORDS.most / 2, passwords.length - PASSWORDS.most);
 
-/** A tenant can read the key, and so encrypt any list. */
+/** Validates a decrypted entry. A tenant can read the encryption key, so the list can contain any value. */
 const isPassword = (one: unknown): one is string => typeof one === "string" && one.length <= PASSWORDS.bytes;
 
 /** Returns the passwords, encrypted, in base64. */

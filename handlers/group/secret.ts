@@ -17,8 +17,8 @@ import { secretPeriodMs } from "./schedule.ts";
 import type { GroupOptions } from "./source.ts";
 
 /**
- * The shortest time between two readings while servers refuse the password, and after a failed reading if pods run with
- * the known password.
+ * The minimum interval between two reads of the Secret. The interval applies while servers refuse the password.
+ * The interval also applies after a failed read, if pods run with the known password.
  */
 const DENIED_MS = 5000;
 

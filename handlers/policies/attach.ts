@@ -16,8 +16,8 @@ import { minReplicasFor } from "../../model/settings.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
- * Makes every replica follow the confirmed master. While the sentinels may have replaced that master, a replica keeps
- * another master that may run: that server may be the newer master (ADR 0079).
+ * Makes every replica follow the confirmed master. One exception applies while `mayBeReplaced` is true: the policy
+ * skips a replica whose current master may still run. The sentinels may have promoted that server (ADR 0079).
  */
 export const attach: Policy = ({ facts, found }): Step => {
   if (found.kind !== "confirmed" || !facts.leading || sentinelElecting(facts)) return NOTHING;
@@ -72,9 +72,9 @@ function counts(member: MemberFact, master: MemberFact): boolean {
 }
 
 /**
- * Whether min-replicas-to-write may follow the group's size now (ADR 0070). Raise it only when the master has that many
- * replicas in sync. Do not lower it for a master that may be replaced, since pods behind a partition may look
- * deleted; and wait REPLACED_MS, unless too few replicas are left.
+ * Whether min-replicas-to-write may change to `wanted` now (ADR 0070). An increase needs `wanted` replicas in sync.
+ * A decrease waits REPLACED_MS, unless fewer than `present` replicas remain.
+ * The value never decreases while `mayBeReplaced` is true, because pods behind a partition may look deleted.
  */
 function mayFollow(
   facts: GroupFacts,

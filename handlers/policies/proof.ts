@@ -102,8 +102,8 @@ export function begunPromotions(facts: GroupFacts, replid: string): RedisMember[
 }
 
 /**
- * Returns why the named master counts as replaced: it already follows a promoted server, because a handler ended during
- * a hand-over, before it announced the new master to a sentinel. undefined: it does not.
+ * Detects an interrupted hand-over: the old master already follows a promoted server, but the sentinels still name the
+ * old master. Returns the reason for messages, or undefined if the old master follows no promoted server.
  */
 function handedOver(old: MemberFact | undefined, begun: readonly RedisMember[]): string | undefined {
   const redis = old && ownRedis(old);

@@ -9,7 +9,7 @@ import { injectMounts, redisMounts } from "./volumes.ts";
 /** With this terminationMessagePolicy the kubelet uses the end of the log if a failed container wrote no message. */
 export const END_OF_LOG = "FallbackToLogsOnError";
 
-/** Images whose start the boot script keeps (docker/boot/image.sh). */
+/** The boot script knows the ENTRYPOINT and CMD of these images (docker/boot/image.sh). */
 const KNOWN_IMAGE = /(^|\/)(redis|redis-stack|redis-stack-server|valkey|valkey-bundle)([:@]|$)/;
 
 export function injectRedis(view: PodView, patch: Patch, warnings: string[]): void {

@@ -75,7 +75,7 @@ const settingsOf = (pod: JsonObject): GroupSettings => {
 const isClaim = ({ object }: { readonly object: JsonObject }): boolean => field(object, "persistentVolumeClaim") !== undefined;
 
 /**
- * The names of the volumes in which all pods with the same PersistentVolumeClaim write to the same folder.
+ * Returns the names of the PersistentVolumeClaim volumes that the Redis container mounts as a shared, writable folder.
  * With `subPathExpr` each pod has its own folder.
  */
 function sharedClaims(pod: JsonObject, settings: GroupSettings): string[] {
