@@ -16,7 +16,7 @@ export const clientServices: Check = (facts) =>
     return facts.services
       .filter(({ metadata, spec }) => metadata?.namespace === namespace && spec?.clusterIP !== "None")
       .filter(({ metadata }) => redis.every(({ fact }) => fact.settings.masterService !== metadata?.name))
-      .filter((service) => !isManaged(service) && redis.some(({ pod }) => leadsTo(service, pod.metadata?.labels ?? {})))
+      .filter((service) => !knowsGroup(service) && redis.some(({ pod }) => leadsTo(service, pod.metadata?.labels ?? {})))
       .map(({ metadata }) => {
         const service = metadata?.name ?? "?";
         return finding(
@@ -28,8 +28,8 @@ export const clientServices: Check = (facts) =>
       });
   });
 
-/** Whether redis-ha writes the selector of this Service. */
-const isManaged = ({ spec }: Service): boolean => spec?.selector?.[LABEL.cluster] !== undefined;
+/** Whether the selector has labels of redis-ha, as in the Services that redis-ha makes. */
+const knowsGroup = ({ spec }: Service): boolean => [LABEL.cluster, LABEL.role].some((key) => spec?.selector?.[key] !== undefined);
 
 const leadsTo = ({ spec }: Service, labels: Readonly<Record<string, string>>): boolean =>
   Object.keys(spec?.selector ?? {}).length > 0 && selects({ matchLabels: spec?.selector ?? {} }, labels);

@@ -8,7 +8,13 @@
 passes_check() {
   checker=$folder/${HA_SERVER_NAME%-server}-check-$1
   ln -sf "$server" "$checker" || return 0
-  "$checker" "$2" </dev/null >/dev/null 2>&1
+  findings=$("$checker" "$2" </dev/null 2>&1)
+  # Only the exit code 1 is a result: the checker may have been killed. A file of a newer version is not damaged.
+  [ $? -eq 1 ] || return 0
+  case $findings in
+  *"handle RDB format version"*) return 0 ;;
+  esac
+  return 1
 }
 
 # True if the server can load the files that it would choose.

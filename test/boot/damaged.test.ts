@@ -26,6 +26,13 @@ async function startCopies(pod: Pod): Promise<void> {
   await until("the master's data", async () => (await pod.call("get", "key"))[0] === "value");
 }
 
+async function expectKept(pod: Pod, snapshot: string): Promise<void> {
+  await writeFile(join(pod.data, "dump.rdb"), snapshot);
+  await startFails(pod);
+  await startFails(pod);
+  expect(await foldersAside(pod)).toEqual([]);
+}
+
 test.for(SUPPORTED)("%s moves only damaged files, and only while the group has a master", async (name) => {
   const sandbox = await Sandbox.make(await serverBinary(name));
   onTestFinished(() => sandbox.close());
@@ -47,10 +54,7 @@ test.for(SUPPORTED)("%s moves only damaged files, and only while the group has a
     expect(await foldersAside(pod)).toEqual([aside]);
   }
 
+  await expectKept(await sandbox.pod(), "REDIS0099 of a newer version");
   await sandbox.publish([]);
-  const alone = await sandbox.pod();
-  await writeFile(join(alone.data, FILES[0].file), FILES[0].text);
-  await startFails(alone);
-  await startFails(alone);
-  expect(await foldersAside(alone)).toEqual([]);
+  await expectKept(await sandbox.pod(), FILES[0].text);
 });

@@ -78,6 +78,7 @@ test("three commands make a group, which survives the death of its master", asyn
   await fromReadme("helm install", from("first"));
   const installedS = seconds();
   await fromReadme("kubectl annotate");
+  await fromReadme("kubectl rollout status");
   await fromReadme("kubectl scale");
   group = new Group(k8s, await ClientPod.start(k8s, "default"), "default");
   await waitUntil("a whole group", 2 * WHOLE_MS, async () => await group.whole(THREE));

@@ -52,14 +52,14 @@ function canRead(reader: Version, writer: Version): boolean {
 const LAST_SHARED_FORMAT = 11;
 
 /**
- * RDB_VERSION in rdb.h. A tag without a minor version is the newest one: `redis:7` is 7.4. Formats after Redis 8.0 and
- * Valkey 9 are assumed to change with the major version.
+ * RDB_VERSION in rdb.h. A tag without a minor version is the newest one: `redis:7` is 7.4. Formats after Redis 8.2 and
+ * Valkey 9 are assumed to be newer, and to change with each major version.
  */
 function formatOf({ product, major, minor = Number.POSITIVE_INFINITY }: Version): number {
   if (product === "valkey") return major < 9 ? LAST_SHARED_FORMAT : 80 + (major - 9);
   if (major < 7) return 9;
   if (major === 7 && minor < 4) return minor < 2 ? 10 : LAST_SHARED_FORMAT;
-  return 12 + Math.max(0, major - 8);
+  return major === 7 || (major === 8 && minor <= 2) ? 12 : 13 + (major - 8);
 }
 
 const nameOf = ({ product, major, minor }: Version): string => `${product} ${major}${minor === undefined ? "" : `.${minor}`}`;

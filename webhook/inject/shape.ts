@@ -28,8 +28,8 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
   // 0 and numbers above 1 are the choice of a person or of an autoscaler.
   const asked = given === 1 && wanted !== undefined ? wanted : given;
   const replicas = isDeployment && settings.role !== "sentinel" && mayRunPlainPod(old) ? Math.min(asked, 1) : asked;
-  const templates = objects(field(spec, "volumeClaimTemplates")).map(({ object }) => at(object, "metadata", "name"));
-  const claim = sharedClaims(pod, settings).find((name) => !templates.includes(name));
+  // Beside a claim for each pod, a shared claim has another purpose, such as backups.
+  const [claim] = objects(field(spec, "volumeClaimTemplates")).length > 0 ? [] : sharedClaims(pod, settings);
   const warnings: string[] = [];
   const isRecreated = at(spec, "strategy", "type") === "Recreate";
   const inMemory = isRecreated && isDeployment && !objects(at(pod, "spec", "volumes")).some(isClaim);
@@ -38,7 +38,7 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
     warnings.push("spec.strategy: Recreate ends all pods of a rollout at once: use RollingUpdate to keep a master");
   if (replicas < asked)
     warnings.push(
-      `spec.replicas: stays 1 until the data is copied. After the rollout, run kubectl scale with --replicas=${asked}`,
+      `spec.replicas: stays 1 during this rollout, to lose no write. Afterwards run kubectl scale with --replicas=${asked}`,
     );
   else if (replicas !== given) warnings.push(`spec.replicas: redis-ha sets ${replicas} instead of 1 (redis-ha.io/replicas)`);
   const orderly = at(workload, "kind") === "StatefulSet" && field(spec, "podManagementPolicy") !== "Parallel";
@@ -64,7 +64,8 @@ function mayRunPlainPod(old: JsonObject | undefined): boolean {
   const count = (name: string): number => Number(at(old, "status", name) ?? 0);
   if (at(old, "spec", "replicas") !== 1 || count("replicas") === 0) return false;
   const maps = (name: string) => stringMap(at(old, "spec", "template", "metadata", name));
-  return !isAsked(maps("annotations"), maps("labels")) || count("updatedReplicas") < count("replicas");
+  const isStatusStale = count("observedGeneration") < Number(at(old, "metadata", "generation") ?? 0);
+  return !isAsked(maps("annotations"), maps("labels")) || isStatusStale || count("updatedReplicas") < count("replicas");
 }
 
 const settingsOf = (pod: JsonObject): GroupSettings => {
