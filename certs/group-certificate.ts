@@ -78,7 +78,8 @@ export function inspectGroupCertificate(
   if (/ENCRYPTED/.test(text(TLS_FILES.key)))
     return refused(`${TLS_FILES.key} is encrypted; a key without a passphrase is needed`);
   const privateKey = readPrivateKey(text(TLS_FILES.key));
-  if (privateKey === "unreadable") return refused(`${TLS_FILES.key} has no private key`);
+  if (privateKey === "damaged") return refused(`${TLS_FILES.key} is damaged, or is not in the format PKCS #1, PKCS #8 or SEC 1`);
+  if (privateKey === "missing") return refused(`${TLS_FILES.key} has no private key`);
   if (privateKey === "costly" || isCostly(leaf))
     return refused(`${TLS_FILES.key} would take too long to use; create ${ALLOWED_KEYS}`);
   if (text(TLS_FILES.certificate).match(/-BEGIN (\w+ )?CERTIFICATE-/g)?.length !== chain.length)

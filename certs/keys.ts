@@ -22,17 +22,26 @@ const FORMS = [
  * Reads the first private key of a PEM text. Checks its size and type before OpenSSL gets it, because OpenSSL computes
  * the public key while it reads: for a long DSA key that takes a minute.
  */
-export function readPrivateKey(pem: string): KeyObject | "unreadable" | "costly" {
+export function readPrivateKey(pem: string): KeyObject | "missing" | "damaged" | "costly" {
   const der = Buffer.from(KEY_BLOCK.exec(pem)?.[2] ?? "", "base64");
-  if (der.length === 0) return "unreadable";
+  if (der.length === 0) return pem.includes("PRIVATE KEY-") ? "damaged" : "missing";
+  if (!isSequence(der)) return "damaged";
   const [type] = FORMS.find(([, start]) => start.test(der.toString("hex", 0, 32))) ?? [];
   if (type === undefined || der.length > MOST.privateBytes) return "costly";
   try {
     const key = createPrivateKey({ key: der, format: "der", type });
-    return isCostly(key) ? "costly" : key;
+    if (isCostly(key)) return "costly";
+    return key.asymmetricKeyType === "rsa" && !isConsistent(key) ? "damaged" : key;
   } catch {
-    return "unreadable";
+    return "damaged";
   }
+}
+
+/** Whether the bytes are one complete DER sequence, as each form of a key is (X.690, 8.1.3). */
+function isSequence(der: Buffer): boolean {
+  const [tag, length = 0] = der;
+  const more = Math.max(0, length - 0x80);
+  return tag === 0x30 && der.length === 2 + more + (more === 0 ? length : Number.parseInt(der.toString("hex", 2, 2 + more), 16));
 }
 
 /** Whether it could take long to make or check a signature with this private key, or the key of this certificate. */
@@ -45,8 +54,7 @@ export function isCostly(source: KeyObject | X509Certificate): boolean {
     const { modulusLength = 0, publicExponent = 0n, namedCurve = "" } = asymmetricKeyDetails;
     if (type === "ec") return !/^(prime|secp|brainpool)/.test(namedCurve);
     if (type !== "rsa" && type !== "rsa-pss") return type !== "ed25519" && type !== "ed448";
-    if (modulusLength > MOST.bits || publicExponent > MOST.exponent) return true;
-    return !(source instanceof X509Certificate || isConsistent(source));
+    return modulusLength > MOST.bits || publicExponent > MOST.exponent;
   } catch {
     return true;
   }

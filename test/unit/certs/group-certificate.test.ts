@@ -70,7 +70,7 @@ test("an RSA key is accepted, unless a signature with it would take long", async
   const jwk = createPrivateKey(files["tls.key"] ?? "").export({ format: "jwk" });
   const wrong = createPrivateKey({ key: { ...jwk, dp: jwk.dq ?? "" }, format: "jwk" }).export({ type: "pkcs8", format: "pem" });
   const slow = "is not usable: tls.key would take too long to use; create an EC key, or an RSA key of at most 4096 bits";
-  expect(inspectGroupCertificate(base64({ ...files, "tls.key": wrong.toString() }), NAMES, NOW).problems).toEqual([slow]);
+  expect(inspectGroupCertificate(base64({ ...files, "tls.key": wrong.toString() }), NAMES, NOW).problems[0]).toContain("is damaged");
   expect(inspectGroupCertificate(base64(await selfSigned(NAMES[0], 5120)), NAMES, NOW).problems).toEqual([slow]);
 });
 
@@ -182,4 +182,10 @@ test("blocks that were not checked are not used for connections", () => {
   const hidden = authority.cert.replaceAll("CERTIFICATE", "TRUSTED CERTIFICATE");
   const data = secret({ "ca.crt": authority.cert + hidden, "tls.key": leaf.key + authority.key });
   expect(inspectGroupCertificate(data, NAMES, NOW).usable).toMatchObject({ authority: authority.cert, key: leaf.key });
+});
+
+test("a key with a missing line or a wrong character is reported as damaged", () => {
+  const without = (line: number): string => leaf.key.split("\n").toSpliced(line, 1).join("\n");
+  for (const key of [without(1), without(2), leaf.key.replace("\nM", "\n?")])
+    expect(inspectGroupCertificate(secret({ "tls.key": key }), NAMES, NOW).problems[0]).toContain("tls.key is damaged");
 });
