@@ -3,6 +3,7 @@
  * shows no secrets and changes nothing.
  */
 
+import type { IncomingHttpHeaders } from "node:http";
 import fastify, { type FastifyInstance } from "fastify";
 import { groupStatus } from "../handlers/status/group-status.ts";
 import { STATUS_VERSION, type StatusAnswer } from "../model/status.ts";
@@ -35,8 +36,8 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   });
   limitConnections(app.server, MOST_CONNECTIONS);
   gateRequests(app.server, { bodies: false });
-  app.addHook("onRequest", async ({ socket, hostname }, reply) => {
-    if (mayBeRebound(socket.localAddress ?? "", hostname)) return reply.code(421).send("use the host name localhost\n");
+  app.addHook("onRequest", async ({ headers, hostname }, reply) => {
+    if (mayBeRebound(hostname, headers)) return reply.code(421).send("use localhost, an address, or a name that ends in .svc\n");
     return undefined;
   });
   // The probe only shows that the event loop runs. An unreachable API server or Redis is no reason to restart this
@@ -61,16 +62,17 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   return app;
 }
 
-const LOOPBACK = /^(::1$|(::ffff:)?127\.)/;
-/** Addresses, and names that the public DNS cannot have. */
-const PRIVATE_HOST = /^([^.]*|[\d.]+|\[.*\]|.*\.(localhost|svc|cluster\.local)\.?)$/i;
+/** Addresses, and names that the public DNS cannot have. A top-level domain has a hyphen only after `xn--`. */
+const PRIVATE_HOST = /^([^.]*|[\d.]+|\[.*\]|.*\.(localhost|svc|cluster\.local|(?!xn--)\w+-[\w-]+)\.?)$/i;
 
 /**
- * Whether a web page may have sent this request through `kubectl port-forward`, by DNS rebinding. At the pod's own
- * address each name is allowed: the proxy of the API server passes on the name that its client used (ADR 0081).
+ * Whether a web page may have sent this request, by DNS rebinding (ADR 0081). The proxy of the API server can send any
+ * name. It adds X-Forwarded-Uri and removes `Connection: keep-alive`, which the script of a page cannot remove.
  */
-export const mayBeRebound = (localAddress: string, hostname: string): boolean =>
-  LOOPBACK.test(localAddress) && !PRIVATE_HOST.test(hostname);
+export function mayBeRebound(hostname: string, headers: IncomingHttpHeaders): boolean {
+  const isProxied = headers["x-forwarded-uri"] !== undefined && (headers.connection ?? "close") === "close";
+  return !isProxied && !PRIVATE_HOST.test(hostname);
+}
 
 /** The most connections at a time. Probes, Prometheus and readers of the page need few. */
 const MOST_CONNECTIONS = 100;

@@ -82,8 +82,11 @@ test.each([
   await admin.close();
 });
 
-test("only public names at the loopback address are refused", () => {
-  for (const host of ["localhost", "10.0.0.7", "redis-ha.redis-ha-system.svc"]) expect(mayBeRebound("::1", host)).toBe(false);
-  expect(mayBeRebound("::ffff:10.0.0.7", "api.example.com")).toBe(false);
-  expect(mayBeRebound("::ffff:127.0.0.1", "a.svc.example.com")).toBe(true);
+test("public names are refused, except from the proxy of the API server", () => {
+  for (const host of ["localhost", "10.0.0.7", "a.redis-ha-system", "a.b.svc", "a.b.svc.cluster.local."])
+    expect(mayBeRebound(host, {}), host).toBe(false);
+  for (const host of ["a.svc.example.com", "a.my-site.com", "a.xn--p1ai"]) expect(mayBeRebound(host, {}), host).toBe(true);
+  const proxied = { "x-forwarded-uri": "/api/v1" };
+  expect(mayBeRebound("api.example.com", proxied)).toBe(false);
+  expect(mayBeRebound("api.example.com", { ...proxied, connection: "keep-alive" })).toBe(true);
 });
