@@ -2,6 +2,7 @@
 import { selects } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { shell } from "../../model/shell.ts";
 import { type Check, finding } from "./findings.ts";
 import { annotate, groupsOf } from "./group-pods.ts";
 
@@ -19,11 +20,12 @@ export const clientServices: Check = (facts) =>
       .filter((service) => !knowsGroup(service) && redis.some(({ pod }) => leadsTo(service, pod.metadata?.labels ?? {})))
       .map(({ metadata }) => {
         const service = metadata?.name ?? "?";
+        const consent = `${ANNOTATION.cluster}=${redis[0]?.fact.settings.cluster}`;
         return finding(
           "hint",
           "services",
           `Service ${namespace}/${service} selects Redis pods of ${name} whatever their role is. Replicas refuse writes`,
-          `${annotate(redis[0]?.pod, ANNOTATION.masterService, service)}   (then it leads to the master; not needed if its clients only read)`,
+          `${shell`kubectl -n ${namespace} annotate service ${service} ${consent}`}; ${annotate(redis[0]?.pod, ANNOTATION.masterService, service)}   (then it leads to the master; not needed if its clients only read)`,
         );
       });
   });

@@ -7,3 +7,5 @@ redis:
     redis-ha.io/auth: secret:argocd-redis/auth
     redis-ha.io/network-policy: namespace
     redis-ha.io/replicas: "3"
+  service:
+    annotations: { redis-ha.io/cluster: cache }

@@ -7,6 +7,8 @@ master:
     redis-ha.io/master-service: shop-redis-master
     redis-ha.io/auth: secret:shop-redis/redis-password
     redis-ha.io/network-policy: namespace
+  service:
+    annotations: { redis-ha.io/cluster: cache }
 replica:
   replicaCount: 2
   # The chart's own probe also asks the first pod, and fails while that pod is down.

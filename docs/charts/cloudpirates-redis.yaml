@@ -5,3 +5,5 @@ podAnnotations:
   redis-ha.io/cluster: cache
   redis-ha.io/master-service: shop-redis
   redis-ha.io/auth: secret:shop-redis/redis-password
+service:
+  annotations: { redis-ha.io/cluster: cache }

@@ -6,3 +6,5 @@ podAnnotations:
   redis-ha.io/cluster: cache
   redis-ha.io/master-service: shop-valkey
   redis-ha.io/auth: none
+service:
+  annotations: { redis-ha.io/cluster: cache }

@@ -7,3 +7,5 @@ websocket:
         redis-ha.io/master-service: shop-open-webui-redis
         redis-ha.io/auth: none
         redis-ha.io/replicas: "3"
+    service:
+      annotations: { redis-ha.io/cluster: cache }

@@ -6,3 +6,5 @@ components:
       redis-ha.io/cluster: cache
       redis-ha.io/master-service: valkey-cart
       redis-ha.io/auth: none
+    service:
+      annotations: { redis-ha.io/cluster: cache }

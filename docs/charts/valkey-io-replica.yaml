@@ -10,3 +10,5 @@ podAnnotations:
   redis-ha.io/cluster: cache
   redis-ha.io/master-service: shop-valkey
   redis-ha.io/auth: secret:shop-valkey-auth/default-password
+service:
+  annotations: { redis-ha.io/cluster: cache }

@@ -4,3 +4,5 @@ podAnnotations:
   redis-ha.io/master-service: shop-valkey
   redis-ha.io/auth: none
   redis-ha.io/replicas: "3"
+service:
+  annotations: { redis-ha.io/cluster: cache }

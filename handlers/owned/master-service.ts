@@ -8,7 +8,7 @@ import { ANNOTATION, LABEL, MANAGED_BY, masterServiceName } from "../../model/na
 import type { GroupSettings } from "../../model/settings.ts";
 import { shell } from "../../model/shell.ts";
 import type { Rival } from "../watch/rivals.ts";
-import { ownerOf } from "../watch/service-fact.ts";
+import { ownerOf, serviceFact } from "../watch/service-fact.ts";
 
 /** The possible names of the master Service: the one in the annotation, then the default. */
 export function masterServiceNames({ cluster }: GroupId, { masterService }: GroupSettings): readonly [string, ...string[]] {
@@ -39,7 +39,7 @@ export interface Asked {
 }
 
 /** Why a Service cannot become the master Service of the group, and what to do; undefined: it can. */
-export function objection({ group, service, byAnnotation, pods, selectsGroup, endpointsByHand }: Asked): string | undefined {
+export function objection({ group, service, byAnnotation, pods, endpointsByHand }: Asked): string | undefined {
   const { name = "", namespace } = service.metadata ?? {};
   const owner = ownerOf(service);
   const another = byAnnotation ? ANOTHER : `delete the Service, or name another one in ${ANNOTATION.masterService}`;
@@ -50,23 +50,31 @@ export function objection({ group, service, byAnnotation, pods, selectsGroup, en
   const port = pods.find(({ hasRedis }) => hasRedis)?.port;
   if (port !== undefined && !leadsToPort(service, pods))
     return `none of its ports leads to port ${port} of the Redis pods; give it such a port, or ${another}`;
-  if (consents({ group, service, byAnnotation, selectsGroup })) return undefined;
-  const command = shell`kubectl -n ${group.namespace} annotate service ${name} ${`${ANNOTATION.cluster}=${group.cluster}`}`;
-  return `another application may use it, since its selector does not fit the pods of the group; to give it to the group, run: ${command}. Else ${another}`;
+  if (consents({ group, service, byAnnotation, pods })) return undefined;
+  const command = shell`kubectl -n ${group.namespace} annotate service ${name} ${`${ANNOTATION.cluster}=${group.cluster}`} --overwrite`;
+  return `another application may use it, since it does not name the group; to give it to the group, run: ${command}. Else ${another}`;
 }
 
 /**
- * Whether the Service may lead to the group: redis-ha created it, its annotation or label names the group, or its
- * selector fits the group's pods. If `master-service` names it, one common label is enough: a chart's Service may
- * select only the chart's master pod, which may not exist yet.
+ * Whether the Service itself names the group, or redis-ha created it for the group. The labels of pods prove nothing:
+ * a user who may not change the Service can choose them.
  */
-function consents({ group, service, byAnnotation, selectsGroup }: Omit<Asked, "pods" | "endpointsByHand">): boolean {
+function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGroup" | "endpointsByHand">): boolean {
   const { annotations, labels } = service.metadata ?? {};
-  if (annotations?.[ANNOTATION.cluster] === group.cluster) return true;
-  if (labels?.[LABEL.managedBy] === MANAGED_BY || ownerOf(service) === group.cluster) return true;
+  if (annotations?.[ANNOTATION.cluster] === group.cluster || ownerOf(service) === group.cluster) return true;
+  const record = serviceFact(service)?.record;
+  return pods.some(({ uid }) => uid === record?.uid) || (!byAnnotation && labels?.[LABEL.managedBy] === MANAGED_BY);
+}
+
+/**
+ * Whether a new group waits for consent instead of starting under its default name. The Service has a label in common
+ * with the group's pods, so it probably leads to the Redis whose data the group must copy first.
+ */
+export function awaitsConsent(asked: Asked): boolean {
+  const { service, pods, selectsGroup } = asked;
+  if (consents(asked) || ownerOf(service) !== undefined || pods.some(({ inSync }) => inSync === true)) return false;
   const selector = Object.entries(service.spec?.selector ?? {});
-  if (!byAnnotation) return selector.length > 0 && selectsGroup(Object.fromEntries(selector));
-  return selector.length === 0 || selector.some(([key, value]) => selectsGroup({ [key]: value }));
+  return leadsToPort(service, pods) && selector.some(([key, value]) => selectsGroup({ [key]: value }));
 }
 
 /** Whether a port of the Service leads to Redis in a pod of the group. A headless Service maps no ports. */

@@ -25,6 +25,8 @@ const REFUSED_MS = 10_000;
 interface Refusal {
   readonly why: string;
   readonly at: number;
+  /** the group waits for this Service, and creates no other */
+  readonly waits: boolean;
 }
 
 type Pods = readonly PodFact[];
@@ -103,13 +105,14 @@ export class GroupServices {
         this.#found(name, settings);
         return undefined;
       }
+      if (name !== names[0] && this.#refused.get(names[0])?.waits === true) break;
       const before = this.#refused.get(name);
       if (before !== undefined && steadyNow() - before.at < REFUSED_MS) continue;
       const result = await this.#obtain(name, pods, settings);
       if (result === "created") return name;
       if (result === "taken") this.#takenOver = name;
       if (result === "taken" || result === "changed") return undefined;
-      this.#refused.set(name, { why: result.refused, at: steadyNow() });
+      this.#refused.set(name, { why: result.refused, at: steadyNow(), waits: result.waits === true });
     }
     const [wanted] = names;
     const whys = [...this.#refused].map(([name, { why }]) => `Service ${name}: ${why}`);

@@ -7,7 +7,7 @@ import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, MARK } from "../../model/names.ts";
 import { askSlices } from "../watch/endpoints-view.ts";
 import { isOwn, ownerOf } from "../watch/service-fact.ts";
-import { objection } from "./master-service.ts";
+import { awaitsConsent, objection } from "./master-service.ts";
 
 /**
  * Restores the group's label on a Service from which another program removed it. Returns false if the Service is not
@@ -40,9 +40,9 @@ export interface TakeOver {
 
 /**
  * taken: the watch will show the Service with the group's label. changed: the group has the Service already, or another
- * program wrote to it. Try again in the next round.
+ * program wrote to it. Try again in the next round. waits: the group must not use its default name instead.
  */
-export type TakenOver = "taken" | "changed" | { readonly refused: string };
+export type TakenOver = "taken" | "changed" | { readonly refused: string; readonly waits?: boolean };
 
 /**
  * Makes an existing Service the master Service of the group, if that is allowed: adds the group's label, and stores the
@@ -60,15 +60,9 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOver): Pr
     const hasSelector = Object.keys(selector).length > 0;
     const endpointsByHand =
       !hasSelector && (await askSlices(kube, group.namespace, name)).some(({ endpoints }) => (endpoints ?? []).length > 0);
-    const why = objection({
-      group,
-      service,
-      byAnnotation,
-      pods,
-      selectsGroup,
-      endpointsByHand,
-    });
-    if (why !== undefined) return { refused: why };
+    const asked = { group, service, byAnnotation, pods, selectsGroup, endpointsByHand };
+    const why = objection(asked);
+    if (why !== undefined) return { refused: why, waits: awaitsConsent(asked) };
     await kube.mergePatch(path, {
       metadata: {
         resourceVersion: service.metadata?.resourceVersion,

@@ -4,6 +4,8 @@ apiVersion: v1
 kind: Service
 metadata:
   name: cache
+  annotations:
+    redis-ha.io/cluster: cache
 spec:
   selector:
     app: cache

@@ -70,7 +70,7 @@ function manifest({ password }: Auth): string {
   return `
 apiVersion: v1
 kind: Service
-metadata: { name: legacy }
+metadata: { name: legacy, annotations: { redis-ha.io/cluster: cache } }
 spec: { selector: { app: legacy }, ports: [{ port: 6379 }] }
 ---
 apiVersion: v1

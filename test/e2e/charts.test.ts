@@ -98,6 +98,7 @@ const WELL_KNOWN = [
   {
     name: "harbor",
     service: "shop-harbor-redis",
+    needsConsent: true,
     container: "redis",
     hasVolumes: false,
     podAnnotations: ["redis.podAnnotations.step"],

@@ -83,7 +83,7 @@ export class SimGroup {
     const labels = { app: CLUSTER };
     if (shape.plain === true)
       this.api.put("services", {
-        metadata: { name: SERVICE, namespace: NAMESPACE },
+        metadata: { name: SERVICE, namespace: NAMESPACE, annotations: { [ANNOTATION.cluster]: CLUSTER } },
         spec: { selector: labels, ports: [{ port: REDIS_PORT }], clusterIP: "10.96.0.9" },
       });
     new EndpointController(this.api);

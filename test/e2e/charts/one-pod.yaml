@@ -1,7 +1,7 @@
 # One pod in memory, as in the default values of valkey-io and groundhog2k, and in the Redis of Argo CD and Harbor.
 apiVersion: v1
 kind: Service
-metadata: { name: {{ .Release.Name }}-redis }
+metadata: { name: {{ .Release.Name }}-redis, annotations: { redis-ha.io/cluster: cache } }
 spec:
   selector: { app.kubernetes.io/instance: {{ .Release.Name }} }
   ports: [{ port: 6379, targetPort: redis }]

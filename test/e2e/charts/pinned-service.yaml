@@ -24,7 +24,7 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata: { name: {{ .Release.Name }}-redis }
+metadata: { name: {{ .Release.Name }}-redis, annotations: { redis-ha.io/cluster: cache } }
 spec:
   selector:
     app.kubernetes.io/instance: {{ .Release.Name }}

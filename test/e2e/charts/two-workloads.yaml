@@ -3,7 +3,7 @@
 ---
 apiVersion: v1
 kind: Service
-metadata: { name: {{ $.Release.Name }}-redis{{ if eq $component "replica" }}-replicas{{ end }} }
+metadata: { name: {{ $.Release.Name }}-redis{{ if eq $component "replica" }}-replicas{{ end }}, annotations: { redis-ha.io/cluster: cache } }
 spec:
   selector: { app.kubernetes.io/instance: {{ $.Release.Name }}, app.kubernetes.io/component: {{ $component }} }
   ports: [{ port: 6379 }]

@@ -22,6 +22,8 @@ export interface Chart {
   readonly podAnnotations: readonly string[];
   /** the Service to which the applications of this chart write */
   readonly service: string;
+  /** the chart has no value for annotations of this Service */
+  readonly needsConsent?: boolean;
   readonly container: string;
   readonly password?: string;
   readonly hasVolumes: boolean;
@@ -70,7 +72,12 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
     await hasAllKeys(group);
   };
 
-  await helm("install", ...release("one"));
+  const install = async (): Promise<void> => {
+    await helm("install", ...release("one"));
+    if (chart.needsConsent) await k8s.kubectl(["-n", namespace, "annotate", "service", chart.service, "redis-ha.io/cluster=cache"]);
+  };
+
+  await install();
   await waitUntil("a whole group", 2 * WHOLE_MS, async () => await group.whole(EXPECTED));
   await client.command(await group.throughService(), "MSET", ...KEYS.flatMap((key) => [key, "value"]));
   await client.startWriters(await group.throughService());
@@ -92,7 +99,7 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
   expect((await verdict(group)).missing).toBeLessThanOrEqual(KILL_LOST);
 
   await helm("uninstall", "--wait");
-  await helm("install", ...release("one"));
+  await install();
   await waitUntil("a whole group after helm install", 2 * WHOLE_MS, async () => await group.whole(EXPECTED, { lists: false }));
   if (chart.hasVolumes) await hasAllKeys(group);
 }

@@ -19,7 +19,8 @@ import { expand } from "../../scenarios/expand.ts";
 import { type FakeApi, startFakeApi } from "../kube/fake-api.ts";
 
 const GROUP = { namespace: "shop", cluster: "orders" };
-const PODS = expand({ redis: { a: "master 1000" } }).members.map(({ pod }) => ({ ...pod, portNames: ["redis"] }));
+const PODS = expand({ redis: { a: "master 1000" } }).members.map(({ pod }) => ({ ...pod, portNames: ["redis"], inSync: false }));
+const CONSENT = { annotations: { "redis-ha.io/cluster": "orders" } };
 const POD_LABELS = { app: "orders" };
 
 let api: FakeApi;
@@ -139,7 +140,7 @@ test.each([
   ["headless", { selector: { app: "orders" }, clusterIP: "None" }],
   ["without a selector and without endpoints", { ports: [{ port: 6379 }] }],
 ])("a Service (%s) is taken over, and its selector is remembered", async (_, spec) => {
-  put("legacy", spec);
+  put("legacy", { ...spec, ...CONSENT });
   const { rounds, services } = group("legacy");
   await rounds(1);
   services.tellTakenOver();
@@ -163,6 +164,29 @@ test("a Service of another application is taken over only if its annotation name
   expect(stored("billing")?.metadata?.labels).toEqual({ "redis-ha.io/cluster": "orders" });
 });
 
+test.each(["legacy", "orders-master"])("a new group waits until Service %s, which selects its pods, names it", async (name) => {
+  put(name, PLAIN);
+  const { rounds, services } = group(name);
+  await rounds(2);
+  for (const one of [name, "orders-master"]) expect(stored(one)?.metadata?.labels).toBeUndefined();
+  expect(services.halted?.message).toContain(`kubectl -n shop annotate service ${name} redis-ha.io/cluster=orders`);
+});
+
+test("a running group does not wait for consent", async () => {
+  await group().rounds(1);
+  put("legacy", PLAIN);
+  const { rounds, services } = group("legacy");
+  await rounds(2);
+  expect([stored("legacy")?.metadata?.labels, services.halted]).toEqual([undefined, undefined]);
+});
+
+test.each([PODS[0]?.uid, "foreign"])("the record of pod %s is consent only if the pod is in the group", async (uid) => {
+  const record = { pod: "a", uid, instance: "i", ip: "", since: "2026-01-01T00:00:00.000Z", reason: "Bootstrapped", epoch: 1 };
+  put("legacy", { ...PLAIN, annotations: { "redis-ha.io/master": JSON.stringify(record) } });
+  await group("legacy").rounds(1);
+  expect(stored("legacy")?.metadata?.labels === undefined).toBe(uid === "foreign");
+});
+
 test("a missing Service that the annotation names is not created, so that its chart can be installed again", async () => {
   const { rounds, masterServiceName } = group("legacy");
   await rounds(2);
@@ -176,7 +200,7 @@ test("the group keeps its master record when it gets another master Service, and
   const route = { "redis-ha.io/cluster": "orders", "redis-ha.io/instance": "i-a" };
   const labels = { "redis-ha.io/cluster": "orders", "app.kubernetes.io/managed-by": "redis-ha" };
   put("orders-master", { ...PLAIN, selector: route, labels, annotations: { "redis-ha.io/master": "old" } });
-  put("legacy", PLAIN);
+  put("legacy", { ...PLAIN, ...CONSENT });
   const { rounds, masterServiceName } = group("legacy");
   await rounds(2);
   expect(masterServiceName()).toBe("legacy");
@@ -220,8 +244,8 @@ test("a Service with the group's default name from another application: halted, 
   expect(stored("orders-master")?.metadata?.labels).toBeUndefined();
 });
 
-test("a Service that selects the group's pods is accepted, and so is one that lost its label", async () => {
-  put("orders-master", PLAIN);
+test("a Service that names the group is accepted, and so is one that lost its label", async () => {
+  put("orders-master", { ...PLAIN, ...CONSENT });
   const sentinels = { "redis-ha.io/cluster": "orders", "redis-ha.io/has-sentinel": "true" };
   put("orders-sentinel", { clusterIP: "None", selector: sentinels });
   await group().rounds(2);
