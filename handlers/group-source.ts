@@ -28,6 +28,7 @@ import { podFact } from "./watch/pod-fact.ts";
 import type { ProxyWatch } from "./watch/proxy-watch.ts";
 import { rivalsOf } from "./watch/rivals.ts";
 import { isOwn, serviceFact } from "./watch/service-fact.ts";
+import { settingsPod, withLastValid } from "./watch/valid-settings.ts";
 import { podRef, type WorkloadRefs } from "./watch/workloads.ts";
 
 /** The watches of all groups. */
@@ -78,19 +79,18 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
   // for each version.
   const podsVersion = (): number => pods.changes + (nodes?.changes ?? 0);
   const own = (): readonly Pod[] => indexes.podsOf(`${namespace}/${cluster}`);
-  const facts = readAgain(podsVersion, (): readonly PodFact[] =>
-    own()
+  let lastFacts: readonly PodFact[] = [];
+  const facts = readAgain(podsVersion, (): readonly PodFact[] => {
+    lastFacts = own()
       .flatMap((pod) => readPod(pod) ?? [])
-      .map((fact) => (fact.node !== undefined && nodeGoing(nodes, fact.node) ? { ...fact, nodeGoing: true } : fact)),
-  );
+      .map((fact) => withLastValid(fact, lastFacts))
+      .map((fact) => (fact.node !== undefined && nodeGoing(nodes, fact.node) ? { ...fact, nodeGoing: true } : fact));
+    return lastFacts;
+  });
   let lastSettings: GroupSettings | undefined;
   let askingEndpoints = false;
   const settings = readAgain(podsVersion, (): GroupSettings => {
-    const all = facts();
-    const redis = all.filter(({ hasRedis, terminating }) => hasRedis && !terminating);
-    const newest = [...(redis.length > 0 ? redis : all)].sort(
-      (a, b) => b.createdAt - a.createdAt || (a.name < b.name ? -1 : 1),
-    )[0];
+    const newest = settingsPod(facts());
     // Users can change the annotation `cluster` of a running pod. The pod's group comes from its spec (`groupOf`).
     if (newest !== undefined) lastSettings = { ...newest.settings, cluster };
     if (lastSettings === undefined) throw new Error(`group ${namespace}/${cluster} has no pod`);

@@ -57,6 +57,8 @@ export interface PodFact {
   readonly settings: GroupSettings;
   /** the errors that `parseSettings` found in the annotations */
   readonly settingErrors: readonly string[];
+  /** no valid settings of this pod are known, so `settings` must not become those of the group */
+  readonly settingsInvalid?: boolean;
 }
 
 export interface ReplicaSeen {

@@ -10,6 +10,7 @@ import { exposureChanges } from "../owned/exposure.ts";
 import { networkPolicyChanges } from "../owned/network-policy.ts";
 import { Reconciler } from "../owned/reconcile.ts";
 import { GroupServices } from "../owned/services.ts";
+import { withoutValidSettings } from "../watch/valid-settings.ts";
 import { missingRight } from "./missing-rights.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { GroupPasswords } from "./passwords.ts";
@@ -42,6 +43,7 @@ export class GroupObjects {
   readonly #networkPolicy: Reconciler;
   /** the API server's last error, while the password is not known */
   #problem: Notice | undefined;
+  #invalid: Notice | undefined;
 
   constructor(options: GroupOptions, notifier: GroupNotifier) {
     this.#options = options;
@@ -59,7 +61,7 @@ export class GroupObjects {
 
   /** Why nothing can be done for this group; undefined: nothing prevents it. */
   get halted(): Notice | undefined {
-    return this.#secret.halted ?? this.#system.halted ?? this.#problem ?? this.#services.halted;
+    return this.#invalid ?? this.#secret.halted ?? this.#system.halted ?? this.#problem ?? this.#services.halted;
   }
 
   /** Whether the password has been read, or the group is known to have none. */
@@ -95,6 +97,11 @@ export class GroupObjects {
    */
   async ensure(pods: readonly PodFact[], settings: GroupSettings, before: GroupFacts | undefined): Promise<boolean> {
     const { group, source, log, handlersNamespace } = this.#options;
+    const invalid = withoutValidSettings(pods);
+    if (invalid !== undefined) this.#notifier.raise(invalid);
+    else if (this.#invalid !== undefined) this.#notifier.clear(REASON.InvalidSettings);
+    this.#invalid = invalid;
+    if (invalid !== undefined) return false;
     const denied =
       before?.members.some(({ redis, sentinel }) => redis?.state === "denied" || sentinel?.state === "denied") === true;
     this.tls.look(pods, denied);

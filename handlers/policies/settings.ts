@@ -40,7 +40,7 @@ function invalid({ members }: GroupFacts): Notice | undefined {
   const each = wrong.map(({ pod }) => `pod ${pod.name}: ${pod.settingErrors.join("; ")}`);
   return {
     reason: REASON.InvalidSettings,
-    message: `some annotations are invalid, and their defaults are used. ${each.join(". ")}. Correct them in the workload's pod template`,
+    message: `some annotations are invalid, and have no effect. ${each.join(". ")}. Correct them in the workload's pod template`,
   };
 }
 

@@ -4,7 +4,7 @@ import type { PodFact } from "../../model/facts.ts";
 import { lastError } from "../../model/last-error.ts";
 import { IN_SYNC_GATE, INJECTED, LABEL, MARK } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
-import { groupOf, withFixedSettings } from "./pod-spec.ts";
+import { admittedSettings, groupOf, withFixedSettings } from "./pod-spec.ts";
 
 /**
  * The fact about a member of a group; undefined: the pod is not injected, or its labels name another group now.
@@ -15,7 +15,10 @@ export function podFact(pod: Pod, nodeGoing: (node: string) => boolean, forbidde
   const { name, uid, labels = {}, annotations = {} } = pod.metadata ?? {};
   const instance = labels[LABEL.instance];
   if (name === undefined || uid === undefined || instance === undefined || groupOf(pod) === undefined) return undefined;
-  const { settings, errors } = parseSettings(annotations, labels, forbidden);
+  const { settings: annotated, errors } = parseSettings(annotations, labels, forbidden);
+  // A forbidden annotation counts as absent, so it leaves the other settings valid.
+  const isInvalid = errors.length > Object.keys(annotations).filter((key) => forbidden?.has(key)).length;
+  const settings = isInvalid ? admittedSettings(pod) : annotated;
   const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
   // The webhook wrote the container's name into the settings. Another injector may have wrapped its command since.
   const redis =
@@ -64,6 +67,7 @@ export function podFact(pod: Pod, nodeGoing: (node: string) => boolean, forbidde
     volume: claimOf(pod, redis?.name),
     settings: withFixedSettings(pod, settings),
     settingErrors: errors,
+    ...(isInvalid ? { settingsInvalid: true } : {}),
   };
 }
 

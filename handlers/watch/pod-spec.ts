@@ -3,8 +3,8 @@
  * annotations alone do not decide these, because they can be changed on a running pod.
  */
 import type { Pod } from "../../kube/types.ts";
-import { ENV, INJECTED, LABEL, SECRET_KEY, secretName } from "../../model/names.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import { ANNOTATION, ENV, INJECTED, LABEL, SECRET_KEY, secretName } from "../../model/names.ts";
+import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 
 /**
  * The group for which the webhook injected this pod. undefined: the webhook did not inject it, or its labels name
@@ -41,6 +41,18 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
     // A group without a password must not be reachable from outside, even if the annotation `auth` was changed since.
     ...(expose === undefined || auth.kind === "none" ? {} : { expose }),
   };
+}
+
+/** The settings that the handlers need of each single pod, and that the webhook writes into its variables. */
+export const IN_SPEC = ["cluster", "role", "port", "priority"] as const;
+
+/** The settings of a pod without its annotations. Only those of IN_SPEC are known. Pure. */
+export function admittedSettings(pod: Pod): GroupSettings {
+  const given = IN_SPEC.flatMap((key) => {
+    const value = variables(pod).find(({ name }) => name === ENV[key])?.value;
+    return value === undefined ? [] : [[ANNOTATION[key], value]];
+  });
+  return parseSettings(Object.fromEntries(given)).settings;
 }
 
 function authOf(pod: Pod, { cluster, auth }: GroupSettings): GroupSettings["auth"] {

@@ -1,6 +1,7 @@
 /** The fields of watched objects that the handlers read. Add a field here before you read it. Pure. */
 import type { EndpointSlice, NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kube/types.ts";
 import { ENV, LABEL, MANAGED_BY } from "../../model/names.ts";
+import { IN_SPEC } from "./pod-spec.ts";
 
 /** true: the whole value. The fields of a list apply to each of its elements. */
 type Fields<T> = true | (T extends readonly (infer E)[] ? Fields<E> : { readonly [K in keyof T]?: Fields<NonNullable<T[K]>> });
@@ -53,7 +54,7 @@ const POD: Fields<Pod> = {
     initContainerStatuses: STATUS,
   },
 };
-const VARIABLES: ReadonlySet<string> = new Set([ENV.cluster, ENV.chosenMasterName, ENV.password, ENV.systemPassword]);
+const VARIABLES: ReadonlySet<string> = new Set([...IN_SPEC.map((key) => ENV[key]), ENV.chosenMasterName, ENV.password, ENV.systemPassword]);
 
 /** Keeps only the variables that pod-spec.ts reads, so the values of users do not stay in memory. */
 export function usedOfPod(whole: Pod): Pod {

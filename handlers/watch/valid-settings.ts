@@ -1,0 +1,27 @@
+/** Keeps settings with errors from taking effect (ADR 0091). The webhook does not see changes of a running pod. Pure. */
+import type { PodFact } from "../../model/facts.ts";
+import type { Notice } from "../../model/plan.ts";
+import { REASON } from "../../model/reasons.ts";
+
+/** Gives a pod with invalid annotations its last valid settings. @param before the former results for the group */
+export function withLastValid(pod: PodFact, before: readonly PodFact[]): PodFact {
+  const last = pod.settingsInvalid ? before.find(({ uid, settingsInvalid }) => uid === pod.uid && !settingsInvalid) : undefined;
+  return last === undefined ? pod : { ...pod, settings: last.settings, settingsInvalid: false };
+}
+
+/** The pod whose settings count for the group: the newest Redis pod, if possible with valid settings. */
+export function settingsPod(pods: readonly PodFact[]): PodFact | undefined {
+  const redis = pods.filter(({ hasRedis, terminating }) => hasRedis && !terminating);
+  const sorted = (redis.length > 0 ? redis : pods).toSorted((a, b) => b.createdAt - a.createdAt || (a.name < b.name ? -1 : 1));
+  return sorted.find(({ settingsInvalid }) => !settingsInvalid) ?? sorted[0];
+}
+
+/** Why redis-ha must leave the group unchanged; undefined: valid settings are known. */
+export function withoutValidSettings(pods: readonly PodFact[]): Notice | undefined {
+  const pod = settingsPod(pods);
+  if (!pod?.settingsInvalid) return undefined;
+  return {
+    reason: REASON.InvalidSettings,
+    message: `no Redis pod has valid annotations, so redis-ha does not manage the group. Correct pod ${pod.name}: ${pod.settingErrors.join("; ")}`,
+  };
+}
