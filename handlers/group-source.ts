@@ -1,5 +1,6 @@
 /** What the loop of one group reads from the watches of all groups. */
 import type { Kube } from "../kube/client.ts";
+import type { MemoryBudget } from "../kube/memory-budget.ts";
 import { selects } from "../kube/selector.ts";
 import {
   type EndpointSlice,
@@ -45,6 +46,8 @@ export interface Watches {
   readonly proxies: ProxyWatch;
   readonly budgets: ObjectWatch<PodDisruptionBudget>;
   readonly policies: ObjectWatch<NetworkPolicy>;
+  /** knows whether all budgets and policies of a namespace had room */
+  readonly others: MemoryBudget;
   /** undefined: only one namespace is watched */
   readonly nodes: ObjectWatch<Node> | undefined;
   readonly workloads: WorkloadRefs;
@@ -115,7 +118,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
     term,
     endpoints,
     budgets: () => {
-      if (budgets.lastEventAt === 0) return [];
+      if (budgets.lastEventAt === 0 || !watches.others.isComplete(namespace)) return [];
       const named = [budgetName(cluster), sentinelBudgetName(cluster)].flatMap(
         (name) => budgets.items().get(`${namespace}/${name}`) ?? [],
       );
@@ -123,7 +126,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
       return (["redis", "sentinels"] as const).map((part) => budgetFacts(part, cluster, own(), near));
     },
     networkPolicies: () => {
-      if (policies.lastEventAt === 0) return networkPolicyFacts(group, own(), undefined);
+      if (policies.lastEventAt === 0 || !watches.others.isComplete(namespace)) return networkPolicyFacts(group, own(), undefined);
       const named = policies.items().get(`${namespace}/${networkPolicyName(cluster)}`);
       const near = [...(named === undefined ? [] : [named]), ...indexes.policiesFor(group)];
       return networkPolicyFacts(group, own(), new Map(near.map((policy) => [keyOf(policy), policy])));

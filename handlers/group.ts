@@ -63,6 +63,7 @@ export class Group {
     this.#links = new GroupLinks({
       masterName: masterName(options.group.namespace, options.group.cluster),
       cpu: options.cpu,
+      replies: options.replies,
       wake: () => this.wake(),
       onEvent: (event) => {
         this.#hints.add(event, this.#links.masterName);

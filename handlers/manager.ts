@@ -68,8 +68,11 @@ interface Entry {
   readonly endpoints: EndpointsView;
 }
 
-/** Starts the watches. Resolves when the first lists of pods, Services, EndpointSlices and nodes have arrived. */
-export async function startHandlers(options: HandlersOptions): Promise<Handlers> {
+/**
+ * Starts the watches. Resolves when the first lists of pods, Services, EndpointSlices and nodes have arrived.
+ * @param fairLimit the memory for each namespace in bytes, if not all groups had room in a first attempt
+ */
+export async function startHandlers(options: HandlersOptions, fairLimit?: number): Promise<Handlers> {
   const { kube, log, metrics, reporter } = options;
   const entries = new Map<string, Entry>();
   const schedule = new Schedule();
@@ -94,17 +97,22 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   const forget = (key: string, { group }: Entry): void => {
     group.stop();
     entries.delete(key);
-    forgetGroup(metrics, group.view().group);
+    const id = group.view().group;
+    forgetGroup(metrics, id);
+    memory.stopped(id.namespace, id.cluster);
   };
   const limits: NamespaceBudgets = new NamespaceBudgets({
     reporter,
     pods: () => pods.items().values(),
-    onIncomplete: (namespace) => {
-      for (const [key, entry] of entries) if (key.startsWith(`${namespace}/`)) forget(key, entry);
+    fairLimit,
+    isRunning: (namespace, cluster) => entries.has(`${namespace}/${cluster}`),
+    onRefused: (namespace, cluster) => {
+      const entry = entries.get(`${namespace}/${cluster}`);
+      if (entry !== undefined) forget(`${namespace}/${cluster}`, entry);
     },
-    onComplete: () => pods.items().forEach(onPod),
+    onRoom: () => pods.items().forEach(onPod),
   });
-  const { memory } = limits;
+  const { memory, others } = limits;
 
   const restarted = (kind: string) => (cause: string) => metrics.watchRestarts.inc({ kind, cause });
   const common = { kube, log, memory, labelSelector: LABEL.cluster };
@@ -136,7 +144,7 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   const proxies = watchProxies({
     kube,
     log,
-    memory,
+    memory: others,
     ...(inNamespace === undefined ? {} : { namespace: inNamespace }),
     onRestart: restarted("ProxyEndpointSlice"),
   });
@@ -145,7 +153,7 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   const budgets = watchObjects<PodDisruptionBudget>({
     kube,
     log,
-    memory,
+    memory: others,
     path: PATH.podDisruptionBudgets(inNamespace),
     used: usedOfBudget,
     onRestart: restarted("PodDisruptionBudget"),
@@ -155,7 +163,7 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   const policies = watchObjects<NetworkPolicy>({
     kube,
     log,
-    memory,
+    memory: others,
     path: PATH.networkPolicies(inNamespace),
     used: usedOfPolicy,
     onRestart: restarted("NetworkPolicy"),
@@ -167,7 +175,7 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   const workloads = new WorkloadRefs(kube);
   const readPod = podReader(options.forbidden);
   const watched = { pods, services, slices, proxies, budgets, policies, nodes };
-  const watches = { kube, log, leading, term, ...watched, indexes: indexes(watched), workloads, readPod };
+  const watches = { kube, log, leading, term, ...watched, others, indexes: indexes(watched), workloads, readPod };
 
   function wakeOnNode(name: string): void {
     for (const pod of pods.items().values()) if (pod.spec?.nodeName === name) wakeOwner(pod);
@@ -176,21 +184,27 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
   function onPod(pod: Pod): void {
     const namespace = pod.metadata?.namespace;
     const cluster = groupOf(pod);
-    if (namespace === undefined || cluster === undefined || !memory.isComplete(namespace)) return;
+    if (namespace === undefined || cluster === undefined || !memory.isComplete(namespace, cluster)) return;
     const key = `${namespace}/${cluster}`;
     const entry = entries.get(key);
     entry?.group.wake();
     if (entry !== undefined) return;
     const group = { namespace, cluster };
     const source = groupSource(watches, group);
-    const cpu = limits.cpuOf(namespace);
+    const shared = { cpu: limits.cpuOf(namespace), replies: limits.repliesOf(namespace) };
     entries.set(key, {
-      group: new Group({ kube, group, source, schedule, reporter, metrics, log, cpu, handlersNamespace: options.namespace }),
+      group: new Group({ kube, group, source, schedule, reporter, metrics, log, ...shared, handlersNamespace: options.namespace }),
       endpoints: source.endpoints,
     });
   }
 
   await Promise.all([pods.synced, services.synced, slices.synced, nodes?.synced]);
+  const limit = limits.started();
+  if (limit !== undefined) {
+    for (const watch of Object.values(watched)) watch?.stop();
+    for (const [key, entry] of entries) forget(key, entry);
+    return startHandlers(options, limit);
+  }
   const electing = electLeader({
     kube,
     log,
@@ -218,7 +232,7 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
     reporter,
     log,
     leading,
-    services: () => [...services.items().values()].filter(({ metadata }) => memory.isComplete(metadata?.namespace ?? "")),
+    services: () => [...services.items().values()].filter(({ metadata }) => memory.isComplete(metadata?.namespace ?? "", metadata?.labels?.[LABEL.cluster])),
     pods: () => pods.items().values(),
   });
   options.onReady?.();

@@ -1,61 +1,102 @@
 /** The CPU time and the memory that each namespace may cost, and the reports about a namespace that needs more. */
-import { MemoryBudget } from "../kube/memory-budget.ts";
-import type { Pod } from "../kube/types.ts";
+import { getHeapStatistics } from "node:v8";
+import { type Cost, MemoryBudget } from "../kube/memory-budget.ts";
+import { MemoryRoom } from "../kube/memory-room.ts";
+import type { KubeObject, Pod } from "../kube/types.ts";
 import { steadyNow } from "../model/clock.ts";
+import { LABEL } from "../model/names.ts";
 import { REASON } from "../model/reasons.ts";
 import type { Reporter } from "../report/report.ts";
 import { CpuBudget } from "./observe/cpu-budget.ts";
+import { ReplyMemory } from "./observe/reply-memory.ts";
 import { podRef } from "./watch/workloads.ts";
 
 /** How often to repeat a report, in ms. */
 const AGAIN_MS = 60_000;
+
+/** The parts of the heap for groups, for other watched objects, and for large replies. */
+const OF_HEAP = { groups: 0.7, others: 0.08, replies: 0.08 } as const;
+/**
+ * An object counts `factor` times its size, for the facts from it and for the garbage collector. A pod adds `pod` bytes
+ * for its connections and usual replies. The first pod reserves `group` bytes, enough for a usual group of three.
+ */
+const COST = { factor: 2, pod: 48 * 1024, group: 256 * 1024 } as const;
 
 const MESSAGE = {
   cpu:
     "the servers or certificates of this namespace cost redis-ha too much CPU time. It reads their answers late, " +
     "so failovers in this namespace can be late. Look for pods of groups that run another program than Redis or Sentinel",
   memory:
-    "the pods, Services, EndpointSlices, NetworkPolicies and PodDisruptionBudgets of this namespace need too much memory " +
-    "in redis-ha. It does not manage the groups of this namespace: after a failover their Services do not move. " +
-    "Delete large objects, or give redis-ha more memory. redis-ha tries again every 5 minutes",
+    "redis-ha has no memory for some groups of this namespace, and does not manage them. " +
+    "Delete groups or large objects, or give redis-ha more memory. redis-ha tries again every 5 minutes",
+  others:
+    "redis-ha has no memory for the NetworkPolicies and PodDisruptionBudgets of this namespace, and does not update those " +
+    "of its groups. Delete large objects, or give redis-ha more memory. redis-ha tries again every 5 minutes",
 } as const;
 
 export interface BudgetOptions {
   readonly reporter: Reporter;
   /** the pods of all groups; one pod of the namespace gets the Event */
   readonly pods: () => Iterable<Pod>;
-  /** must stop the groups of the namespace at once: a pod that had no room would look deleted to them */
-  readonly onIncomplete: (namespace: string) => void;
-  readonly onComplete: (namespace: string) => void;
+  readonly isRunning: (namespace: string, group: string) => boolean;
+  /** must stop the group at once: a pod that had no room would look deleted to it */
+  readonly onRefused: (namespace: string, group: string) => void;
+  /** called when refused groups may be complete again */
+  readonly onRoom: () => void;
+  /** the result of `started` in the first attempt to start */
+  readonly fairLimit?: number | undefined;
 }
 
 export class NamespaceBudgets {
+  /** for pods, Services and EndpointSlices of groups */
   readonly memory: MemoryBudget;
+  /** for the watched objects that a failover does not need */
+  readonly others: MemoryBudget;
+  readonly #replies: MemoryRoom;
   readonly #options: BudgetOptions;
   readonly #cpu = new Map<string, CpuBudget>();
   readonly #exceeded = new Map<string, keyof typeof MESSAGE>();
   readonly #reportedAt = new Map<string, number>();
+  /** until the first lists have arrived: at least the bytes that each namespace needs */
+  #demands: Map<string, number> | undefined = new Map();
 
   constructor(options: BudgetOptions) {
     this.#options = options;
-    this.memory = new MemoryBudget({
-      onRefused: (namespace) => {
-        this.#exceeded.set(namespace, "memory");
-        options.onIncomplete(namespace);
-      },
-      onComplete: (namespace) => {
-        this.#exceeded.delete(namespace);
-        options.onComplete(namespace);
-      },
-    });
+    const heap = getHeapStatistics().heap_size_limit;
+    this.memory = new MemoryBudget({ ...options, bytes: OF_HEAP.groups * heap, costOf: (object, size) => this.#costOf(object, size) });
+    this.memory.room.limit = options.fairLimit;
+    this.others = new MemoryBudget({ bytes: OF_HEAP.others * heap });
+    this.#replies = new MemoryRoom(OF_HEAP.replies * heap);
+  }
+
+  #costOf(object: KubeObject, size: number): Cost {
+    const { namespace = "", labels = {} } = object.metadata ?? {};
+    const isPod = (object as Pod).spec?.containers !== undefined;
+    const bytes = COST.factor * size + (isPod ? COST.pod : 0);
+    this.#demands?.set(namespace, (this.#demands.get(namespace) ?? 0) + bytes + (isPod ? COST.group : 0));
+    return { bytes, group: labels[LABEL.cluster] ?? "", ...(isPod ? { least: COST.group } : {}) };
+  }
+
+  /**
+   * Call it after the first lists. If objects had no room, it returns a limit for each namespace with which to start
+   * again, in bytes. Otherwise the first namespaces of the alphabet would keep all the room.
+   */
+  started(): number | undefined {
+    const { room } = this.memory;
+    const isUnfair = room.limit === undefined && this.memory.incomplete().size > 0;
+    const limit = isUnfair ? room.fairLimit(this.#demands?.values() ?? []) : undefined;
+    room.limit = this.#demands = undefined;
+    return limit;
+  }
+
+  /** Returns a function that opens the account of one server of the namespace. */
+  repliesOf(namespace: string): () => ReplyMemory {
+    return () => new ReplyMemory(this.#replies, namespace);
   }
 
   /** The budget that all groups of the namespace share. */
   cpuOf(namespace: string): CpuBudget {
-    const onExceeded = (): void => {
-      if (!this.#exceeded.has(namespace)) this.#exceeded.set(namespace, "cpu");
-    };
-    const budget = this.#cpu.get(namespace) ?? new CpuBudget(onExceeded);
+    const budget = this.#cpu.get(namespace) ?? new CpuBudget(() => this.#exceeded.set(namespace, "cpu"));
     this.#cpu.set(namespace, budget);
     return budget;
   }
@@ -65,8 +106,10 @@ export class NamespaceBudgets {
     const now = steadyNow();
     for (const namespace of this.#cpu.keys()) if (!withGroups.has(namespace)) this.#cpu.delete(namespace);
     for (const [namespace, at] of this.#reportedAt) if (now - at > AGAIN_MS) this.#reportedAt.delete(namespace);
+    for (const namespace of this.others.incomplete()) if (withGroups.has(namespace)) this.#exceeded.set(namespace, "others");
+    for (const namespace of this.memory.incomplete()) this.#exceeded.set(namespace, "memory");
     for (const [namespace, what] of this.#exceeded) {
-      if (what === "cpu") this.#exceeded.delete(namespace);
+      this.#exceeded.delete(namespace);
       if (this.#reportedAt.has(namespace)) continue;
       this.#reportedAt.set(namespace, now);
       const pod = [...this.#options.pods()].find(({ metadata }) => metadata?.namespace === namespace);

@@ -1,12 +1,6 @@
-/** Limits the memory that the watched objects of one namespace take, in all watches together (ADR 0083). */
-import { getHeapStatistics } from "node:v8";
+/** Counts the watched objects of several watches against one room of memory, by group (ADR 0083). */
+import { type Holding, MemoryRoom } from "./memory-room.ts";
 import { type KubeObject, keyOf } from "./types.ts";
-
-/**
- * Watched objects may take `ofHeap` of the heap. One namespace may take `ofRest` of what the others leave, so that
- * several large namespaces cannot fill the heap either. It may always take `bytes`, enough for about 20 groups.
- */
-const ROOM = { ofHeap: 0.5, ofRest: 0.6, bytes: 1024 * 1024 } as const;
 
 /** What V8 needs at most, in bytes. The names of fields are shared by all objects, but not the keys of MAPS. */
 const BYTES = { object: 64, value: 32, key: 64 } as const;
@@ -22,86 +16,137 @@ export function sizeOf(value: unknown, isMap = false): number {
   return size;
 }
 
+/** The most refused groups to remember for a namespace. Further ones count as ALL of its groups. */
+const MOST_REFUSED = 1000;
+const ALL = "*";
+
 /** The part of the budget that one watch uses. */
 export interface MemoryAccount {
-  /** Counts an object instead of its former version. false: there is no room, and its namespace is incomplete now. */
+  /** Counts an object instead of its former version. false: there is no room, and its group is incomplete now. */
   admit(object: KubeObject): boolean;
   release(key: string): void;
-  /** Call it before a list. Call the result with the watch's objects when the list is applied. */
-  beginList(): (kept: ReadonlyMap<string, unknown>) => void;
+  /**
+   * Call it before a list. Call the result with the watch's objects when the list is applied. It returns whether to
+   * list again: an object had no room while deleted objects still counted.
+   */
+  beginList(): (kept: ReadonlyMap<string, unknown>) => boolean;
+}
+
+/** What an object costs, in bytes. */
+export interface Cost {
+  readonly bytes: number;
+  /** default: "", for all objects of the namespace */
+  readonly group?: string;
+  /** the smallest reservation of its group; default 0 */
+  readonly least?: number;
 }
 
 export interface MemoryOptions {
+  readonly bytes: number;
+  /** default: the size of the object */
+  readonly costOf?: (object: KubeObject, size: number) => Cost;
+  /** default: no group runs */
+  readonly isRunning?: (namespace: string, group: string) => boolean;
   /** called for each object that has no room */
-  readonly onRefused: (namespace: string) => void;
-  /** called when all objects of an incomplete namespace are known again */
-  readonly onComplete: (namespace: string) => void;
-  /** default: the limit of this process */
-  readonly heapBytes?: number;
+  readonly onRefused?: (namespace: string, group: string) => void;
+  /** called when a list has found room for objects that were refused */
+  readonly onRoom?: () => void;
+}
+
+interface Held extends Holding {
+  readonly group: string;
+  least: number;
 }
 
 export class MemoryBudget {
+  readonly room: MemoryRoom;
   readonly #options: MemoryOptions;
-  readonly #room: number;
-  readonly #used = new Map<string, number>();
-  #total = 0;
-  /** for each account, by namespace: how many lists had begun at the last refusal */
-  readonly #refusals: Map<string, number>[] = [];
+  /** by `namespace/group` */
+  readonly #held = new Map<string, Held>();
+  /** for each account, by namespace and group: how many lists had begun at the last refusal */
+  readonly #refusals: Map<string, Map<string, number>>[] = [];
 
   constructor(options: MemoryOptions) {
     this.#options = options;
-    this.#room = ROOM.ofHeap * (options.heapBytes ?? getHeapStatistics().heap_size_limit);
+    this.room = new MemoryRoom(options.bytes);
   }
 
-  /** Whether the watches have all objects of the namespace. If not, no decision may rely on them. */
-  isComplete(namespace: string): boolean {
-    return !this.#refusals.some((refused) => refused.has(namespace));
+  /** Whether the watches certainly have all objects of the group. */
+  isComplete(namespace: string, group = ""): boolean {
+    return !this.#refusals.some((refused) => [group, ALL].some((name) => refused.get(namespace)?.has(name)));
+  }
+
+  /** The namespaces with an object that had no room. */
+  incomplete(): Set<string> {
+    return new Set(this.#refusals.flatMap((refused) => [...refused.keys()]));
+  }
+
+  /** Frees the reservation of a group that no longer runs. */
+  stopped(namespace: string, group: string): void {
+    const held = this.#held.get(`${namespace}/${group}`);
+    if (held !== undefined) this.#add(held, 0, 0);
   }
 
   /** Opens the account of a watch. */
   account(): MemoryAccount {
-    const sizes = new Map<string, number>();
-    const refused = new Map<string, number>();
+    const counted = new Map<string, { readonly held: Held; readonly bytes: number }>();
+    const refused = new Map<string, Map<string, number>>();
     this.#refusals.push(refused);
     let lists = 0;
     const release = (key: string): void => {
-      this.#add(key.slice(0, key.indexOf("/")), -(sizes.get(key) ?? 0));
-      sizes.delete(key);
+      const former = counted.get(key);
+      if (former !== undefined) this.#add(former.held, -former.bytes);
+      counted.delete(key);
     };
-    return {
-      release,
-      admit: (object) => {
-        const [namespace, key] = [object.metadata?.namespace ?? "", keyOf(object)];
-        const size = sizeOf(object) + BYTES.key + sizeOf(key);
-        if (this.#add(namespace, size - (sizes.get(key) ?? 0))) {
-          sizes.set(key, size);
-          return true;
-        }
-        refused.set(namespace, lists);
-        this.#options.onRefused(namespace);
+    const refuse = ({ namespace, group }: Held): void => {
+      const groups = refused.get(namespace) ?? new Map<string, number>();
+      refused.set(namespace, groups.set(groups.has(group) || groups.size < MOST_REFUSED ? group : ALL, lists));
+      this.#options.onRefused?.(namespace, group);
+    };
+    const admit = (object: KubeObject): boolean => {
+      const [namespace, key] = [object.metadata?.namespace ?? "", keyOf(object)];
+      const size = sizeOf(object) + BYTES.object + BYTES.key + sizeOf(key);
+      const { bytes, group = "", least } = this.#options.costOf?.(object, size) ?? { bytes: size };
+      const held = this.#held.get(`${namespace}/${group}`) ?? { namespace, group, used: 0, reserved: 0, least: 0 };
+      const former = counted.get(key);
+      if (!this.#add(held, bytes - (former?.held === held ? former.bytes : 0), least)) {
+        // If the object has moved to another group, its former group keeps an old version.
+        for (const one of new Set([held, former?.held ?? held])) refuse(one);
         return false;
-      },
-      beginList: () => {
-        const list = ++lists;
-        return (kept) => {
-          for (const key of sizes.keys()) if (!kept.has(key)) release(key);
-          for (const [namespace, last] of refused) {
-            if (last >= list) continue;
-            refused.delete(namespace);
-            if (this.isComplete(namespace)) this.#options.onComplete(namespace);
-          }
-        };
-      },
+      }
+      if (former?.held !== held) release(key);
+      counted.set(key, { held, bytes });
+      return true;
     };
+    const beginList: MemoryAccount["beginList"] = () => {
+      const list = ++lists;
+      return (kept) => {
+        const gone = [...counted].filter(([key]) => !kept.has(key));
+        for (const [key] of gone) release(key);
+        if (forgetBefore(refused, list)) this.#options.onRoom?.();
+        return gone.some(([, { held }]) => refused.has(held.namespace));
+      };
+    };
+    return { admit, release, beginList };
   }
 
-  /** Returns false, and changes nothing, if there is no room. */
-  #add(namespace: string, bytes: number): boolean {
-    const used = this.#used.get(namespace) ?? 0;
-    if (bytes > 0 && used + bytes > Math.max(ROOM.bytes, ROOM.ofRest * (this.#room - this.#total + used))) return false;
-    this.#total += bytes;
-    if (used + bytes === 0) this.#used.delete(namespace);
-    else this.#used.set(namespace, used + bytes);
+  #add(held: Held, bytes: number, least = held.least): boolean {
+    const { namespace, group } = held;
+    const used = held.used + bytes;
+    if (!this.room.resize(held, used, this.#options.isRunning?.(namespace, group), used === 0 ? 0 : least)) return false;
+    held.least = least;
+    if (used + held.reserved === 0) this.#held.delete(`${namespace}/${group}`);
+    else this.#held.set(`${namespace}/${group}`, held);
     return true;
   }
+}
+
+/** Forgets the refusals from before this list. Returns whether there were any. */
+function forgetBefore(refused: Map<string, Map<string, number>>, list: number): boolean {
+  let found = false;
+  for (const [namespace, groups] of refused) {
+    for (const [group, last] of groups) if (last < list) found = groups.delete(group);
+    if (groups.size === 0) refused.delete(namespace);
+  }
+  return found;
 }

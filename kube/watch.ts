@@ -104,12 +104,12 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     }
   }
 
-  async function list(whileStreaming: boolean): Promise<void> {
+  async function list(whileStreaming: boolean, mayRepeat = true): Promise<void> {
     const finish = whileStreaming ? store.beginMerge() : store.replace;
     const settle = account?.beginList();
     const answer = await pages(whileStreaming);
     finish(answer);
-    settle?.(store.items);
+    if (settle?.(store.items) === true && mayRepeat) return await list(whileStreaming, false);
     lastEventAt = performance.now();
     if (!whileStreaming) resourceVersion = answer.metadata?.resourceVersion;
     synced.resolve();

@@ -10,6 +10,7 @@ import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
 import type { Reporter } from "../../report/report.ts";
 import type { CpuBudget } from "../observe/cpu-budget.ts";
+import type { ReplyMemory } from "../observe/reply-memory.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import type { BudgetFacts } from "../owned/disruption-budget.ts";
 import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
@@ -71,6 +72,8 @@ export interface GroupOptions {
   readonly handlersNamespace: string;
   /** the CPU time of the group's namespace; default: the group shares no budget */
   readonly cpu?: CpuBudget;
+  /** opens the account for the replies of one server; default: no limit */
+  readonly replies?: () => ReplyMemory;
 }
 
 /** A group as its loop sees it, for the admin port. */

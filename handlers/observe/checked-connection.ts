@@ -7,9 +7,11 @@ import type { Socket } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { AbstractConnector, type Redis } from "ioredis";
 import { connectCharged, connectChargedTls, type Peer } from "./charged-socket.ts";
+import { REPLY_BYTES, type ReplyMemory } from "./reply-memory.ts";
 import { InvalidReply, type Reply, ReplyReader } from "./reply-reader.ts";
 
 export interface Target extends Peer {
+  readonly memory?: ReplyMemory | undefined;
   /** absent: no TLS */
   readonly tls?: ConnectionOptions;
   /** the socket is destroyed if the server does not close its side within this time */
@@ -70,17 +72,25 @@ function costLimit(): (reply: Reply) => number {
 function open(target: Target, client: () => Redis): Socket {
   const reader = new ReplyReader();
   const waitAfter = costLimit();
+  let batchBytes = 0;
+  const count = (bytes: number): void => {
+    batchBytes += bytes;
+    target.memory?.need(batchBytes);
+  };
   const read = (bytes: Buffer): number => {
     let waitMs = 0;
     try {
+      count(bytes.length);
       for (const reply of reader.read(bytes)) {
         // After a refused password ioredis ends the connection and forgets its commands. Their replies may still
         // arrive.
         if (socket.destroyed || socket.writableEnded) break;
         const problem = problemOf(reply, client());
         if (problem !== undefined) throw new InvalidReply(problem);
+        count(REPLY_BYTES.element * reply.elements);
         // ioredis listens for this event. The socket does not emit it.
         socket.emit("data", reply.bytes);
+        if (client().commandQueue.length === 0) batchBytes = 0;
         waitMs = waitAfter(reply);
       }
     } catch (error) {

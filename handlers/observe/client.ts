@@ -7,6 +7,7 @@ import type { ConnectionOptions } from "node:tls";
 import { Redis } from "ioredis";
 import type { Peer } from "./charged-socket.ts";
 import { checkedConnector } from "./checked-connection.ts";
+import type { ReplyMemory } from "./reply-memory.ts";
 
 export interface UserCredential {
   readonly username: string;
@@ -27,6 +28,8 @@ export interface Endpoint extends Peer {
    * not known yet, and no connection is made
    */
   readonly tls?: () => ConnectionOptions | undefined;
+  /** counts the large replies of the server; absent: no limit */
+  readonly memory?: ReplyMemory | undefined;
   /** shown in CLIENT LIST */
   readonly name: string;
 }
@@ -47,10 +50,10 @@ export const patience = ({ tls }: Endpoint, ms: number): number => (tls === unde
  * @param credential what to log in with; undefined: nothing is sent
  */
 export function newClient(endpoint: Endpoint, connectTimeoutMs: number, credential: Credential | undefined): Redis | undefined {
-  const { host, port, cpu, name } = endpoint;
+  const { host, port, cpu, memory, name } = endpoint;
   const tls = endpoint.tls?.();
   if (endpoint.tls !== undefined && tls === undefined) return undefined;
-  const target = { host, port, cpu, disconnectMs: DISCONNECT_MS, ...(tls === undefined ? {} : { tls }) };
+  const target = { host, port, cpu, memory, disconnectMs: DISCONNECT_MS, ...(tls === undefined ? {} : { tls }) };
   const client: Redis = new Redis({
     host,
     port,

@@ -2,9 +2,9 @@
 
 /**
  * In ms of CPU time. `atOnce` is so short that the leader still renews its Lease in time. Each open connection adds
- * `perConnection` to `perSecond`, which is more than a calm group needs, so the number of groups is not limited.
+ * `perConnection` to `perSecond`, which is more than a calm group needs. `most` leaves time for other namespaces.
  */
-const CPU_MS = { atOnce: 1000, perSecond: 250, perConnection: 1 } as const;
+const CPU_MS = { atOnce: 1000, perSecond: 250, perConnection: 1, most: 700 } as const;
 
 /** Both in ms. */
 export interface Clocks {
@@ -39,7 +39,7 @@ export class CpuBudget {
   /** How long more work for the namespace must wait, in ms; 0: it may run now. */
   waitMs(): number {
     const now = this.#clocks.now();
-    const share = (CPU_MS.perSecond + CPU_MS.perConnection * this.connections) / 1000;
+    const share = Math.min(CPU_MS.most, CPU_MS.perSecond + CPU_MS.perConnection * this.connections) / 1000;
     this.#left = Math.min(CPU_MS.atOnce, this.#left + (now - this.#at) * share);
     this.#at = now;
     return Math.max(0, -this.#left / share);

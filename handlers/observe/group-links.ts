@@ -15,9 +15,9 @@ import type {
 import { sameAddress } from "../../model/members.ts";
 import { BOOT_REPORT_PARAMETER, SENTINEL_PORT, TLS_REPLICATION } from "../../model/names.ts";
 import { LinkError } from "./calls.ts";
-import type { Credential, Endpoint, UserCredential } from "./client.ts";
+import type { Credential, UserCredential } from "./client.ts";
 import { parseCharged } from "./cpu-budget.ts";
-import { Link } from "./link.ts";
+import { Link, type LinkOptions } from "./link.ts";
 import { flatFields, redisFact, SAVING, sentinelFact } from "./replies.ts";
 import { listen, type SentinelEvent } from "./sentinel-events.ts";
 import { ALL_SETTINGS, SettingsReader } from "./settings-reader.ts";
@@ -47,7 +47,7 @@ interface Outsider {
 const ORPHAN_MS = 60_000;
 const CONFIG_NAMES = [BOOT_REPORT_PARAMETER, "min-replicas-to-write", "min-replicas-max-lag", ...SAVING];
 
-interface Options extends Pick<Endpoint, "cpu"> {
+interface Options extends Pick<LinkOptions, "cpu" | "replies"> {
   /** the name of the group in Sentinel, if its pods have no other name */
   readonly masterName: string;
   readonly wake: () => void;
@@ -142,8 +142,8 @@ export class GroupLinks {
         let outsider = this.#outsiders.get(pod.uid);
         if (outsider === undefined) {
           const { ip, port } = pod.address;
-          const { cpu, wake } = this.#options;
-          const link = new Link({ host: ip, port, cpu, passwords: this.#loginInClear, name: "redis-ha", onChange: wake });
+          const { cpu, replies, wake } = this.#options;
+          const link = new Link({ host: ip, port, cpu, replies, passwords: this.#loginInClear, name: "redis-ha", onChange: wake });
           outsider = { address: pod.address, link, open: this.#password === undefined };
           this.#outsiders.set(pod.uid, outsider);
         }
@@ -220,7 +220,7 @@ export class GroupLinks {
       if (ended && tlsSecret === undefined) return [];
       return settings.users === undefined ? this.#passwords : this.#own;
     };
-    const common = { host: ip, passwords, cpu: this.#options.cpu, onChange: this.#options.wake, ...tls };
+    const common = { host: ip, passwords, cpu: this.#options.cpu, replies: this.#options.replies, onChange: this.#options.wake, ...tls };
     return {
       pod,
       ip,

@@ -9,10 +9,13 @@ import { CONNECTION } from "../../model/timing.ts";
 import { callAll, LinkError } from "./calls.ts";
 import { type Credential, type Endpoint, newClient, patience } from "./client.ts";
 import { type ConnectionFault, faultOf, replyMeansUp } from "./connection-error.ts";
+import type { ReplyMemory } from "./reply-memory.ts";
 import { RetryPause } from "./retry-pause.ts";
 import { SilenceWatch } from "./silence-watch.ts";
 
 export interface LinkOptions extends Endpoint {
+  /** opens the account for `memory` */
+  readonly replies?: (() => ReplyMemory) | undefined;
   /** called when the connection opened, closed or changed its state */
   readonly onChange: () => void;
   /** called with the connection each time it is ready, for subscriptions */
@@ -44,7 +47,7 @@ export class Link {
   #handshake = false;
 
   constructor(options: LinkOptions) {
-    this.options = options;
+    this.options = { ...options, memory: options.replies?.() };
     this.#connect();
   }
 
@@ -92,6 +95,7 @@ export class Link {
 
   close(): void {
     this.#closed = true;
+    this.options.memory?.close();
     clearTimeout(this.#timer);
     this.#drop();
   }

@@ -36,14 +36,16 @@ test("waiting for a busy machine costs nothing", () => {
   expect(cpu.waitMs()).toBe(0);
 });
 
-test("the connections of 1,000 groups may use a whole core", () => {
+test("the connections of 1,000 groups may use most of a core, but not all of it", () => {
   const { cpu, pass } = newBudget();
   cpu.connections = 9000;
   for (let step = 0; step < 100; step += 1) {
-    cpu.charge(() => pass("cpu", 100));
+    cpu.charge(() => pass("cpu", 65));
     pass("now", 100);
     expect(cpu.waitMs()).toBe(0);
   }
+  cpu.charge(() => pass("cpu", 1700));
+  expect(cpu.waitMs()).toBeCloseTo(1000);
 });
 
 test("after a costly handshake the connections of this namespace wait and lose no bytes, and others do not wait", async () => {

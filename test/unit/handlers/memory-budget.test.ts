@@ -1,30 +1,38 @@
 /** How much of a namespace's objects the handlers keep, and what happens with a namespace that needs more. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startHandlers } from "../../../handlers/manager.ts";
-import { networkPolicySpec } from "../../../handlers/owned/network-policy.ts";
+import { NamespaceBudgets } from "../../../handlers/namespace-budgets.ts";
 import { serviceSpecs } from "../../../handlers/owned/service-specs.ts";
 import { askSlices } from "../../../handlers/watch/endpoints-view.ts";
 import { podFact } from "../../../handlers/watch/pod-fact.ts";
 import { usedOfPod, usedOfPolicy } from "../../../handlers/watch/used-fields.ts";
 import { MemoryBudget, sizeOf } from "../../../kube/memory-budget.ts";
 import { PATH } from "../../../kube/paths.ts";
-import type { NetworkPolicy, Pod } from "../../../kube/types.ts";
+import type { KubeObject, NetworkPolicy, Pod } from "../../../kube/types.ts";
 import { watchObjects } from "../../../kube/watch.ts";
 import { LABEL, MANAGED_BY } from "../../../model/names.ts";
-import { parseSettings } from "../../../model/settings.ts";
 import { silentLog } from "../../../report/log.ts";
 import { createMetrics } from "../../../report/metrics.ts";
 import { startFakeApi } from "../kube/fake-api.ts";
 import { injected, redisPod } from "../webhook/support.ts";
 
-// With so small a heap each namespace has 1 MiB.
-vi.mock("node:v8", () => ({ getHeapStatistics: () => ({ heap_size_limit: 0 }) }));
+const MIB = 1024 * 1024;
+const heap = vi.hoisted(() => ({ heap_size_limit: 0 }));
+vi.mock("node:v8", () => ({ getHeapStatistics: () => heap }));
 
-const HEAP = 160 * 1024 * 1024;
 const SOON = { timeout: 30_000 };
+const EXPIRED = JSON.stringify({ type: "ERROR", object: { code: 410, reason: "Expired" } });
 const UID = crypto.randomUUID();
 const labels = { [LABEL.managedBy]: MANAGED_BY, [LABEL.cluster]: "cache" };
-const newBudget = (heapBytes = 0) => new MemoryBudget({ heapBytes, onRefused: () => undefined, onComplete: () => undefined });
+function newBudget(heapMiB: number, running: readonly string[] = []): MemoryBudget {
+  heap.heap_size_limit = heapMiB * MIB;
+  const isRunning = (namespace: string, group: string): boolean => running.includes(`${namespace}/${group}`);
+  return new NamespaceBudgets({ reporter: { report: vi.fn() }, pods: () => [], isRunning, onRefused: vi.fn(), onRoom: vi.fn() }).memory;
+}
+const inGroup = (object: KubeObject, namespace: string, group: string, name = group): KubeObject => ({
+  ...object,
+  metadata: { ...object.metadata, namespace, name, labels: { ...object.metadata?.labels, [LABEL.cluster]: group } },
+});
 const policy = (namespace: string, name: string, rules = 9900): NetworkPolicy => ({
   metadata: { namespace, name, labels },
   spec: { podSelector: {}, ingress: Array(rules).fill({}) },
@@ -54,31 +62,57 @@ test("the rules of a user's NetworkPolicy are not kept", () => {
   expect(usedOfPolicy({ ...policy("a", "b"), metadata: {} }).spec).toEqual({ podSelector: {} });
 });
 
-test("the objects of 1,000 groups in one namespace have room with the heap of the manifests", () => {
+test.each([[300, 1, 160], [1000, 1, 480], [1000, 1000, 400]])("%i groups in %i namespaces have room in a heap of %i MiB", (groups, namespaces, heapMiB) => {
   const metadata = { namespace: "shop", uid: UID, labels };
   const endpoint = { addresses: ["10.244.100.100"], conditions: { ready: true }, targetRef: { uid: UID } };
   const service = { metadata: { ...metadata, annotations: { a: "x".repeat(2000) } }, ...serviceSpecs("cache", 6379).master };
-  const thrice = [usedOfPod(member("shop")), service, { metadata, endpoints: [endpoint, endpoint] }, { metadata }];
-  const spec = networkPolicySpec({ ...parseSettings({}, labels).settings, networkPolicy: "labelled" }, "redis-ha-system", false);
-  const group = [...thrice, ...thrice, ...thrice, { metadata, spec }];
-  const budget = newBudget(HEAP);
-  for (const object of group) {
+  const thrice = [usedOfPod(member("shop")), service, { metadata, endpoints: [endpoint, endpoint] }];
+  const budget = newBudget(heapMiB);
+  for (const object of [...thrice, ...thrice, ...thrice]) {
     const account = budget.account();
-    for (let at = 0; at < 1000; at += 1) account.admit({ ...object, metadata: { ...object.metadata, name: `cache-${at}` } });
+    for (let at = 0; at < groups; at += 1) account.admit(inGroup(object, `n${at % namespaces}`, `cache-${at}`));
   }
-  expect(budget.isComplete("shop")).toBe(true);
+  expect([...budget.incomplete()]).toEqual([]);
 });
 
 test("several large namespaces together do not fill the heap, and a small one still has room", () => {
-  const account = newBudget(HEAP).account();
+  const account = newBudget(160).account();
   let kept = 0;
   for (const namespace of "abcdef") while (account.admit(policy(namespace, `p${kept}`))) kept += 1;
-  expect(kept * sizeOf(policy("a", "p"))).toBeLessThan(0.55 * HEAP);
+  expect(kept * sizeOf(policy("a", "p"))).toBeLessThan(64 * MIB);
   expect(account.admit(member("shop"))).toBe(true);
 });
 
+test("while other namespaces take all the room, running groups replace and add pods, and only new groups are refused", () => {
+  const groups = Array.from({ length: 100 }, (_, at) => `g${at}`);
+  const budget = newBudget(160, groups.map((group) => `shop/${group}`));
+  const [account, pod] = [budget.account(), usedOfPod(member("shop"))];
+  const add = (names: string): void => {
+    for (const group of groups) for (const name of names) account.admit(inGroup(pod, "shop", group, group + name));
+  };
+  add("abc");
+  for (const group of groups) for (const name of "abc") account.release(`shop/${group}${name}`);
+  for (let at = 0; at < 5000; at += 1) account.admit(inGroup(pod, `hostile-${at % 50}`, `g${at}`));
+  expect(account.admit(inGroup(pod, "shop", "new"))).toBe(false);
+  add("defg");
+  expect(groups.filter((group) => !budget.isComplete("shop", group))).toEqual([]);
+  expect(budget.isComplete("shop", "new")).toBe(false);
+});
+
+test("a list gives the room of a deleted object to a new one", async () => {
+  const [api, memory] = [await newApi(), new MemoryBudget({ bytes: MIB })];
+  api.put(PATH.networkPolicies("a", "old"), policy("a", "old"));
+  const watch = watchObjects({ kube: api.kube, log: silentLog(), path: PATH.networkPolicies("a"), memory });
+  onTestFinished(() => watch.stop());
+  await expect.poll(api.watches, SOON).toBe(1);
+  api.dropSilently(PATH.networkPolicies("a", "old"));
+  api.put(PATH.networkPolicies("a", "new"), policy("a", "new"));
+  api.sendLine(EXPIRED);
+  await expect.poll(() => [...watch.items().keys()], SOON).toEqual(["a/new"]);
+});
+
 test("an object that grows too large keeps its former version, until a list finds room for it", async () => {
-  const [api, memory] = [await newApi(), newBudget()];
+  const [api, memory] = [await newApi(), new MemoryBudget({ bytes: MIB })];
   const put = (name: string, rules?: number) => api.put(PATH.networkPolicies("a", name), policy("a", name, rules));
   put("large");
   put("growing", 1);
@@ -94,21 +128,37 @@ test("an object that grows too large keeps its former version, until a list find
   expect(watch.items().get("a/growing")?.spec?.ingress).toHaveLength(9900);
 });
 
-test("only the groups of a namespace without room stop, with an Event, and they start again later", async () => {
+/** Starts the handlers with room for about 40 groups. @param groups how many groups each namespace has */
+async function start(groups: Record<string, number>) {
+  heap.heap_size_limit = 16 * MIB;
   const [api, report] = [await newApi(), vi.fn()];
-  for (const namespace of ["large", "shop"]) api.put(`${PATH.pods()}/${namespace}`, member(namespace));
+  for (const [namespace, count] of Object.entries(groups))
+    for (let at = 0; at < count; at += 1)
+      api.put(`${PATH.pods()}/${namespace}-${at}`, inGroup(member(namespace, { cluster: `g${at}` }), namespace, `g${at}`));
   const common = { kube: api.kube, log: silentLog(), metrics: createMetrics(), reporter: { report } };
   const handlers = await startHandlers({ ...common, namespace: "redis-ha-system", identity: "me" });
   onTestFinished(() => handlers.stop());
-  const managed = (): string[] => handlers.groups().map(({ group }) => group.namespace);
+  return { api, report, managed: (): string[] => handlers.groups().map(({ group }) => `${group.namespace}/${group.cluster}`) };
+}
+
+test("only the group without room stops, with an Event, and it starts again later", async () => {
+  const { api, report, managed } = await start({ large: 2, shop: 1 });
   await expect.poll(api.watches, SOON).toBeGreaterThanOrEqual(7);
-  for (const name of "ab") api.put(`${PATH.networkPolicies()}/${name}`, policy("large", name));
-  await expect.poll(managed, SOON).toEqual(["shop"]);
-  const event = () => report.mock.calls.flat().find(({ reason }) => reason === "NamespaceOverBudget");
-  await expect.poll(event, SOON).toMatchObject({ namespace: "large", involved: [{ kind: "Pod" }] });
-  api.drop(`${PATH.networkPolicies()}/a`);
-  api.sendLine(JSON.stringify({ type: "ERROR", object: { code: 410, reason: "Expired" } }));
-  await expect.poll(managed, SOON).toEqual(["shop", "large"]);
+  const names = [..."abcdefghijkl"];
+  for (const name of "abc") api.put(`${PATH.networkPolicies()}/${name}`, policy("shop", name));
+  for (const name of names) api.put(`${PATH.services()}/${name}`, inGroup(policy("large", name), "large", "g0", name));
+  await expect.poll(managed, SOON).toEqual(["large/g1", "shop/g0"]);
+  const event = () => report.mock.calls.flat().find((one) => one.reason === "NamespaceOverBudget" && one.namespace === "large");
+  await expect.poll(event, SOON).toMatchObject({ involved: [{ kind: "Pod" }] });
+  for (const name of names) api.drop(`${PATH.services()}/${name}`);
+  api.sendLine(EXPIRED);
+  await expect.poll(managed, SOON).toEqual(["large/g1", "shop/g0", "large/g0"]);
+});
+
+test("after a start, large namespaces at the top of the list leave room for a later one", async () => {
+  const { managed } = await start({ a: 50, b: 50, c: 50, shop: 10 });
+  expect(managed().filter((key) => key.startsWith("shop/"))).toHaveLength(10);
+  expect(managed().length).toBeLessThan(50);
 });
 
 test("of many large EndpointSlices of a Service only the first ones are kept", async () => {

@@ -1,0 +1,30 @@
+/** Counts the replies of one server against the memory of its namespace, because facts keep parts of them (ADR 0083). */
+import type { Holding, MemoryRoom } from "../../kube/memory-room.ts";
+import { InvalidReply } from "./reply-reader.ts";
+
+/** In bytes. The cost of a pod includes `usual`, which is enough for INFO with CONFIG GET *, or for ten peers. */
+export const REPLY_BYTES = { usual: 48 * 1024, element: 16 } as const;
+
+export class ReplyMemory {
+  readonly #room: MemoryRoom;
+  readonly #holding: Holding;
+  #closed = false;
+
+  constructor(room: MemoryRoom, namespace: string) {
+    this.#room = room;
+    this.#holding = { namespace, used: 0, reserved: 0 };
+  }
+
+  /** Counts the replies to one batch of commands. The largest batch counts until `close`. Throws InvalidReply. */
+  need(bytes: number): void {
+    const more = bytes - REPLY_BYTES.usual;
+    if (more > this.#holding.used && (this.#closed || !this.#room.resize(this.#holding, more, true)))
+      throw new InvalidReply("large replies, for which its namespace has no more memory in redis-ha");
+  }
+
+  /** Frees the memory. */
+  close(): void {
+    this.#closed = true;
+    this.#room.resize(this.#holding, 0);
+  }
+}

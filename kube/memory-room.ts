@@ -1,0 +1,65 @@
+/** Divides an amount of memory among namespaces and their groups (ADR 0083). All sizes are in bytes. Pure. */
+
+/**
+ * A namespace may reserve `ofRest` of what the others leave, and `small` even beyond the room, up to `forSmall` of it.
+ * Its running groups may exceed their reservations by `growth` of them plus `small`, whatever the others use.
+ */
+const SHARE = { ofRest: 0.8, small: 1024 * 1024, forSmall: 0.15, growth: 0.25 } as const;
+
+interface Sums {
+  reserved: number;
+  /** what running groups use beyond their reservations */
+  beyond: number;
+}
+
+/** What one group, or one other user of memory, has. */
+export interface Holding {
+  readonly namespace: string;
+  used: number;
+  reserved: number;
+}
+
+export class MemoryRoom {
+  /** a fixed limit for each namespace, in place of its share */
+  limit: number | undefined;
+  readonly #bytes: number;
+  readonly #namespaces = new Map<string, Sums>();
+  #reserved = 0;
+
+  constructor(bytes: number) {
+    this.#bytes = bytes;
+  }
+
+  /**
+   * Changes what a holding uses. Returns false, and changes nothing, if there is no room.
+   * @param isRunning it keeps its reservation, and may exceed it
+   * @param least the smallest reservation
+   */
+  resize(holding: Holding, used: number, isRunning = false, least = 0): boolean {
+    const sums = this.#namespaces.get(holding.namespace) ?? { reserved: 0, beyond: 0 };
+    const wanted = Math.max(used, least, isRunning ? holding.reserved : 0);
+    const fits = wanted <= holding.reserved || this.#hasRoom(sums.reserved, wanted - holding.reserved);
+    const reserved = fits ? wanted : holding.reserved;
+    const beyond = sums.beyond + Math.max(0, used - reserved) - Math.max(0, holding.used - holding.reserved);
+    if (!fits && used > holding.used && !(isRunning && beyond <= SHARE.small + SHARE.growth * sums.reserved)) return false;
+    this.#reserved += reserved - holding.reserved;
+    Object.assign(sums, { beyond, reserved: sums.reserved + reserved - holding.reserved });
+    Object.assign(holding, { used, reserved });
+    if (sums.reserved + beyond === 0) this.#namespaces.delete(holding.namespace);
+    else this.#namespaces.set(holding.namespace, sums);
+    return true;
+  }
+
+  /** The highest limit for each namespace with which these demands have room together (max-min fairness). */
+  fairLimit(demands: Iterable<number>): number {
+    const sorted = [...demands].sort((a, b) => b - a);
+    let left = this.#bytes;
+    while (sorted.length > 1 && (sorted.at(-1) ?? 0) * sorted.length <= left) left -= sorted.pop() ?? 0;
+    return Math.max(SHARE.small, Math.min(SHARE.ofRest * this.#bytes, left / sorted.length));
+  }
+
+  #hasRoom(own: number, more: number): boolean {
+    if (this.#reserved + more > (1 + SHARE.forSmall) * this.#bytes) return false;
+    return own + more <= (this.limit ?? Math.max(SHARE.small, SHARE.ofRest * (this.#bytes - this.#reserved + own)));
+  }
+}

@@ -1,0 +1,35 @@
+/** Large replies count against the memory of the server's namespace. */
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Link } from "../../../handlers/observe/link.ts";
+import { ReplyMemory } from "../../../handlers/observe/reply-memory.ts";
+import { MemoryRoom } from "../../../kube/memory-room.ts";
+
+const LARGE = "x".repeat(900_000);
+const SOON = { timeout: 30_000 };
+
+test("a namespace without room loses a connection, until it frees memory; another namespace does not", async () => {
+  const server = createServer((socket) => {
+    socket.on("error", vi.fn()).on("data", (bytes) => {
+      for (const command of String(bytes).split("*").slice(1))
+        socket.write(/echo/i.test(command) ? `$${LARGE.length}\r\n${LARGE}\r\n` : "+OK\r\n");
+    });
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const [room, { port }] = [new MemoryRoom(0), server.address() as AddressInfo];
+  const open = async (namespace: string): Promise<Link> => {
+    const link = new Link({ host: "127.0.0.1", port, name: "test", onChange: vi.fn(), replies: () => new ReplyMemory(room, namespace) });
+    onTestFinished(() => link.close());
+    await expect.poll(() => link.state, SOON).toBe("up");
+    return link;
+  };
+  const reads = async (link: Link): Promise<boolean> => (await link.all([["ECHO"]], SOON.timeout))[0] === LARGE;
+  const [first, second] = [await open("a"), await open("a")];
+  expect([await reads(first), await reads(first), await reads(second)]).toEqual([true, true, false]);
+  await expect.poll(() => second.invalidReply, SOON).toContain("no more memory");
+  expect(await reads(await open("b"))).toBe(true);
+  for (const link of [first, second]) link.close();
+  expect(await reads(await open("a"))).toBe(true);
+});
