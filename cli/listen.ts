@@ -3,17 +3,20 @@
 import type { AddressInfo } from "node:net";
 
 interface Listener {
-  listen(options: { port: number; host: string }): Promise<string>;
+  listen(options: { port: number; host: string; backlog: number }): Promise<string>;
 }
+
+/** The default limit of Linux. If more connections wait, it drops new ones, which try again after 1, 3 and 7 s. */
+const BACKLOG = 4096;
 
 /** "::" also accepts IPv4. If the kernel has no IPv6, this listens on IPv4 only. */
 export async function listen(app: Listener, port: number): Promise<void> {
   try {
-    await app.listen({ port, host: "::" });
+    await app.listen({ port, host: "::", backlog: BACKLOG });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code !== "EAFNOSUPPORT" && code !== "EADDRNOTAVAIL") throw error;
-    await app.listen({ port, host: "0.0.0.0" });
+    await app.listen({ port, host: "0.0.0.0", backlog: BACKLOG });
   }
 }
 

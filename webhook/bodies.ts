@@ -22,8 +22,8 @@ const USUAL_ROOM = 4 * 1024 * 1024;
  * API servers, so each of them has enough room.
  */
 const USUAL_SHARE = USUAL_ROOM / 8;
-/** The most open requests with a body of more than `bytes`. Node reads up to 200 KiB of a body that waits. */
-const WAITING = { most: 200, bytes: 32 * 1024 } as const;
+/** The most open requests with a body of more than `bytes`. By default an API server works on at most 600 requests. */
+const WAITING = { most: 600, bytes: 32 * 1024 } as const;
 /** How long a slow body may delay others, in ms. An API server sends the largest body in a small part of this time. */
 const PATIENCE_MS = 1000;
 

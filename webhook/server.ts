@@ -12,6 +12,7 @@ import { prepareClosing } from "./closing.ts";
 import type { InjectConfig } from "./config.ts";
 import { limitConnections } from "./connections.ts";
 import { gateRequests } from "./gate.ts";
+import { handshakesInTurns } from "./handshakes.ts";
 import type { WebhookMetrics } from "./metrics.ts";
 import { answer, parseReview } from "./review.ts";
 
@@ -67,6 +68,9 @@ const REQUEST_MS = 10_000;
 /** The most requests on one connection. Answers that a client does not read stay in memory. */
 const MOST_REQUESTS = 200;
 
+/** How many bytes of a waiting body each stream reads ahead. The rest stays with the sender. */
+const READ_AHEAD = 1024;
+
 export function createWebhook(options: WebhookOptions): Webhook {
   const { logger, metrics } = options;
   let draining = false;
@@ -74,6 +78,7 @@ export function createWebhook(options: WebhookOptions): Webhook {
     https: {
       ...secureOptions(options.tls(), options.clientCa),
       headersTimeout: IDLE_MS,
+      highWaterMark: READ_AHEAD,
     },
     logger: false,
     keepAliveTimeout: IDLE_MS,
@@ -84,6 +89,7 @@ export function createWebhook(options: WebhookOptions): Webhook {
     forceCloseConnections: "idle",
   });
 
+  handshakesInTurns(app.server);
   limitConnections(app.server);
   gateRequests(app.server, { bodies: true });
   const closing = prepareClosing(app.server);

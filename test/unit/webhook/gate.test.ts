@@ -17,7 +17,7 @@ beforeEach(async () => {
 afterEach(async () => await served.close());
 
 /** Sends each piece in its own TLS records. Returns all answers. */
-async function send(pieces: readonly string[]): Promise<string> {
+async function send(pieces: readonly (string | Promise<string>)[]): Promise<string> {
   const { address, port } = served.webhook.app.server.address() as AddressInfo;
   const socket: TLSSocket = connect({ host: address, port, servername: "localhost", ca: served.authority.ca });
   let answers = "";
@@ -27,7 +27,7 @@ async function send(pieces: readonly string[]): Promise<string> {
   });
   const closed = new Promise((resolve) => socket.once("close", resolve));
   await once(socket, "secureConnect");
-  for (const piece of pieces) await new Promise((resolve) => socket.write(piece, resolve));
+  for await (const piece of pieces) await new Promise((resolve) => socket.write(piece, resolve));
   await closed;
   return answers;
 }
@@ -66,8 +66,16 @@ test("a request that Node refuses itself ends the connection", async () => {
   expect(answers.match(/HTTP\/1.1/g)).toHaveLength(1);
 });
 
-test("of more than 200 connections that wait with a long body, one is closed without an answer", async () => {
-  const waiting = Array.from({ length: 201 }, () => send([`${POST}content-length: 100000\r\n\r\n`]));
+test("of more than 600 connections that wait with a long body, one is closed without an answer", async () => {
+  const waiting = Array.from({ length: 601 }, () => send([`${POST}content-length: 100000\r\n\r\n`]));
   expect(await Promise.race(waiting)).toBe("");
   served.webhook.app.server.closeAllConnections();
+});
+
+test("300 long reviews that are open at the same time all get an answer", async () => {
+  const allOpen = Promise.withResolvers<string>();
+  let open = 0;
+  served.webhook.app.server.on("request", () => ++open === 300 && allOpen.resolve(BODY.padEnd(40_000)));
+  const answers = Array.from({ length: 300 }, () => send([`${POST}content-length: 40000\r\n\r\n`, allOpen.promise]));
+  expect((await Promise.all(answers)).filter((answer) => !answer.startsWith("HTTP/1.1 200"))).toEqual([]);
 });
