@@ -11,6 +11,7 @@ import { type CertificateKeeper, keepCertificates, type ServingPair } from "../c
 import type { GroupView } from "../handlers/group.ts";
 import { registerGroupMetrics } from "../handlers/group-metrics.ts";
 import { type Handlers, startHandlers } from "../handlers/manager.ts";
+import { withSecretRights } from "../handlers/owned/secret-rights.ts";
 import { connectKube, type Kube } from "../kube/client.ts";
 import { createEventRecorder } from "../kube/events.ts";
 import { createNews } from "../page/server/news.ts";
@@ -90,7 +91,7 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
     const succeeds = isEarlierProcessOf(process.env.POD_NAME);
     const { forbidden } = injectConfig(VERSION, flags);
     const options = { kube, reporter, log, metrics, namespace, identity, succeeds, forbidden, ...scope };
-    parts.handlers = await startHandlers(options);
+    parts.handlers = await startHandlers({ ...options, kube: withSecretRights(options.kube, options.namespace) });
   };
   // In parallel: the handlers must not wait for the webhook's first certificate.
   await Promise.all([flags.webhook ? startWebhook() : undefined, flags.handlers ? startGroups() : undefined]);

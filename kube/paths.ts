@@ -22,6 +22,7 @@ export const PATH = {
   endpointSlices: namespaced("/apis/discovery.k8s.io/v1", "endpointslices"),
   networkPolicies: namespaced("/apis/networking.k8s.io/v1", "networkpolicies"),
   podDisruptionBudgets: namespaced("/apis/policy/v1", "poddisruptionbudgets"),
+  roleBindings: namespaced("/apis/rbac.authorization.k8s.io/v1", "rolebindings"),
   leases: namespaced("/apis/coordination.k8s.io/v1", "leases"),
   deployments: namespaced("/apis/apps/v1", "deployments"),
   statefulSets: namespaced("/apis/apps/v1", "statefulsets"),

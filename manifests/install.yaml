@@ -74,6 +74,64 @@ metadata:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
+  name: redis-ha-secrets
+  labels:
+    app.kubernetes.io/name: redis-ha
+rules:
+  - apiGroups:
+      - ""
+    resources:
+      - secrets
+    verbs:
+      - get
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-secrets
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  paramKind:
+    apiVersion: v1
+    kind: Pod
+  matchConstraints:
+    objectSelector:
+      matchLabels:
+        app.kubernetes.io/managed-by: redis-ha
+    resourceRules:
+      - apiGroups:
+          - rbac.authorization.k8s.io
+        apiVersions:
+          - v1
+        resources:
+          - rolebindings
+        operations:
+          - CREATE
+  validations:
+    - expression: params != null
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-secrets
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-secrets
+  validationActions:
+    - Deny
+  paramRef:
+    parameterNotFoundAction: Deny
+    selector:
+      matchExpressions:
+        - key: redis-ha.io/instance
+          operator: Exists
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
   name: redis-ha-groups
   labels:
     app.kubernetes.io/name: redis-ha
@@ -97,8 +155,21 @@ rules:
     resources:
       - secrets
     verbs:
-      - get
       - create
+  - apiGroups:
+      - rbac.authorization.k8s.io
+    resources:
+      - rolebindings
+    verbs:
+      - create
+  - apiGroups:
+      - rbac.authorization.k8s.io
+    resources:
+      - clusterroles
+    resourceNames:
+      - redis-ha-secrets
+    verbs:
+      - bind
   - apiGroups:
       - networking.k8s.io
     resources:
@@ -962,11 +1033,13 @@ spec:
       - apiGroups:
           - networking.k8s.io
           - policy
+          - rbac.authorization.k8s.io
         apiVersions:
           - v1
         resources:
           - networkpolicies
           - poddisruptionbudgets
+          - rolebindings
         operations:
           - CREATE
           - UPDATE
@@ -1010,6 +1083,19 @@ spec:
         operations:
           - CREATE
           - UPDATE
+      - apiGroups:
+          - networking.k8s.io
+          - policy
+          - rbac.authorization.k8s.io
+        apiVersions:
+          - v1
+        resources:
+          - networkpolicies
+          - poddisruptionbudgets
+          - rolebindings
+        operations:
+          - CREATE
+          - UPDATE
   matchConditions:
     - name: is-the-account-of-the-handlers
       expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha'
@@ -1023,6 +1109,18 @@ spec:
     - expression: request.resource.resource != 'secrets' || object.metadata.name.matches('-redis-ha(-key|-system)?$')
       reason: Forbidden
       message: The handlers of redis-ha can write only the Secrets of groups.
+    - expression: request.resource.resource != 'services' || oldObject == null || [oldObject.metadata.?labels.orValue({}), oldObject.metadata.?annotations.orValue({}), oldObject.spec.?selector.orValue({})] .exists(keys, 'redis-ha.io/cluster' in keys || 'redis-ha.io/master' in keys) || oldObject.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' || object.spec == oldObject.spec && object.metadata == oldObject.metadata
+      reason: Forbidden
+      message: The handlers of redis-ha can change only Services that name a group.
+    - expression: "request.resource.resource in ['services', 'secrets', 'pods'] || (oldObject == null ? object : oldObject).metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha'"
+      reason: Forbidden
+      message: The handlers of redis-ha can write only their own objects of this kind.
+    - expression: request.resource.resource != 'networkpolicies' || 'redis-ha.io/cluster' in object.spec.?podSelector.?matchLabels.orValue({}) || object.spec.?podSelector.?matchExpressions.orValue([]).exists(one, one.key == 'redis-ha.io/cluster' && one.operator == 'Exists')
+      reason: Forbidden
+      message: A NetworkPolicy of redis-ha can select only pods of groups.
+    - expression: request.resource.resource != 'rolebindings' || object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'redis-ha-secrets' && object.subjects.all(one, one.kind == 'ServiceAccount' && request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
+      reason: Forbidden
+      message: The handlers of redis-ha can bind only the role redis-ha-secrets, and only to their own account.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

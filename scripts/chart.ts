@@ -71,14 +71,34 @@ function changesOfDeployment(flag: string): Change[] {
   ];
 }
 
+const CHOSEN_BINDINGS = `{{- range .Values.onlyNamespaces }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: redis-ha
+  namespace: {{ . | quote }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: redis-ha-groups
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha
+    namespace: {{ $.Release.Namespace }}
+{{- end }}
+`;
+
 /** Replacements in each file of the base, besides the namespace. */
 const CHANGES: Readonly<Record<string, readonly Change[]>> = {
   "group-rights.yaml": [
     [
       "---\napiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\n",
-      '{{- if ne (toString .Values.allNamespaces) "false" }}\n---\napiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\n',
+      '{{- if and (ne (toString .Values.allNamespaces) "false") (not .Values.onlyNamespaces) }}\n---\napiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\n',
     ],
-    ["    namespace: {{ .Release.Namespace }}\n", "    namespace: {{ .Release.Namespace }}\n{{- end }}\n"],
+    ["    namespace: {{ .Release.Namespace }}\n", `    namespace: {{ .Release.Namespace }}\n{{- end }}\n${CHOSEN_BINDINGS}`],
   ],
   "handlers.yaml": changesOfDeployment("--no-webhook"),
   "deployment.yaml": [

@@ -154,9 +154,11 @@ export const certificates: Check = ({ webhook, now, system }) => {
 };
 
 export const permissions: Check = ({ rights }) =>
-  (rights ?? [])
-    .filter(({ allowed }) => !allowed)
-    .map(({ what, mend = `${INSTALL}   (restores its roles)` }) => broken("rights", `redis-ha may not ${what}`, mend));
+  (rights ?? []).flatMap(({ what, allowed, isWide, mend = `${INSTALL}   (restores its roles)` }) => {
+    if (!allowed) return [broken("rights", `redis-ha may not ${what}`, mend)];
+    const limit = `${INSTALL} --only-namespaces=NAMES   (optional; docs/security.md has the steps for Helm and kustomize)`;
+    return isWide ? [hint("rights", `redis-ha can ${what}`, limit)] : [];
+  });
 
 export const dns: Check = ({ dnsEndpoints }) =>
   dnsEndpoints === 0

@@ -22,6 +22,8 @@ export interface Finding {
 export interface RightSeen {
   readonly what: string;
   readonly allowed: boolean;
+  /** an administrator may want to limit it to chosen namespaces */
+  readonly isWide?: boolean;
   /** a command that grants it; absent: installing redis-ha again does */
   readonly mend?: string;
 }

@@ -22,7 +22,6 @@ const OF_GROUPS: readonly Right[] = [
   ["patch", "", "pods", "status"],
   ["create", "", "services"],
   ["patch", "", "services"],
-  ["get", "", "secrets"],
   ["create", "", "secrets"],
   ["create", "policy", "poddisruptionbudgets"],
 ];
@@ -31,10 +30,18 @@ const OF_GROUPS: readonly Right[] = [
 export async function askRights(target: Target, groups: readonly string[]): Promise<RightSeen[]> {
   const { namespace } = target;
   const [ofCluster, ofGroups] = await Promise.all([ask(target, OF_CLUSTER, namespace), ask(target, OF_GROUPS, namespace)]);
-  if (ofGroups.every(({ allowed }) => allowed)) return [...ofCluster, ...ofGroups];
+  if (ofGroups.every(({ allowed }) => allowed)) return [...ofCluster, ...ofGroups, ...(await wideRights(target))];
   if (namespace !== undefined) return [...ofCluster, ...withMend(ofGroups, namespace, target.system)];
   const each = groups.map(async (one) => withMend(await ask(target, OF_GROUPS, one), one, target.system));
   return [...ofCluster, ...(await Promise.all(each)).flat()];
+}
+
+/** The rights that give access to Secrets beyond chosen namespaces, if the handlers have them. */
+async function wideRights(target: Target): Promise<RightSeen[]> {
+  const rights: Right[] = [["get", "", "secrets"], ["create", "rbac.authorization.k8s.io", "rolebindings"]];
+  const [all, withGroups] = await ask(target, rights, undefined);
+  const where = all?.allowed ? "all namespaces" : "each namespace that gets a group";
+  return all?.allowed || withGroups?.allowed ? [{ what: `read Secrets in ${where}`, allowed: true, isWide: true }] : [];
 }
 
 /**

@@ -1,10 +1,10 @@
 /** `redis-ha install`: applies the manifests of this version and waits until all replicas are ready. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { Command, InvalidArgumentError } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
-import type { Deployment, KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
+import type { Deployment, MutatingWebhookConfiguration } from "../../kube/types.ts";
 import { DEPLOYMENT, SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { onCluster, requireUsualPlace, type Target, type TargetFlags, withCluster } from "../target.ts";
@@ -18,6 +18,7 @@ interface Flags extends TargetFlags {
   image?: string;
   bootImage?: string;
   onlyNamespaces?: string[];
+  allNamespaces?: boolean;
   dryRun?: boolean;
   timeout: number;
 }
@@ -32,17 +33,17 @@ export function installCommand(): Command {
     .option("--boot-image <image>", "image of the injected init container in your registry")
     .option(
       "--only-namespaces <names>",
-      "let redis-ha read Secrets only in these namespaces, such as a,b (default: all)",
+      "allow groups only in these namespaces, such as a,b (default: as installed, else all)",
       namespaces,
     )
+    .addOption(new Option("--all-namespaces", "allow groups in all namespaces again").conflicts("onlyNamespaces"))
     .option("--dry-run", "print the manifests: redis-ha install --dry-run | kubectl apply -f -")
     .option("--timeout <seconds>", "how long to wait until redis-ha is ready", wholeNumber, 120)
     .action((flags: Flags) =>
       runCommand(async () => {
         requireUsualPlace(flags);
-        const objects = manifests(flags);
-        if (flags.dryRun === true) print(asYaml(objects).trimEnd());
-        else await onCluster(flags, async (target) => await install(target, objects, flags));
+        if (flags.dryRun === true) print(asYaml(manifests(flags)).trimEnd());
+        else await onCluster(flags, async (target) => await install(target, flags));
         return EXIT.ok;
       }),
     );
@@ -56,13 +57,18 @@ function namespaces(text: string): string[] {
   return names;
 }
 
-async function install(
-  target: Target,
-  objects: readonly KubeObject[],
-  { timeout: timeoutS, onlyNamespaces }: Flags,
-): Promise<void> {
+/** Whether redis-ha is installed without its cluster-wide binding. An upgrade must not widen its rights. */
+async function isLimited({ kube }: Target): Promise<boolean> {
+  const exists = (path: string): Promise<boolean> =>
+    kube.get(path).then(() => true, (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)));
+  return (await exists(PATH.deployments(SYSTEM_NAMESPACE, DEPLOYMENT.handlers))) && !(await exists(pathOf(CLUSTER_WIDE_BINDING)));
+}
+
+async function install(target: Target, flags: Flags): Promise<void> {
+  const timeoutS = flags.timeout;
   await untilNotGoing(target.kube, timeoutS * 1000);
-  for (const object of objects) {
+  const onlyNamespaces = flags.onlyNamespaces ?? (flags.allNamespaces !== true && (await isLimited(target)) ? [] : undefined);
+  for (const object of manifests({ ...flags, onlyNamespaces })) {
     await target.kube.request({
       method: "PATCH",
       path: pathOf(object),
@@ -72,7 +78,8 @@ async function install(
     });
     print(`  ${object.kind} ${object.metadata?.name}`);
   }
-  if (onlyNamespaces === undefined) print("  redis-ha can read Secrets in all namespaces; --only-namespaces limits that");
+  if (onlyNamespaces === undefined) print("  redis-ha can read Secrets in each namespace that gets a group; --only-namespaces limits that");
+  else if (onlyNamespaces.length === 0) print("  redis-ha stays limited to the chosen namespaces; --all-namespaces changes that");
   else
     await target.kube.remove(pathOf(CLUSTER_WIDE_BINDING)).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;

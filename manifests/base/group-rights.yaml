@@ -1,4 +1,4 @@
-# The rights in the namespaces of groups: to read Secrets by name, and to write. By default they apply to all namespaces.
+# The rights in the namespaces of groups: to write, and to get access to Secrets. By default they apply to all namespaces.
 # manifests/overlays/chosen-namespaces leaves out the binding, so that you bind this role in each namespace with groups.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -15,11 +15,18 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get, create, patch]
-  # The password of each group. Its Secret can have any name, so resourceNames cannot limit this rule. No list, no
-  # watch.
+  # The password of each group.
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [get, create]
+    verbs: [create]
+  # To read Secrets, the handlers bind one role. Policies allow that only in a namespace with a group (secret-rights.yaml).
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [rolebindings]
+    verbs: [create]
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [clusterroles]
+    resourceNames: [redis-ha-secrets]
+    verbs: [bind]
   # The NetworkPolicy that a group can ask for. To retire it, redis-ha patches it so that it selects no pod.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]

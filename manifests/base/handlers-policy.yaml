@@ -19,9 +19,9 @@ spec:
         apiVersions: [v1]
         resources: [services, secrets, pods/status]
         operations: [CREATE, UPDATE]
-      - apiGroups: [networking.k8s.io, policy]
+      - apiGroups: [networking.k8s.io, policy, rbac.authorization.k8s.io]
         apiVersions: [v1]
-        resources: [networkpolicies, poddisruptionbudgets]
+        resources: [networkpolicies, poddisruptionbudgets, rolebindings]
         operations: [CREATE, UPDATE]
   matchConditions:
     - name: is-the-account-of-the-handlers
@@ -57,6 +57,10 @@ spec:
         apiVersions: [v1]
         resources: [services, secrets, pods/status]
         operations: [CREATE, UPDATE]
+      - apiGroups: [networking.k8s.io, policy, rbac.authorization.k8s.io]
+        apiVersions: [v1]
+        resources: [networkpolicies, poddisruptionbudgets, rolebindings]
+        operations: [CREATE, UPDATE]
   matchConditions:
     - name: is-the-account-of-the-handlers
       expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha'
@@ -74,6 +78,33 @@ spec:
     - expression: request.resource.resource != 'secrets' || object.metadata.name.matches('-redis-ha(-key|-system)?$')
       reason: Forbidden
       message: The handlers of redis-ha can write only the Secrets of groups.
+    # The last line allows a repeated request that gives a Service back.
+    - expression: >-
+        request.resource.resource != 'services' || oldObject == null ||
+        [oldObject.metadata.?labels.orValue({}), oldObject.metadata.?annotations.orValue({}), oldObject.spec.?selector.orValue({})]
+        .exists(keys, 'redis-ha.io/cluster' in keys || 'redis-ha.io/master' in keys) ||
+        oldObject.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ||
+        object.spec == oldObject.spec && object.metadata == oldObject.metadata
+      reason: Forbidden
+      message: The handlers of redis-ha can change only Services that name a group.
+    - expression: >-
+        request.resource.resource in ['services', 'secrets', 'pods'] ||
+        (oldObject == null ? object : oldObject).metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
+      reason: Forbidden
+      message: The handlers of redis-ha can write only their own objects of this kind.
+    - expression: >-
+        request.resource.resource != 'networkpolicies' ||
+        'redis-ha.io/cluster' in object.spec.?podSelector.?matchLabels.orValue({}) ||
+        object.spec.?podSelector.?matchExpressions.orValue([]).exists(one, one.key == 'redis-ha.io/cluster' && one.operator == 'Exists')
+      reason: Forbidden
+      message: A NetworkPolicy of redis-ha can select only pods of groups.
+    - expression: >-
+        request.resource.resource != 'rolebindings' ||
+        object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'redis-ha-secrets' &&
+        object.subjects.all(one, one.kind == 'ServiceAccount' &&
+        request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
+      reason: Forbidden
+      message: The handlers of redis-ha can bind only the role redis-ha-secrets, and only to their own account.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -4,6 +4,7 @@ resources:
   - namespace.yaml
   - priority-class.yaml
   - service-account.yaml
+  - secret-rights.yaml
   - group-rights.yaml
   - cluster-role.yaml
   - role.yaml

@@ -22,6 +22,8 @@ bootImage:
 # false: redis-ha can read Secrets and write only in the namespaces where you bind the ClusterRole redis-ha-groups
 # (docs/security.md).
 allNamespaces: true
+# Binds that role in these namespaces, and not cluster-wide. The namespaces must exist.
+onlyNamespaces: []
 
 # trace, debug, info, warn or error. Empty means info.
 logLevel: ""

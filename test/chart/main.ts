@@ -6,6 +6,7 @@
 import { argv, env } from "node:process";
 import { parseArgs } from "node:util";
 import { parseAllDocuments } from "yaml";
+import { manifests } from "../../cli/install/manifests.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { CHART } from "../../scripts/chart.ts";
 import { comparable } from "../../scripts/comparable.ts";
@@ -90,6 +91,10 @@ await check("the NetworkPolicy allows the addresses of the API server", async ()
   const [policy = ""] = await ofPolicy("--set", "networkPolicy.apiServer={10.0.0.10/32,10.0.0.11/32}");
   for (const word of ['"cidr":"10.0.0.10/32"', '"cidr":"10.0.0.11/32"'])
     if (!policy.includes(word)) throw new Error(`${word} is not in ${policy}`);
+});
+await check("onlyNamespaces renders the objects of redis-ha install --only-namespaces", async () => {
+  const wanted = manifests({ onlyNamespaces: ["shop"] }).filter(({ kind }) => kind !== "Namespace");
+  equal([...comparable(await rendered("--set", "onlyNamespaces={shop}"))], [...comparable(wanted)], "chart and command");
 });
 await check("wrong values are refused, and the message names them", async () => {
   await refused("replicas=0", /replicas/);

@@ -10,12 +10,12 @@ import { test } from "./lib/scenario.ts";
 import { say } from "./lib/wait.ts";
 
 test.for([
-  // Refusals do not count for two kinds of rights. `unbound`: chosen-namespaces.test.ts removes their binding for a
-  // while. `former`: the account had them in version 0.1, and webhook-rollout.test.ts restores that state for a while.
+  // Refusals do not count for two kinds of rights. `unbound`: a namespace can lack their binding for a while.
+  // `former`: the account had them in version 0.1, and webhook-rollout.test.ts restores that state for a while.
   {
     name: "redis-ha",
-    roles: ["base/cluster-role.yaml", "base/group-rights.yaml", "base/role.yaml"],
-    unbound: ["base/group-rights.yaml"],
+    roles: ["base/cluster-role.yaml", "base/group-rights.yaml", "base/secret-rights.yaml", "base/role.yaml"],
+    unbound: ["base/group-rights.yaml", "base/secret-rights.yaml"],
     former: ["base/webhook-rights.yaml"],
   },
   { name: "redis-ha-webhook", roles: ["base/webhook-rights.yaml"], unbound: [], former: [] },
@@ -32,6 +32,7 @@ test.for([
     for (const { right } of grantedBy(...unbound)) asked.denied.delete(right);
     for (const { right } of grantedBy(...former)) if (!isGranted.has(right)) asked.denied.delete(right);
     expect([...asked.denied].map(([right, example]) => `${right} was denied: ${example}; add it to a role`)).toEqual([]);
-    expect(unusedOf(granted, asked)).toEqual([]);
+    // `bind` is checked within the request that creates a RoleBinding, so the log does not show it.
+    expect(unusedOf(granted.filter(({ right }) => !right.startsWith("bind ")), asked)).toEqual([]);
   },
 );

@@ -3,6 +3,10 @@
  * refuse them, and still allow what redis-ha needs. The requests are dry runs, which pass the same checks.
  */
 import { expect } from "vitest";
+import { givenBack } from "../../handlers/act/give-back.ts";
+import { networkPolicySpec } from "../../handlers/owned/network-policy.ts";
+import { secretsBinding } from "../../handlers/owned/secret-rights.ts";
+import { parseSettings } from "../../model/settings.ts";
 import { PATH } from "../../kube/paths.ts";
 import { createTransport } from "../../kube/transport.ts";
 import { accessOf, type K8s, SYSTEM } from "./lib/k8s.ts";
@@ -127,4 +131,41 @@ test("the ServiceAccounts of redis-ha can change only what redis-ha changes", as
   expect(await as(WEBHOOK, k8s, webhookPatch("/webhooks/1/clientConfig/caBundle", ca))).toContain("redis-ha patched");
 
   expect([await mayPatch(k8s, "pods"), await mayPatch(k8s, "pods", "status")]).toEqual(["false", "true"]);
+});
+
+test("the handlers can get access to Secrets only in a namespace with a pod of a group", async ({ k8s, space: { namespace } }) => {
+  const binding = secretsBinding(SYSTEM);
+  const bind = (where: string, changed: object = {}): Promise<string> =>
+    as(ACCOUNT, k8s, ["-n", where, "create", "-f", "-"], JSON.stringify({ ...binding, ...changed }));
+  for (const where of ["kube-system", SYSTEM, namespace]) {
+    const read = k8s.kubectl([`--as=${ACCOUNT}`, "-n", where, "get", "secret", "any"]);
+    expect(await read.catch(messageOf)).toContain('cannot get resource "secrets"');
+    await waitUntil("the policies", 30_000, async () => expect(await bind(where)).toContain("ValidatingAdmissionPolicy"));
+  }
+  expect(await bind(namespace, { metadata: { name: "unlabelled" } })).toContain("only their own objects");
+  await k8s.kubectl(["-n", namespace, "create", "rolebinding", "of-a-user", "--clusterrole=view", "--user=a"]);
+
+  await k8s.kubectl(["-n", namespace, "create", "-f", "-"], { input: OTHER_POD.replace("priorityClassName: redis-ha, ", "") });
+  await k8s.kubectl(["-n", namespace, "label", "pod", "other", "redis-ha.io/instance=i"]);
+  await waitUntil("the binding to be allowed", 30_000, async () => expect(await bind(namespace)).toContain("created (server dry run)"));
+  for (const changed of [{ subjects: [{ kind: "User", name: "thief" }] }, { roleRef: { ...binding.roleRef, name: "redis-ha-groups" } }])
+    expect(await bind(namespace, changed)).toContain("only the role redis-ha-secrets");
+});
+
+test("the handlers cannot redirect or isolate other applications", async ({ k8s, space: { namespace } }) => {
+  await k8s.kubectl(["-n", namespace, "create", "service", "clusterip", "other", "--tcp=443"]);
+  const patch = (body: object): Promise<string> =>
+    as(ACCOUNT, k8s, ["-n", namespace, "patch", "service", "other", "--type=merge", "-p", JSON.stringify(body)]);
+  const [redirect, consent] = [{ spec: { selector: { app: "thief" } } }, { metadata: { annotations: { "redis-ha.io/cluster": "a" } } }];
+  for (const body of [redirect, consent]) expect(await patch(body)).toContain("only Services that name a group");
+  expect(await patch(givenBack({}, { selector: { app: "other" }, publishNotReady: false })), "repeated").toContain("other patched");
+  await k8s.kube.mergePatch(PATH.services(namespace, "other"), consent);
+  expect(await patch(redirect)).toContain("other patched");
+
+  const policy = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: secretsBinding(SYSTEM).metadata };
+  const create = (spec: object): Promise<string> => as(ACCOUNT, k8s, ["-n", namespace, "create", "-f", "-"], JSON.stringify({ ...policy, spec }));
+  expect(await create({ podSelector: {} })).toContain("can select only pods of groups");
+  const { settings } = parseSettings(consent.metadata.annotations);
+  for (const networkPolicy of ["none", "namespace"] as const)
+    expect(await create(networkPolicySpec({ ...settings, networkPolicy }, SYSTEM, false))).toContain("created (server dry run)");
 });

@@ -1,5 +1,5 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# The rights in the namespaces of groups: to read Secrets by name, and to write. By default they apply to all namespaces.
+# The rights in the namespaces of groups: to write, and to get access to Secrets. By default they apply to all namespaces.
 # manifests/overlays/chosen-namespaces leaves out the binding, so that you bind this role in each namespace with groups.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -16,11 +16,18 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get, create, patch]
-  # The password of each group. Its Secret can have any name, so resourceNames cannot limit this rule. No list, no
-  # watch.
+  # The password of each group.
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [get, create]
+    verbs: [create]
+  # To read Secrets, the handlers bind one role. Policies allow that only in a namespace with a group (secret-rights.yaml).
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [rolebindings]
+    verbs: [create]
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [clusterroles]
+    resourceNames: [redis-ha-secrets]
+    verbs: [bind]
   # The NetworkPolicy that a group can ask for. To retire it, redis-ha patches it so that it selects no pod.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
@@ -34,7 +41,7 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, replicasets]
     verbs: [get]
-{{- if ne (toString .Values.allNamespaces) "false" }}
+{{- if and (ne (toString .Values.allNamespaces) "false") (not .Values.onlyNamespaces) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -50,4 +57,22 @@ subjects:
   - kind: ServiceAccount
     name: redis-ha
     namespace: {{ .Release.Namespace }}
+{{- end }}
+{{- range .Values.onlyNamespaces }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: redis-ha
+  namespace: {{ . | quote }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: redis-ha-groups
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha
+    namespace: {{ $.Release.Namespace }}
 {{- end }}

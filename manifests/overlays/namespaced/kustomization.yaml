@@ -86,6 +86,27 @@ patches:
       kind: ValidatingAdmissionPolicyBinding
       metadata:
         name: redis-ha-priority-class
+  - target: { kind: ClusterRole, name: redis-ha-secrets }
+    patch: |-
+      $patch: delete
+      apiVersion: rbac.authorization.k8s.io/v1
+      kind: ClusterRole
+      metadata:
+        name: redis-ha-secrets
+  - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-secrets }
+    patch: |-
+      $patch: delete
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicy
+      metadata:
+        name: redis-ha-secrets
+  - target: { kind: ValidatingAdmissionPolicyBinding, name: redis-ha-secrets }
+    patch: |-
+      $patch: delete
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicyBinding
+      metadata:
+        name: redis-ha-secrets
   - target: { kind: PriorityClass }
     patch: |-
       $patch: delete

@@ -12,13 +12,13 @@ const read = (path: string): JsonObject[] =>
 const first = (path: string): JsonObject => read(path)[0] ?? {};
 const patches = (overlay: string) => objects(first(`overlays/${overlay}/kustomization.yaml`).patches).map(({ object }) => object);
 
-test("the Role for one namespace has the rights of both ClusterRoles, except those for cluster-wide objects", () => {
+test("the Role for one namespace has the rights of the ClusterRoles, except those for cluster-wide objects and bindings", () => {
   const rights = (...paths: string[]): string[] =>
     grantedBy(...paths)
       .map(({ right }) => right)
-      .filter((right) => !/nodes|mutatingwebhookconfigurations/.test(right))
+      .filter((right) => !/nodes|mutatingwebhookconfigurations|rbac/.test(right))
       .toSorted();
-  expect(rights("overlays/namespaced/role.yaml")).toEqual(rights("base/cluster-role.yaml", "base/group-rights.yaml"));
+  expect(rights("overlays/namespaced/role.yaml")).toEqual(rights("base/cluster-role.yaml", "base/group-rights.yaml", "base/secret-rights.yaml"));
 });
 
 test("with cert-manager the webhook has no rights", () => {

@@ -1,0 +1,49 @@
+/** Gets the right to read Secrets in a namespace when a group first needs it (ADR 0090). */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Kube, RequestOptions } from "../../kube/client.ts";
+import { isConflict, lacksRight } from "../../kube/error.ts";
+import { PATH } from "../../kube/paths.ts";
+import { HANDLERS_ACCOUNT, LABEL, MANAGED_BY } from "../../model/names.ts";
+
+const ROLE = "redis-ha-secrets";
+/** The pauses before the next tries to read, in ms. The authorizer of an API server learns of a binding by a watch. */
+const PAUSES_MS = [10, 100, 500];
+/** The shortest time between two requests for the binding of a namespace, in ms. */
+const AGAIN_MS = 2000;
+
+/** The RoleBinding that lets the handlers read Secrets. @param system the namespace of redis-ha */
+export const secretsBinding = (system: string) => ({
+  apiVersion: "rbac.authorization.k8s.io/v1",
+  kind: "RoleBinding",
+  metadata: { name: `${ROLE}.${system}`, labels: { [LABEL.managedBy]: MANAGED_BY } },
+  roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: ROLE },
+  subjects: [{ kind: "ServiceAccount", name: HANDLERS_ACCOUNT, namespace: system }],
+});
+
+/** Returns a client that creates the RoleBinding if it may not read a Secret. If that fails, `get` rejects with the cause. */
+export function withSecretRights(kube: Kube, system: string): Kube {
+  /** the latest request for each namespace, which its groups share */
+  const requests = new Map<string, Promise<unknown>>();
+  const bind = (namespace: string): Promise<unknown> => {
+    const known = requests.get(namespace);
+    if (known !== undefined) return known;
+    const request = kube.create(PATH.roleBindings(namespace), secretsBinding(system)).catch((error: unknown) => {
+      if (!isConflict(error)) throw error;
+    });
+    requests.set(namespace, request);
+    setTimeout(() => requests.delete(namespace), AGAIN_MS).unref();
+    return request;
+  };
+  const get = <T>(path: string, options?: RequestOptions, tries = 0): Promise<T> => {
+    const namespace = /^\/api\/v1\/namespaces\/([^/]+)\/secrets\//.exec(path)?.[1];
+    const answer = kube.get<T>(path, options);
+    if (namespace === undefined || tries === PAUSES_MS.length) return answer;
+    return answer.catch(async (error: unknown) => {
+      if (!lacksRight(error)) throw error;
+      await bind(namespace);
+      await sleep(PAUSES_MS[tries]);
+      return await get<T>(path, options, tries + 1);
+    });
+  };
+  return { ...kube, get };
+}
