@@ -29,6 +29,7 @@ export const REASON = {
   ServiceRepaired: "ServiceRepaired",
   ServiceUnusable: "ServiceUnusable",
   HaltedServiceMissing: "HaltedServiceMissing",
+  HaltedInvalidSettings: "HaltedInvalidSettings",
   NamespaceOverBudget: "NamespaceOverBudget",
   RightsMissing: "RightsMissing",
   StartRefused: "StartRefused",
@@ -97,6 +98,7 @@ export const HALTED: ReadonlySet<Reason> = new Set<Reason>([
   REASON.HaltedRecordMissing,
   REASON.HaltedSecretMissing,
   REASON.HaltedServiceMissing,
+  REASON.HaltedInvalidSettings,
 ]);
 
 /** These reasons mean that a pod has become master. */

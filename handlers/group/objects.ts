@@ -99,7 +99,7 @@ export class GroupObjects {
     const { group, source, log, handlersNamespace } = this.#options;
     const invalid = withoutValidSettings(pods);
     if (invalid !== undefined) this.#notifier.raise(invalid);
-    else if (this.#invalid !== undefined) this.#notifier.clear(REASON.InvalidSettings);
+    else if (this.#invalid !== undefined) this.#notifier.clear(REASON.HaltedInvalidSettings);
     this.#invalid = invalid;
     if (invalid !== undefined) return false;
     const denied =

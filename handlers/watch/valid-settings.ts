@@ -21,7 +21,7 @@ export function withoutValidSettings(pods: readonly PodFact[]): Notice | undefin
   const pod = settingsPod(pods);
   if (!pod?.settingsInvalid) return undefined;
   return {
-    reason: REASON.InvalidSettings,
+    reason: REASON.HaltedInvalidSettings,
     message: `no Redis pod has valid annotations, so redis-ha does not manage the group. Correct pod ${pod.name}: ${pod.settingErrors.join("; ")}`,
   };
 }

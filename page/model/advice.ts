@@ -136,6 +136,7 @@ function byReason(group: GroupDetail, reason: string): Advice[] {
       return [{ text: "A change of master is not possible; the message says why. Check the pods.", commands: [pods(group)] }];
     case REASON.SettingsDiffer:
     case REASON.InvalidSettings:
+    case REASON.HaltedInvalidSettings:
       return [{ text: "Correct the annotations of the workload; the message says which.", commands: [pods(group)] }];
     default:
       return [];

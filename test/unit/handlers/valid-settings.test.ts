@@ -45,7 +45,7 @@ test("after a restart the settings come from a valid pod, and the port from the 
 
 test("without valid settings nothing is decided, until a pod is corrected", async () => {
   const { put, view } = await start({ a: TYPOS });
-  await expect.poll(() => view()?.halted?.reason, SOON).toBe("InvalidSettings");
+  await expect.poll(() => view()?.halted?.reason, SOON).toBe("HaltedInvalidSettings");
   expect(view()?.plan).toBeUndefined();
   put("a", {});
   await expect.poll(() => view()?.facts?.settings, SOON).toMatchObject(VALID);
