@@ -16,6 +16,7 @@ import { type Sample, sample, untilWhole } from "./run.ts";
 import { Site } from "./site.ts";
 import type { Solution, Stack } from "./stack.ts";
 import { writeTable } from "./table.ts";
+import { installCommit, memoryText } from "./versions.ts";
 
 const FORCED = "forced";
 const SOLUTIONS: readonly Solution[] = ["redis-ha", "sentinel", "haproxy"];
@@ -32,6 +33,8 @@ const { values } = parseArgs({
     runs: { type: "string", default: "20" },
     /** at most this many runs for each fault with the solutions other than redis-ha */
     "sentinel-runs": { type: "string", default: "5" },
+    /** measure this commit first, on the same cluster; its results are only printed */
+    before: { type: "string" },
     json: { type: "string" },
     /** add the runs to those in --json */
     append: { type: "boolean", default: false },
@@ -50,6 +53,7 @@ const names = values.only?.split(",") ?? standard;
 const unknown = names.filter((name) => name !== FORCED && FAULTS[name] === undefined);
 if (unknown.length > 0)
   throw new Error(`--only ${unknown.join(",")}: unknown fault; use ${Object.keys(FAULTS).join(", ")}, ${FORCED}`);
+if (values.before !== undefined && values.append) throw new Error("--before does not go with --append");
 const solutions = values.solutions.split(",");
 const runs = Number(values.runs);
 const sentinelRuns = Math.min(runs, Number(values["sentinel-runs"]));
@@ -89,13 +93,27 @@ await up({
   images: [image, "docker.io/library/haproxy:2.6"],
   restartBackoffMaxS: 1,
 });
-const site = await Site.open(values.cluster, image);
+const { before } = values;
+let site = await Site.open(values.cluster, image, before === undefined ? undefined : (k8s, name) => installCommit(k8s, name, before));
 const startedAt = performance.now();
 try {
+  if (before !== undefined) {
+    const stack = await site.redisHaStack();
+    await untilWhole(stack, "at the start");
+    say(`== version ${before}`);
+    await measure(stack, names, runs);
+    say(await memoryText(site.k8s, values.cluster).catch(messageOf));
+    results.samples.length = results.failures.length = 0;
+    await site.close();
+    site.k8s.close();
+    site = await Site.open(values.cluster, image);
+    say(`== version ${about.commit}`);
+  }
   if (solutions.includes("redis-ha")) {
     const stack = await site.redisHaStack();
     await untilWhole(stack, "at the start");
     await measure(stack, names, runs);
+    say(await memoryText(site.k8s, values.cluster).catch(messageOf));
     if (names.includes(FORCED)) {
       results.forced = await force(
         stack,

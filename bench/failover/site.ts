@@ -32,9 +32,9 @@ export class Site {
     this.groupNodes = nodes.slice(0, -1);
   }
 
-  static async open(cluster: string, image: string): Promise<Site> {
+  static async open(cluster: string, image: string, install = installFromSources): Promise<Site> {
     const k8s = connectK8s({ cluster });
-    await installFromSources(k8s, cluster);
+    await install(k8s, cluster);
     const nodes = nodeNames({ name: cluster });
     for (const node of nodes) {
       await heal(node, { name: cluster });

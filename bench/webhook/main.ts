@@ -5,6 +5,8 @@ import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { createAuthority, writePair } from "../../test/unit/webhook/certificate.ts";
+import { PROGRAM } from "../../scripts/bundle.ts";
+import { buildCommit } from "../earlier.ts";
 import { drive, percentile, type Run } from "./load.ts";
 import { type Memory, type Report, type Row, report } from "./report.ts";
 import { type Review, reviews } from "./reviews.ts";
@@ -15,6 +17,8 @@ const { values } = parseArgs({
     json: { type: "string" },
     seconds: { type: "string", default: "4" },
     rounds: { type: "string", default: "3" },
+    /** compare with this commit instead of the Go injector */
+    before: { type: "string" },
     only: { type: "string" },
   },
 });
@@ -38,7 +42,10 @@ const FIRST_PORT = 21_000;
 const CORE = cpus().length - 1;
 if (CORE > 0) execFileSync("taskset", ["-a", "-c", "-p", `0-${CORE - 1}`, String(process.pid)], { stdio: "ignore" });
 
-const START_FUNCTIONS = [startRedisHa, startGo];
+const earlier = values.before === undefined ? undefined : join(buildCommit(values.before), "dist", PROGRAM);
+const startOther: typeof startGo = async (...where) =>
+  earlier === undefined ? await startGo(...where) : { ...(await startRedisHa(...where, earlier)), name: `redis-ha ${values.before}` };
+const START_FUNCTIONS = [startRedisHa, startOther];
 let port = FIRST_PORT;
 const begin = async (one: typeof startRedisHa): Promise<Server> => {
   port += 2;
@@ -52,7 +59,7 @@ const opened: Server[] = [];
 try {
   const startsMs = await coldStarts();
   const memory = await memoryUnderLoad();
-  const both = [await begin(startRedisHa), await begin(startGo)];
+  const both = [await begin(startRedisHa), await begin(startOther)];
   opened.push(...both);
   const rows: Row[] = [];
   for (const review of compared) rows.push(...(await compare(both, review)));

@@ -26,9 +26,9 @@ const SOURCES = join(import.meta.dirname, "go");
 /** The unit of the CPU times in /proc/PID/stat. */
 const TICK_MS = 10;
 
-/** Starts the same program as in the image. */
-export async function startRedisHa(port: number, certs: string, core: string): Promise<Server> {
-  const program = await bundle();
+/** Starts the same program as in the image. @param other the bundle of another version */
+export async function startRedisHa(port: number, certs: string, core: string, other?: string): Promise<Server> {
+  const program = other ?? (await bundle());
   const flags = [
     "--no-handlers",
     `--certs-dir=${certs}`,

@@ -48,7 +48,8 @@ export async function buildProjectImages(): Promise<ProjectImage[]> {
   });
 }
 
-async function build(wanted: Build): Promise<void> {
+/** Builds one target of a Dockerfile into an archive. */
+export async function build(wanted: Build): Promise<void> {
   const { context, target, name, file, log } = wanted;
   if (await dockerAnswers()) {
     await run("docker", ["build", "--file", wanted.dockerfile, "--target", target, "--tag", name, context], { log });

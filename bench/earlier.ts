@@ -1,0 +1,17 @@
+/** An earlier version of redis-ha, for the option `--before` of the benchmarks. */
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ROOT } from "../scripts/bundle.ts";
+
+/** Returns a temporary folder with the sources of a commit, and its `dist`, which is built with today's packages. */
+export function buildCommit(commit: string): string {
+  const folder = mkdtempSync(join(tmpdir(), "redis-ha-earlier-"));
+  process.once("exit", () => rmSync(folder, { recursive: true }));
+  execFileSync("git", ["archive", "--output", join(folder, "sources.tar"), commit], { cwd: ROOT });
+  execFileSync("tar", ["-xf", "sources.tar"], { cwd: folder });
+  symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
+  execFileSync(process.execPath, ["scripts/bundle.ts"], { cwd: folder });
+  return folder;
+}

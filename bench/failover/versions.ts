@@ -1,0 +1,42 @@
+/** For the comparison of two versions: installs an earlier one, and reads the memory of the installed one. */
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { PATH } from "../../kube/paths.ts";
+import type { Pod } from "../../kube/types.ts";
+import { DIST } from "../../scripts/bundle.ts";
+import { release } from "../../scripts/release.ts";
+import { containerPid, load } from "../../test/cluster/cluster.ts";
+import { build } from "../../test/cluster/images/project.ts";
+import { type K8s, SYSTEM } from "../../test/e2e/lib/k8s.ts";
+import { say } from "../../test/e2e/lib/wait.ts";
+import { buildCommit } from "../earlier.ts";
+
+/** Installs the images and manifests of a commit into a cluster without redis-ha. */
+export async function installCommit(k8s: K8s, cluster: string, commit: string): Promise<void> {
+  say(`building and installing ${commit}`);
+  const context = buildCommit(commit);
+  // The Dockerfile may also copy an SBOM and licences.
+  await release();
+  cpSync(DIST, join(context, "dist"), { recursive: true, force: false });
+  let input = readFileSync(join(context, "manifests/install.yaml"), "utf8");
+  for (const target of ["redis-ha", "redis-ha-boot"]) {
+    const [name, file] = [`registry.invalid/${target}:before`, join(context, `${target}.tar`)];
+    await build({ context, dockerfile: join(context, "docker/Dockerfile"), target, name, file, log: `${file}.log` });
+    await load([file], { name: cluster });
+    input = input.replaceAll(new RegExp(`\\S+/${target}:\\S+`, "g"), name);
+  }
+  await k8s.kubectl(["apply", "-f", "-"], { input });
+  await k8s.kubectl(["-n", SYSTEM, "rollout", "status", "deployment", "--timeout=120s"], { timeoutMs: 130_000 });
+}
+
+/** One line with the private memory (RssAnon) of each pod of redis-ha. */
+export async function memoryText(k8s: K8s, cluster: string): Promise<string> {
+  const { items } = await k8s.kube.list<Pod>(PATH.pods(SYSTEM));
+  const each = items
+    .filter(({ metadata }) => metadata?.deletionTimestamp === undefined)
+    .map(async ({ metadata: { name = "" } = {}, spec }) => {
+      const pid = await containerPid(SYSTEM, name, spec?.containers[0]?.name ?? "", { name: cluster });
+      return `${name} ${Math.round(Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1024)}`;
+    });
+  return `== private memory in MiB: ${(await Promise.all(each)).join(", ")}`;
+}
