@@ -193,7 +193,17 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     const source = groupSource(watches, group);
     const shared = { cpu: limits.cpuOf(namespace), replies: limits.repliesOf(namespace) };
     entries.set(key, {
-      group: new Group({ kube, group, source, schedule, reporter, metrics, log, ...shared, handlersNamespace: options.namespace }),
+      group: new Group({
+        kube,
+        group,
+        source,
+        schedule,
+        reporter,
+        metrics,
+        log,
+        ...shared,
+        handlersNamespace: options.namespace,
+      }),
       endpoints: source.endpoints,
     });
   }
@@ -232,7 +242,10 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     reporter,
     log,
     leading,
-    services: () => [...services.items().values()].filter(({ metadata }) => memory.isComplete(metadata?.namespace ?? "", metadata?.labels?.[LABEL.cluster])),
+    services: () =>
+      [...services.items().values()].filter(({ metadata }) =>
+        memory.isComplete(metadata?.namespace ?? "", metadata?.labels?.[LABEL.cluster]),
+      ),
     pods: () => pods.items().values(),
   });
   options.onReady?.();

@@ -63,7 +63,11 @@ export class NamespaceBudgets {
   constructor(options: BudgetOptions) {
     this.#options = options;
     const heap = getHeapStatistics().heap_size_limit;
-    this.memory = new MemoryBudget({ ...options, bytes: OF_HEAP.groups * heap, costOf: (object, size) => this.#costOf(object, size) });
+    this.memory = new MemoryBudget({
+      ...options,
+      bytes: OF_HEAP.groups * heap,
+      costOf: (object, size) => this.#costOf(object, size),
+    });
     this.memory.room.limit = options.fairLimit;
     this.others = new MemoryBudget({ bytes: OF_HEAP.others * heap });
     this.#replies = new MemoryRoom(OF_HEAP.replies * heap);

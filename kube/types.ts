@@ -41,6 +41,7 @@ export interface KubeObject {
     uid?: string;
     resourceVersion?: string;
     managedFields?: unknown[];
+    labels?: Record<string, string>;
     annotations?: Record<string, string>;
   };
 }

@@ -15,7 +15,7 @@ export function handshakesInTurns(server: Server): void {
   let next: NodeJS.Immediate | undefined;
   let [accepted, seen] = [0, 0];
   // The bytes of a waiting connection stay in the kernel. TLS reads this option too, and must not begin paused.
-  const pause = (pauseOnConnect: boolean): void => void Object.assign(server, { pauseOnConnect });
+  const pause = (pauseOnConnect: boolean): Server => Object.assign(server, { pauseOnConnect });
 
   const startNext = (): void => {
     const [[address, own] = ["", new Set<Socket>()]] = waiting;
@@ -45,6 +45,6 @@ export function handshakesInTurns(server: Server): void {
       if (own.delete(socket) && own.size === 0) waiting.delete(address);
     });
     accepted += 1;
-    next ??= setImmediate(turn);
+    if (next === undefined) next = setImmediate(turn);
   });
 }

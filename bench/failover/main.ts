@@ -94,7 +94,11 @@ await up({
   restartBackoffMaxS: 1,
 });
 const { before } = values;
-let site = await Site.open(values.cluster, image, before === undefined ? undefined : (k8s, name) => installCommit(k8s, name, before));
+let site = await Site.open(
+  values.cluster,
+  image,
+  before === undefined ? undefined : (k8s, name) => installCommit(k8s, name, before),
+);
 const startedAt = performance.now();
 try {
   if (before !== undefined) {

@@ -3,7 +3,7 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
-import { DIST } from "../../scripts/bundle.ts";
+import { DIST, ROOT } from "../../scripts/bundle.ts";
 import { release } from "../../scripts/release.ts";
 import { containerPid, load } from "../../test/cluster/cluster.ts";
 import { build } from "../../test/cluster/images/project.ts";
@@ -15,13 +15,14 @@ import { buildCommit } from "../earlier.ts";
 export async function installCommit(k8s: K8s, cluster: string, commit: string): Promise<void> {
   say(`building and installing ${commit}`);
   const context = buildCommit(commit);
-  // The Dockerfile may also copy an SBOM and licences.
+  // Both versions use today's Dockerfile, which also copies an SBOM and licences.
   await release();
   cpSync(DIST, join(context, "dist"), { recursive: true, force: false });
+  cpSync(join(ROOT, ".dockerignore"), join(context, ".dockerignore"));
   let input = readFileSync(join(context, "manifests/install.yaml"), "utf8");
   for (const target of ["redis-ha", "redis-ha-boot"]) {
     const [name, file] = [`registry.invalid/${target}:before`, join(context, `${target}.tar`)];
-    await build({ context, dockerfile: join(context, "docker/Dockerfile"), target, name, file, log: `${file}.log` });
+    await build({ context, dockerfile: join(ROOT, "docker/Dockerfile"), target, name, file, log: `${file}.log` });
     await load([file], { name: cluster });
     input = input.replaceAll(new RegExp(`\\S+/${target}:\\S+`, "g"), name);
   }

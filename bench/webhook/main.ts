@@ -4,8 +4,8 @@ import { mkdtempSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { createAuthority, writePair } from "../../test/unit/webhook/certificate.ts";
 import { PROGRAM } from "../../scripts/bundle.ts";
+import { createAuthority, writePair } from "../../test/unit/webhook/certificate.ts";
 import { buildCommit } from "../earlier.ts";
 import { drive, percentile, type Run } from "./load.ts";
 import { type Memory, type Report, type Row, report } from "./report.ts";
@@ -44,7 +44,9 @@ if (CORE > 0) execFileSync("taskset", ["-a", "-c", "-p", `0-${CORE - 1}`, String
 
 const earlier = values.before === undefined ? undefined : join(buildCommit(values.before), "dist", PROGRAM);
 const startOther: typeof startGo = async (...where) =>
-  earlier === undefined ? await startGo(...where) : { ...(await startRedisHa(...where, earlier)), name: `redis-ha ${values.before}` };
+  earlier === undefined
+    ? await startGo(...where)
+    : { ...(await startRedisHa(...where, earlier)), name: `redis-ha ${values.before}` };
 const START_FUNCTIONS = [startRedisHa, startOther];
 let port = FIRST_PORT;
 const begin = async (one: typeof startRedisHa): Promise<Server> => {

@@ -38,7 +38,10 @@ export async function askRights(target: Target, groups: readonly string[]): Prom
 
 /** The rights that give access to Secrets beyond chosen namespaces, if the handlers have them. */
 async function wideRights(target: Target): Promise<RightSeen[]> {
-  const rights: Right[] = [["get", "", "secrets"], ["create", "rbac.authorization.k8s.io", "rolebindings"]];
+  const rights: Right[] = [
+    ["get", "", "secrets"],
+    ["create", "rbac.authorization.k8s.io", "rolebindings"],
+  ];
   const [all, withGroups] = await ask(target, rights, undefined);
   const where = all?.allowed ? "all namespaces" : "each namespace that gets a group";
   return all?.allowed || withGroups?.allowed ? [{ what: `read Secrets in ${where}`, allowed: true, isWide: true }] : [];

@@ -60,7 +60,10 @@ function namespaces(text: string): string[] {
 /** Whether redis-ha is installed without its cluster-wide binding. An upgrade must not widen its rights. */
 async function isLimited({ kube }: Target): Promise<boolean> {
   const exists = (path: string): Promise<boolean> =>
-    kube.get(path).then(() => true, (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)));
+    kube.get(path).then(
+      () => true,
+      (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)),
+    );
   return (await exists(PATH.deployments(SYSTEM_NAMESPACE, DEPLOYMENT.handlers))) && !(await exists(pathOf(CLUSTER_WIDE_BINDING)));
 }
 
@@ -78,7 +81,8 @@ async function install(target: Target, flags: Flags): Promise<void> {
     });
     print(`  ${object.kind} ${object.metadata?.name}`);
   }
-  if (onlyNamespaces === undefined) print("  redis-ha can read Secrets in each namespace that gets a group; --only-namespaces limits that");
+  if (onlyNamespaces === undefined)
+    print("  redis-ha can read Secrets in each namespace that gets a group; --only-namespaces limits that");
   else if (onlyNamespaces.length === 0) print("  redis-ha stays limited to the chosen namespaces; --all-namespaces changes that");
   else
     await target.kube.remove(pathOf(CLUSTER_WIDE_BINDING)).catch((error: unknown) => {

@@ -7,6 +7,7 @@ export function nextStep(group: PrintedGroup): string | undefined {
   const name = `${group.namespace}/${group.cluster}`;
   if (group.halted?.startsWith(REASON.HaltedSecretMissing))
     return "put the Secret back, as docs/runbooks.md says under HaltedSecretMissing";
+  if (group.halted?.startsWith(REASON.HaltedInvalidSettings)) return "correct the annotation that the message names";
   if (group.halted?.startsWith(REASON.HaltedServiceMissing)) return "give the group a Service, as the message above says";
   if (group.source === "kubernetes") return "redis-ha doctor";
   const has = (reason: string): boolean => group.notices.some((notice) => notice.reason === reason);

@@ -143,7 +143,15 @@ export class GroupLinks {
         if (outsider === undefined) {
           const { ip, port } = pod.address;
           const { cpu, replies, wake } = this.#options;
-          const link = new Link({ host: ip, port, cpu, replies, passwords: this.#loginInClear, name: "redis-ha", onChange: wake });
+          const link = new Link({
+            host: ip,
+            port,
+            cpu,
+            replies,
+            passwords: this.#loginInClear,
+            name: "redis-ha",
+            onChange: wake,
+          });
           outsider = { address: pod.address, link, open: this.#password === undefined };
           this.#outsiders.set(pod.uid, outsider);
         }
@@ -220,7 +228,14 @@ export class GroupLinks {
       if (ended && tlsSecret === undefined) return [];
       return settings.users === undefined ? this.#passwords : this.#own;
     };
-    const common = { host: ip, passwords, cpu: this.#options.cpu, replies: this.#options.replies, onChange: this.#options.wake, ...tls };
+    const common = {
+      host: ip,
+      passwords,
+      cpu: this.#options.cpu,
+      replies: this.#options.replies,
+      onChange: this.#options.wake,
+      ...tls,
+    };
     return {
       pod,
       ip,

@@ -54,7 +54,12 @@ const POD: Fields<Pod> = {
     initContainerStatuses: STATUS,
   },
 };
-const VARIABLES: ReadonlySet<string> = new Set([...IN_SPEC.map((key) => ENV[key]), ENV.chosenMasterName, ENV.password, ENV.systemPassword]);
+const VARIABLES: ReadonlySet<string> = new Set([
+  ...IN_SPEC.map((key) => ENV[key]),
+  ENV.chosenMasterName,
+  ENV.password,
+  ENV.systemPassword,
+]);
 
 /** Keeps only the variables that pod-spec.ts reads, so the values of users do not stay in memory. */
 export function usedOfPod(whole: Pod): Pod {

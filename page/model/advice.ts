@@ -42,6 +42,8 @@ const promote = (group: GroupDetail, pod: string, label: string): Command => ({
 export function adviceFor(group: GroupDetail): Advice[] {
   const secret = group.notes.find(({ reason }) => reason === REASON.HaltedSecretMissing);
   if (secret !== undefined) return [secretMissing(group.blocked ? secret.message : "")];
+  if (group.notes.some(({ reason }) => reason === REASON.HaltedInvalidSettings))
+    return [{ text: "Correct the annotation that the message names.", commands: [pods(group)] }];
   if (group.notes.some(({ reason }) => reason === REASON.HaltedServiceMissing)) return [serviceMissing(group)];
   if (group.state === "halted") return [halted(group)];
   const advice = [...group.notes.flatMap(({ reason }) => byReason(group, reason))];
@@ -136,7 +138,6 @@ function byReason(group: GroupDetail, reason: string): Advice[] {
       return [{ text: "A change of master is not possible; the message says why. Check the pods.", commands: [pods(group)] }];
     case REASON.SettingsDiffer:
     case REASON.InvalidSettings:
-    case REASON.HaltedInvalidSettings:
       return [{ text: "Correct the annotations of the workload; the message says which.", commands: [pods(group)] }];
     default:
       return [];

@@ -13,7 +13,9 @@ import { inOtherNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";
 import { waitUntil } from "./lib/wait.ts";
 
-test("with --only-namespaces a group elsewhere gets no master, until the command in the Event grants the rights", { timeout: 240_000 }, async ({ k8s, space }) => {
+test("with --only-namespaces a group elsewhere gets no master, until the command in the Event grants the rights", {
+  timeout: 240_000,
+}, async ({ k8s, space }) => {
   const cli = await commandLine(inject("cluster"));
   const install = async (...flags: string[]): Promise<string> => {
     const { code, stdout, stderr } = await cli.run("install", ...flags);

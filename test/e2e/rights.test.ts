@@ -33,6 +33,11 @@ test.for([
     for (const { right } of grantedBy(...former)) if (!isGranted.has(right)) asked.denied.delete(right);
     expect([...asked.denied].map(([right, example]) => `${right} was denied: ${example}; add it to a role`)).toEqual([]);
     // `bind` is checked within the request that creates a RoleBinding, so the log does not show it.
-    expect(unusedOf(granted.filter(({ right }) => !right.startsWith("bind ")), asked)).toEqual([]);
+    expect(
+      unusedOf(
+        granted.filter(({ right }) => !right.startsWith("bind ")),
+        asked,
+      ),
+    ).toEqual([]);
   },
 );

@@ -6,9 +6,9 @@ import { expect } from "vitest";
 import { givenBack } from "../../handlers/act/give-back.ts";
 import { networkPolicySpec } from "../../handlers/owned/network-policy.ts";
 import { secretsBinding } from "../../handlers/owned/secret-rights.ts";
-import { parseSettings } from "../../model/settings.ts";
 import { PATH } from "../../kube/paths.ts";
 import { createTransport } from "../../kube/transport.ts";
+import { parseSettings } from "../../model/settings.ts";
 import { accessOf, type K8s, SYSTEM } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
 import { messageOf, waitUntil } from "./lib/wait.ts";
@@ -133,7 +133,10 @@ test("the ServiceAccounts of redis-ha can change only what redis-ha changes", as
   expect([await mayPatch(k8s, "pods"), await mayPatch(k8s, "pods", "status")]).toEqual(["false", "true"]);
 });
 
-test("the handlers can get access to Secrets only in a namespace with a pod of a group", async ({ k8s, space: { namespace } }) => {
+test("the handlers can get access to Secrets only in a namespace with a pod of a group", async ({
+  k8s,
+  space: { namespace },
+}) => {
   const binding = secretsBinding(SYSTEM);
   const bind = (where: string, changed: object = {}): Promise<string> =>
     as(ACCOUNT, k8s, ["-n", where, "create", "-f", "-"], JSON.stringify({ ...binding, ...changed }));
@@ -147,8 +150,13 @@ test("the handlers can get access to Secrets only in a namespace with a pod of a
 
   await k8s.kubectl(["-n", namespace, "create", "-f", "-"], { input: OTHER_POD.replace("priorityClassName: redis-ha, ", "") });
   await k8s.kubectl(["-n", namespace, "label", "pod", "other", "redis-ha.io/instance=i"]);
-  await waitUntil("the binding to be allowed", 30_000, async () => expect(await bind(namespace)).toContain("created (server dry run)"));
-  for (const changed of [{ subjects: [{ kind: "User", name: "thief" }] }, { roleRef: { ...binding.roleRef, name: "redis-ha-groups" } }])
+  await waitUntil("the binding to be allowed", 30_000, async () =>
+    expect(await bind(namespace)).toContain("created (server dry run)"),
+  );
+  for (const changed of [
+    { subjects: [{ kind: "User", name: "thief" }] },
+    { roleRef: { ...binding.roleRef, name: "redis-ha-groups" } },
+  ])
     expect(await bind(namespace, changed)).toContain("only the role redis-ha-secrets");
 });
 
@@ -156,14 +164,20 @@ test("the handlers cannot redirect or isolate other applications", async ({ k8s,
   await k8s.kubectl(["-n", namespace, "create", "service", "clusterip", "other", "--tcp=443"]);
   const patch = (body: object): Promise<string> =>
     as(ACCOUNT, k8s, ["-n", namespace, "patch", "service", "other", "--type=merge", "-p", JSON.stringify(body)]);
-  const [redirect, consent] = [{ spec: { selector: { app: "thief" } } }, { metadata: { annotations: { "redis-ha.io/cluster": "a" } } }];
+  const [redirect, consent] = [
+    { spec: { selector: { app: "thief" } } },
+    { metadata: { annotations: { "redis-ha.io/cluster": "a" } } },
+  ];
   for (const body of [redirect, consent]) expect(await patch(body)).toContain("only Services that name a group");
-  expect(await patch(givenBack({}, { selector: { app: "other" }, publishNotReady: false })), "repeated").toContain("other patched");
+  expect(await patch(givenBack({}, { selector: { app: "other" }, publishNotReady: false })), "repeated").toContain(
+    "other patched",
+  );
   await k8s.kube.mergePatch(PATH.services(namespace, "other"), consent);
   expect(await patch(redirect)).toContain("other patched");
 
   const policy = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: secretsBinding(SYSTEM).metadata };
-  const create = (spec: object): Promise<string> => as(ACCOUNT, k8s, ["-n", namespace, "create", "-f", "-"], JSON.stringify({ ...policy, spec }));
+  const create = (spec: object): Promise<string> =>
+    as(ACCOUNT, k8s, ["-n", namespace, "create", "-f", "-"], JSON.stringify({ ...policy, spec }));
   expect(await create({ podSelector: {} })).toContain("can select only pods of groups");
   const { settings } = parseSettings(consent.metadata.annotations);
   for (const networkPolicy of ["none", "namespace"] as const)

@@ -74,7 +74,8 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
 
   const install = async (): Promise<void> => {
     await helm("install", ...release("one"));
-    if (chart.needsConsent) await k8s.kubectl(["-n", namespace, "annotate", "service", chart.service, "redis-ha.io/cluster=cache"]);
+    if (chart.needsConsent)
+      await k8s.kubectl(["-n", namespace, "annotate", "service", chart.service, "redis-ha.io/cluster=cache"]);
   };
 
   await install();

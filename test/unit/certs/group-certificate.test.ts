@@ -70,7 +70,9 @@ test("an RSA key is accepted, unless a signature with it would take long", async
   const jwk = createPrivateKey(files["tls.key"] ?? "").export({ format: "jwk" });
   const wrong = createPrivateKey({ key: { ...jwk, dp: jwk.dq ?? "" }, format: "jwk" }).export({ type: "pkcs8", format: "pem" });
   const slow = "is not usable: tls.key would take too long to use; create an EC key, or an RSA key of at most 4096 bits";
-  expect(inspectGroupCertificate(base64({ ...files, "tls.key": wrong.toString() }), NAMES, NOW).problems[0]).toContain("is damaged");
+  expect(inspectGroupCertificate(base64({ ...files, "tls.key": wrong.toString() }), NAMES, NOW).problems[0]).toContain(
+    "is damaged",
+  );
   expect(inspectGroupCertificate(base64(await selfSigned(NAMES[0], 5120)), NAMES, NOW).problems).toEqual([slow]);
 });
 

@@ -27,7 +27,8 @@ const labels = { [LABEL.managedBy]: MANAGED_BY, [LABEL.cluster]: "cache" };
 function newBudget(heapMiB: number, running: readonly string[] = []): MemoryBudget {
   heap.heap_size_limit = heapMiB * MIB;
   const isRunning = (namespace: string, group: string): boolean => running.includes(`${namespace}/${group}`);
-  return new NamespaceBudgets({ reporter: { report: vi.fn() }, pods: () => [], isRunning, onRefused: vi.fn(), onRoom: vi.fn() }).memory;
+  return new NamespaceBudgets({ reporter: { report: vi.fn() }, pods: () => [], isRunning, onRefused: vi.fn(), onRoom: vi.fn() })
+    .memory;
 }
 const inGroup = (object: KubeObject, namespace: string, group: string, name = group): KubeObject => ({
   ...object,
@@ -62,7 +63,11 @@ test("the rules of a user's NetworkPolicy are not kept", () => {
   expect(usedOfPolicy({ ...policy("a", "b"), metadata: {} }).spec).toEqual({ podSelector: {} });
 });
 
-test.each([[300, 1, 160], [1000, 1, 480], [1000, 1000, 400]])("%i groups in %i namespaces have room in a heap of %i MiB", (groups, namespaces, heapMiB) => {
+test.each([
+  [300, 1, 160],
+  [1000, 1, 480],
+  [1000, 1000, 400],
+])("%i groups in %i namespaces have room in a heap of %i MiB", (groups, namespaces, heapMiB) => {
   const metadata = { namespace: "shop", uid: UID, labels };
   const endpoint = { addresses: ["10.244.100.100"], conditions: { ready: true }, targetRef: { uid: UID } };
   const service = { metadata: { ...metadata, annotations: { a: "x".repeat(2000) } }, ...serviceSpecs("cache", 6379).master };
@@ -85,7 +90,10 @@ test("several large namespaces together do not fill the heap, and a small one st
 
 test("while other namespaces take all the room, running groups replace and add pods, and only new groups are refused", () => {
   const groups = Array.from({ length: 100 }, (_, at) => `g${at}`);
-  const budget = newBudget(160, groups.map((group) => `shop/${group}`));
+  const budget = newBudget(
+    160,
+    groups.map((group) => `shop/${group}`),
+  );
   const [account, pod] = [budget.account(), usedOfPod(member("shop"))];
   const add = (names: string): void => {
     for (const group of groups) for (const name of names) account.admit(inGroup(pod, "shop", group, group + name));

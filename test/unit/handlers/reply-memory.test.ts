@@ -20,7 +20,13 @@ test("a namespace without room loses a connection, until it frees memory; anothe
   onTestFinished(() => void server.close());
   const [room, { port }] = [new MemoryRoom(0), server.address() as AddressInfo];
   const open = async (namespace: string): Promise<Link> => {
-    const link = new Link({ host: "127.0.0.1", port, name: "test", onChange: vi.fn(), replies: () => new ReplyMemory(room, namespace) });
+    const link = new Link({
+      host: "127.0.0.1",
+      port,
+      name: "test",
+      onChange: vi.fn(),
+      replies: () => new ReplyMemory(room, namespace),
+    });
     onTestFinished(() => link.close());
     await expect.poll(() => link.state, SOON).toBe("up");
     return link;

@@ -16,7 +16,9 @@ const VALID = { recovery: "manual", port: 7000, networkPolicy: "namespace" };
 async function start(pods: Record<string, object>) {
   const api = await startFakeApi();
   onTestFinished(() => api.close());
-  const pod = injected(redisPod({ cluster: "cache", auth: "none", recovery: "manual", port: "7000", "network-policy": "namespace" })) as Pod;
+  const pod = injected(
+    redisPod({ cluster: "cache", auth: "none", recovery: "manual", port: "7000", "network-policy": "namespace" }),
+  ) as Pod;
   const put = (name: string, changed: object): void => {
     const annotations = { ...pod.metadata?.annotations, ...changed };
     api.put(`${PATH.pods()}/${name}`, { ...pod, metadata: { ...pod.metadata, namespace: "shop", name, uid: name, annotations } });

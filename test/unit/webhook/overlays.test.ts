@@ -18,7 +18,9 @@ test("the Role for one namespace has the rights of the ClusterRoles, except thos
       .map(({ right }) => right)
       .filter((right) => !/nodes|mutatingwebhookconfigurations|rbac/.test(right))
       .toSorted();
-  expect(rights("overlays/namespaced/role.yaml")).toEqual(rights("base/cluster-role.yaml", "base/group-rights.yaml", "base/secret-rights.yaml"));
+  expect(rights("overlays/namespaced/role.yaml")).toEqual(
+    rights("base/cluster-role.yaml", "base/group-rights.yaml", "base/secret-rights.yaml"),
+  );
 });
 
 test("with cert-manager the webhook has no rights", () => {
