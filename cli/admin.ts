@@ -49,8 +49,17 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   });
   const measured = keepAnswer(() => metrics.registry.metrics());
   app.get("/metrics", async (_request, reply) => reply.type(metrics.registry.contentType).send(await measured()));
+  // An error in the facts of one group must not hide the other groups.
+  const statusOf: typeof groupStatus = (view) => {
+    try {
+      return groupStatus(view);
+    } catch (error) {
+      page.failed(error);
+      return groupStatus({ ...view, facts: undefined });
+    }
+  };
   const groups = keepAnswer(async () => {
-    const answer: StatusAnswer = { version: STATUS_VERSION, program: VERSION, groups: page.groups().map(groupStatus) };
+    const answer: StatusAnswer = { version: STATUS_VERSION, program: VERSION, groups: page.groups().map(statusOf) };
     return JSON.stringify(answer);
   });
   app.get("/groups", async (_request, reply) => reply.type("application/json; charset=utf-8").send(await groups()));

@@ -1,7 +1,7 @@
 /** What the loop of one group reads from the watches of all groups. */
 import type { Kube } from "../kube/client.ts";
 import type { MemoryBudget } from "../kube/memory-budget.ts";
-import { selects } from "../kube/selector.ts";
+import { areCostly, selects } from "../kube/selector.ts";
 import {
   type EndpointSlice,
   keyOf,
@@ -123,12 +123,26 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
         (name) => budgets.items().get(`${namespace}/${name}`) ?? [],
       );
       const near = [...new Set([...named, ...indexes.budgetsFor(group)])];
+      if (
+        areCostly(
+          near.map(({ spec }) => spec?.selector),
+          own().length,
+        )
+      )
+        return [];
       return (["redis", "sentinels"] as const).map((part) => budgetFacts(part, cluster, own(), near));
     },
     networkPolicies: () => {
       if (policies.lastEventAt === 0 || !watches.others.isComplete(namespace)) return networkPolicyFacts(group, own(), undefined);
       const named = policies.items().get(`${namespace}/${networkPolicyName(cluster)}`);
       const near = [...(named === undefined ? [] : [named]), ...indexes.policiesFor(group)];
+      if (
+        areCostly(
+          near.map(({ spec }) => spec?.podSelector),
+          own().length,
+        )
+      )
+        return networkPolicyFacts(group, own(), undefined);
       return networkPolicyFacts(group, own(), new Map(near.map((policy) => [keyOf(policy), policy])));
     },
     proxiesFreeInMs: () => proxies.freeInMs(),

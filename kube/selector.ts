@@ -1,4 +1,5 @@
 /** Matches labels against a label selector (metav1.LabelSelector). Pure. */
+import { readOnce } from "../model/derived.ts";
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -27,3 +28,14 @@ export function selects(selector: Selector | undefined, labels: Labels): boolean
     return value === undefined || !values.includes(value);
   });
 }
+
+/** The most comparisons for one group in a round. A group of ten pods beside 1,000 usual selectors needs fewer. */
+const MOST_COMPARISONS = 50_000;
+
+const termsOf = readOnce(({ matchLabels = {}, matchExpressions = [] }: Selector): number =>
+  matchExpressions.reduce((sum, { values = [] }) => sum + 1 + values.length, Object.keys(matchLabels).length),
+);
+
+/** Whether it would take long to match these selectors against this many pods. A tenant chooses both. */
+export const areCostly = (selectors: readonly (Selector | undefined)[], pods: number): boolean =>
+  pods * selectors.reduce((sum, one) => sum + 1 + (one === undefined ? 0 : termsOf(one)), 0) > MOST_COMPARISONS;

@@ -127,7 +127,7 @@ export class GroupLinks {
 
   /**
    * Reads the plain pods, of which there are usually none. Opens a link to each new one, and closes the links to pods
-   * that are gone.
+   * that are gone. Rejects if the namespace has no memory for a link.
    */
   async readOutsiders(pods: readonly OutsiderPod[]): Promise<OutsiderFact[]> {
     // A pod gets another address when its node restarts.
@@ -143,15 +143,8 @@ export class GroupLinks {
         if (outsider === undefined) {
           const { ip, port } = pod.address;
           const { cpu, replies, wake } = this.#options;
-          const link = new Link({
-            host: ip,
-            port,
-            cpu,
-            replies,
-            passwords: this.#loginInClear,
-            name: "redis-ha",
-            onChange: wake,
-          });
+          const budgets = { cpu, memory: replies?.().ofPlainPod() };
+          const link = new Link({ host: ip, port, ...budgets, passwords: this.#loginInClear, name: "redis-ha", onChange: wake });
           outsider = { address: pod.address, link, open: this.#password === undefined };
           this.#outsiders.set(pod.uid, outsider);
         }
@@ -228,14 +221,8 @@ export class GroupLinks {
       if (ended && tlsSecret === undefined) return [];
       return settings.users === undefined ? this.#passwords : this.#own;
     };
-    const common = {
-      host: ip,
-      passwords,
-      cpu: this.#options.cpu,
-      replies: this.#options.replies,
-      onChange: this.#options.wake,
-      ...tls,
-    };
+    const { cpu, replies, wake } = this.#options;
+    const common = { host: ip, passwords, cpu, replies, onChange: wake, ...tls };
     return {
       pod,
       ip,

@@ -47,7 +47,7 @@ export class Link {
   #handshake = false;
 
   constructor(options: LinkOptions) {
-    this.options = { ...options, memory: options.replies?.() };
+    this.options = { ...options, memory: options.memory ?? options.replies?.() };
     this.#connect();
   }
 

@@ -16,6 +16,9 @@ export function masterServiceNames({ cluster }: GroupId, { masterService }: Grou
   return masterService === undefined || masterService === byDefault ? [byDefault] : [masterService, byDefault];
 }
 
+/** The most labels of a selector to compare with each pod. A tenant can write thousands. */
+const MOST_LABELS = 16;
+
 const ANOTHER = `name another Service in ${ANNOTATION.masterService}, or remove the annotation`;
 
 /**
@@ -73,7 +76,7 @@ function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGr
 export function awaitsConsent(asked: Asked): boolean {
   const { service, pods, selectsGroup } = asked;
   if (consents(asked) || ownerOf(service) !== undefined || pods.some(({ inSync }) => inSync === true)) return false;
-  const selector = Object.entries(service.spec?.selector ?? {});
+  const selector = Object.entries(service.spec?.selector ?? {}).slice(0, MOST_LABELS);
   return leadsToPort(service, pods) && selector.some(([key, value]) => selectsGroup({ [key]: value }));
 }
 

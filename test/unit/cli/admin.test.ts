@@ -90,3 +90,9 @@ test("public names are refused, except from the proxy of the API server", () => 
   expect(mayBeRebound("api.example.com", proxied)).toBe(false);
   expect(mayBeRebound("api.example.com", { ...proxied, connection: "keep-alive" })).toBe(true);
 });
+
+test("facts that cause an error hide no group", async () => {
+  const { admin } = await serveAdmin([{}, undefined].map((facts) => ({ group: { namespace: "a", cluster: "b" }, facts })));
+  expect((await admin.inject("/groups")).json().groups).toHaveLength(2);
+  await admin.close();
+});

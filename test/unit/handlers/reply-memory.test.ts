@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import { Link } from "../../../handlers/observe/link.ts";
 import { ReplyMemory } from "../../../handlers/observe/reply-memory.ts";
 import { MemoryRoom } from "../../../kube/memory-room.ts";
@@ -38,4 +39,17 @@ test("a namespace without room loses a connection, until it frees memory; anothe
   expect(await reads(await open("b"))).toBe(true);
   for (const link of [first, second]) link.close();
   expect(await reads(await open("a"))).toBe(true);
+});
+
+test("the groups of a namespace cannot open any number of connections to plain pods", async () => {
+  const room = new MemoryRoom(0);
+  const address = { ip: "127.0.0.1", port: 1 };
+  const pods = [..."abcdefghijklmno"].map((uid) => ({ pod: uid, uid, address, createdAt: 0, terminating: false }));
+  const read = (): Promise<unknown> => {
+    const links = new GroupLinks({ masterName: "a", wake: vi.fn(), onEvent: vi.fn(), replies: () => new ReplyMemory(room, "a") });
+    onTestFinished(() => links.close());
+    return links.readOutsiders(pods);
+  };
+  expect(await read()).toHaveLength(pods.length);
+  await expect(read()).rejects.toThrow("no memory");
 });
