@@ -14,13 +14,15 @@ import { podRef } from "./watch/workloads.ts";
 /** How often to repeat a report, in ms. */
 const AGAIN_MS = 60_000;
 
-/** The parts of the heap for groups, for other watched objects, and for large replies. */
-const OF_HEAP = { groups: 0.7, others: 0.08, replies: 0.08 } as const;
+/** The parts of the heap for other watched objects than those of groups, and for large replies. */
+const OF_HEAP = { others: 0.08, replies: 0.08 } as const;
+/** The part of the heap that groups cannot use, in bytes: for the program itself and for parsing a page. */
+const OWN_BYTES = 70 * 1024 * 1024;
 /**
  * An object counts `factor` times its size, for the facts from it and for the garbage collector. A pod adds `pod` bytes
- * for its connections and usual replies. The first pod reserves `group` bytes, enough for a usual group of three.
+ * for its connections and facts. The first pod reserves `group` bytes, enough for a usual group of three.
  */
-const COST = { factor: 2, pod: 48 * 1024, group: 256 * 1024 } as const;
+const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
 
 const MESSAGE = {
   cpu:
@@ -65,7 +67,7 @@ export class NamespaceBudgets {
     const heap = getHeapStatistics().heap_size_limit;
     this.memory = new MemoryBudget({
       ...options,
-      bytes: OF_HEAP.groups * heap,
+      bytes: Math.max(heap / 2, heap - OWN_BYTES),
       costOf: (object, size) => this.#costOf(object, size),
     });
     this.memory.room.limit = options.fairLimit;

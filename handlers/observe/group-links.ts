@@ -125,10 +125,7 @@ export class GroupLinks {
     return [...linked, ...withoutLinks];
   }
 
-  /**
-   * Reads the plain pods, of which there are usually none. Opens a link to each new one, and closes the links to pods
-   * that are gone. Rejects if the namespace has no memory for a link.
-   */
+  /** Reads the plain pods, and opens and closes their links. Rejects if the namespace has no memory for a link. */
   async readOutsiders(pods: readonly OutsiderPod[]): Promise<OutsiderFact[]> {
     // A pod gets another address when its node restarts.
     const present = new Map(pods.map(({ uid, address }) => [uid, address]));

@@ -2,7 +2,7 @@
 import type { Holding, MemoryRoom } from "../../kube/memory-room.ts";
 import { InvalidReply } from "./reply-reader.ts";
 
-/** In bytes. The cost of a pod includes `usual`, which is enough for INFO with CONFIG GET *, or for ten peers. */
+/** In bytes. Replies up to `usual` do not count. That is enough for INFO with CONFIG GET *, or for ten peers. */
 export const REPLY_BYTES = { usual: 48 * 1024, element: 16 } as const;
 
 export class ReplyMemory {

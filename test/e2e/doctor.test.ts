@@ -99,7 +99,7 @@ const PLAIN_POD = {
 async function breakCluster(k8s: K8s): Promise<() => Promise<void>> {
   const { rules } = await k8s.kube.get<{ rules: { resources: string[] }[] }>(CLUSTER_ROLE);
   const secrets = rules.findIndex(({ resources }) => resources.includes("secrets"));
-  // Remove all rights to Secrets except `get`. No group is created meanwhile, so redis-ha sends no request that would
+  // Take away the right to create Secrets. No group is created meanwhile, so redis-ha sends no request that would
   // be refused. A refused request would fail rights.test.ts.
   await patchJson(k8s, "clusterrole", "redis-ha-groups", [{ op: "replace", path: `/rules/${secrets}/verbs`, value: ["get"] }]);
   await patchJson(k8s, "mutatingwebhookconfiguration", WEBHOOK_CONFIGURATION, [

@@ -65,8 +65,8 @@ test("the rules of a user's NetworkPolicy are not kept", () => {
 
 test.each([
   [300, 1, 160],
-  [1000, 1, 480],
-  [1000, 1000, 400],
+  [1000, 1, 320],
+  [1000, 1000, 320],
 ])("%i groups in %i namespaces have room in a heap of %i MiB", (groups, namespaces, heapMiB) => {
   const metadata = { namespace: "shop", uid: UID, labels };
   const endpoint = { addresses: ["10.244.100.100"], conditions: { ready: true }, targetRef: { uid: UID } };
