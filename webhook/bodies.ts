@@ -22,8 +22,11 @@ const USUAL_ROOM = 4 * 1024 * 1024;
  * API servers, so each of them has enough room.
  */
 const USUAL_SHARE = USUAL_ROOM / 8;
-/** The most open requests with a body of more than `bytes`. By default an API server works on at most 600 requests. */
-const WAITING = { most: 600, bytes: 32 * 1024 } as const;
+/**
+ * The room in bytes for the bodies of all open requests. Node reads up to `ahead` of a body that waits. By default an
+ * API server works on at most 600 requests, and so many of 100,000 bytes have room.
+ */
+const OPEN = { room: 60_000_000, ahead: 300_000 } as const;
 /** How long a slow body may delay others, in ms. An API server sends the largest body in a small part of this time. */
 const PATIENCE_MS = 1000;
 
@@ -39,18 +42,19 @@ const NOTHING = Buffer.alloc(0);
 export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PATIENCE_MS): void {
   const usual = createTurns(USUAL_ROOM, patienceMs, USUAL_SHARE);
   const large = createTurns(LARGE_ROOM, patienceMs);
-  const count = connectionLimit(WAITING.most);
+  const count = connectionLimit(OPEN.room);
   const largeTurns = new WeakMap<FastifyRequest, Turn>();
 
   app.addHook("preParsing", async (request, reply, payload) => {
     const bytes = lengthOf(request);
     if (bytes === 0 || bytes > BODY_LIMIT) return payload;
-    if (bytes > WAITING.bytes) reply.raw.once("close", count(request.socket));
+    reply.raw.once("close", count(request.socket, Math.min(bytes, OPEN.ahead)));
     const turn = (bytes > LARGE ? large : usual)(bytes, request.ip);
     if (bytes > LARGE) largeTurns.set(request, turn);
     // Runs also if the caller has gone or the body was refused.
     reply.raw.once("close", turn.end);
     await turn.begun;
+    if (bytes > OPEN.ahead && !request.socket.destroyed) reply.raw.once("close", count(request.socket, bytes - OPEN.ahead));
     return payload;
   });
 

@@ -13,26 +13,40 @@ export function limitConnections(server: Server, most = MOST): void {
   server.on("connection", (socket: Socket) => socket.once("close", count(socket)));
 }
 
-/** Returns a function that counts a connection until its result is called, and closes one if there are too many. */
-export function connectionLimit(most: number): (socket: Socket) => () => void {
-  const open = new Map<string, Set<Socket>>();
-  let count = 0;
-  return (socket) => {
-    const address = socket.remoteAddress ?? "";
-    const own = open.get(address) ?? new Set();
-    open.set(address, own.add(socket));
-    count += 1;
-    if (count > most) oldestOfBusiest(open)?.destroy();
-    return () => {
-      count -= 1;
-      own.delete(socket);
-      if (own.size === 0 && open.get(address) === own) open.delete(address);
-    };
-  };
+interface Caller {
+  weight: number;
+  /** for each connection, oldest first: the function that closes it */
+  readonly open: Set<() => void>;
 }
 
-function oldestOfBusiest(open: ReadonlyMap<string, ReadonlySet<Socket>>): Socket | undefined {
-  let largest: ReadonlySet<Socket> | undefined;
-  for (const own of open.values()) if (own.size > (largest?.size ?? 0)) largest = own;
-  return largest === undefined ? undefined : [...largest].find(({ destroyed }) => !destroyed);
+/**
+ * Returns a function that counts a connection with a weight (default 1) until its result is called. While the sum is
+ * above `most`, the address with the highest sum loses its oldest connection.
+ */
+export function connectionLimit(most: number): (socket: Socket, weight?: number) => () => void {
+  const callers = new Map<string, Caller>();
+  let sum = 0;
+  return (socket, weight = 1) => {
+    const address = socket.remoteAddress ?? "";
+    const caller = callers.get(address) ?? { weight: 0, open: new Set() };
+    const release = (): void => {
+      if (!caller.open.delete(close)) return;
+      sum -= weight;
+      caller.weight -= weight;
+      if (caller.open.size === 0) callers.delete(address);
+    };
+    const close = (): void => {
+      release();
+      socket.destroy();
+    };
+    callers.set(address, caller);
+    caller.open.add(close);
+    caller.weight += weight;
+    sum += weight;
+    while (sum > most) {
+      const [closeOldest] = [...callers.values()].reduce((one, other) => (other.weight > one.weight ? other : one)).open;
+      closeOldest?.();
+    }
+    return release;
+  };
 }
