@@ -28,7 +28,7 @@ test("lists in lists, labels and managed fields count together", () => {
   const ingress = Array.from({ length: 400 }, () => ({ from: peers }));
   const many = Object.fromEntries(Array.from({ length: 60_000 }, (_, index) => [`f:l${index}`, {}]));
   const object = { metadata: { labels: many, managedFields: [{ fieldsV1: many }] }, spec: { ingress: structuredClone(ingress) } };
-  trim(object as KubeObject, { keepManagedFields: true });
+  trim(object as object, { keepManagedFields: true });
   expect(object.metadata).toEqual({ labels: {}, managedFields: [{ fieldsV1: {} }] });
   expect(JSON.stringify(object.spec).match(/podSelector/g)?.length).toBeLessThan(10_000);
 });
