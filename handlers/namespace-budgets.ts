@@ -1,9 +1,9 @@
 /** The CPU time and the memory that each namespace may cost, and the reports about a namespace that needs more. */
 import { getHeapStatistics } from "node:v8";
 import { type Cost, MemoryBudget } from "../kube/memory-budget.ts";
-import { MemoryRoom } from "../kube/memory-room.ts";
 import type { KubeObject, Pod } from "../kube/types.ts";
 import { steadyNow } from "../model/clock.ts";
+import { MemoryRoom } from "../model/memory-room.ts";
 import { LABEL } from "../model/names.ts";
 import { REASON } from "../model/reasons.ts";
 import type { Reporter } from "../report/report.ts";

@@ -1,5 +1,5 @@
 /** Counts the watched objects of several watches against one room of memory, by group (ADR 0083). */
-import { type Holding, MemoryRoom } from "./memory-room.ts";
+import { type Holding, MemoryRoom } from "../model/memory-room.ts";
 import { type KubeObject, keyOf } from "./types.ts";
 
 /** What V8 needs at most, in bytes. The names of fields are shared by all objects, but not the keys of MAPS. */

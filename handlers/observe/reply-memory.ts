@@ -1,5 +1,5 @@
 /** Counts the replies of one server against the memory of its namespace, because facts keep parts of them (ADR 0083). */
-import type { Holding, MemoryRoom } from "../../kube/memory-room.ts";
+import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
 import { InvalidReply } from "./reply-reader.ts";
 
 /** In bytes. Replies up to `usual` do not count. That is enough for INFO with CONFIG GET *, or for ten peers. */

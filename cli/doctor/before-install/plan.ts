@@ -19,6 +19,8 @@ interface Rule {
 /** A rule that a ServiceAccount gets. Without a namespace, it applies to the whole cluster. */
 export interface Grant extends Rule {
   readonly account: string;
+  /** the account binds the role itself, in each namespace with a group (ADR 0090) */
+  readonly withGroups?: boolean;
   readonly namespace: string | undefined;
 }
 
@@ -55,8 +57,15 @@ function imagesOf(object: KubeObject): string[] {
 }
 
 function grantsOf({ roleRef, subjects = [], metadata }: Manifest, objects: readonly Manifest[]): Grant[] {
-  const rules = objects.find((role) => role.kind === roleRef?.kind && role.metadata?.name === roleRef?.name)?.rules ?? [];
-  return subjects.flatMap(({ name }) => rules.map((rule) => ({ account: name, namespace: metadata?.namespace, ...rule })));
+  const rulesOf = (kind?: string, name?: string): readonly Rule[] =>
+    objects.find((role) => role.kind === kind && role.metadata?.name === name)?.rules ?? [];
+  const bound = rulesOf(roleRef?.kind, roleRef?.name);
+  const later = bound
+    .flatMap(({ verbs, resourceNames = [] }) => (verbs.includes("bind") ? resourceNames : []))
+    .flatMap((name) => rulesOf("ClusterRole", name).map((rule) => ({ ...rule, withGroups: true })));
+  return subjects.flatMap(({ name }) =>
+    [...bound, ...later].map((rule) => ({ account: name, namespace: metadata?.namespace, ...rule })),
+  );
 }
 
 /** The rights with which a user can apply these objects. Server-side apply of a new object needs create and patch. */

@@ -22,8 +22,10 @@ export function renderPlan({ objects, images, grants }: InstallPlan, colors: Col
   ];
 }
 
-const titleOf = ({ account, namespace }: Grant): string =>
-  `Rights of the ServiceAccount ${account} in ${namespace === undefined ? "the whole cluster" : `namespace ${namespace}`}:`;
+function titleOf({ account, namespace, withGroups }: Grant): string {
+  const widest = withGroups ? "each namespace with a group" : "the whole cluster";
+  return `Rights of the ServiceAccount ${account} in ${namespace === undefined ? widest : `namespace ${namespace}`}:`;
+}
 
 const rowOf = ({ resources, resourceNames, verbs }: Grant): string[] => [
   `${resources.join(", ")}${resourceNames === undefined ? "" : ` (only ${resourceNames.join(", ")})`}`,

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import { Link } from "../../../handlers/observe/link.ts";
 import { ReplyMemory } from "../../../handlers/observe/reply-memory.ts";
-import { MemoryRoom } from "../../../kube/memory-room.ts";
+import { MemoryRoom } from "../../../model/memory-room.ts";
 
 const LARGE = "x".repeat(900_000);
 const SOON = { timeout: 30_000 };
