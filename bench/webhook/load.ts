@@ -13,6 +13,8 @@ export interface Target {
 
 /** One connection with one request at a time. */
 class Connection {
+  /** the server has announced that it closes the connection */
+  isEnding = false;
   readonly #socket: TLSSocket;
   readonly #parts: Buffer[] = [];
   #size = 0;
@@ -52,7 +54,9 @@ class Connection {
       const all = Buffer.concat(this.#parts);
       const end = all.indexOf("\r\n\r\n");
       if (end < 0) return;
-      const length = /content-length: (\d+)/i.exec(all.toString("latin1", 0, end))?.[1];
+      const head = all.toString("latin1", 0, end);
+      this.isEnding = /connection: close/i.test(head);
+      const length = /content-length: (\d+)/i.exec(head)?.[1];
       // Without a length the answer is chunked, as Go sends larger answers.
       this.#wanted = length === undefined ? Number.POSITIVE_INFINITY : end + 4 + Number(length);
     }
@@ -109,7 +113,8 @@ export async function drive(target: Target, body: Buffer, { connections, forMs, 
   let begun = 0;
   let patchBytes = 0;
   await Promise.all(
-    pool.map(async (connection) => {
+    pool.map(async (first) => {
+      let connection = first;
       for (;;) {
         const freeAt = performance.now();
         const dueAt = rate === undefined ? freeAt : startedAt + (begun * 1000) / rate;
@@ -119,15 +124,20 @@ export async function drive(target: Target, body: Buffer, { connections, forMs, 
         if (idle) await sleep(dueAt - freeAt);
         const sentAt = performance.now();
         if (idle) lateMs.push(sentAt - dueAt);
+        // As for an API server, the new handshake is a part of the delay.
+        if (connection.isEnding) {
+          connection.close();
+          connection = await Connection.open(target);
+        }
         const answer = await connection.send(head, body);
         // If a connection was free, a late timer of this process does not count as a delay of the server.
         latenciesMs.push(performance.now() - (idle ? sentAt : dueAt));
         if (patchBytes === 0) patchBytes = patchLength(answer);
       }
+      connection.close();
     }),
   );
   const seconds = (performance.now() - startedAt) / 1000;
-  for (const connection of pool) connection.close();
   return { seconds, rate, latenciesMs, lateMs, patchBytes };
 }
 
