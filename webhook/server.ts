@@ -68,8 +68,8 @@ const REQUEST_MS = 10_000;
 /** The most requests on one connection. Answers that a client does not read stay in memory. */
 const MOST_REQUESTS = 200;
 
-/** How many bytes of a waiting body each stream reads ahead. The rest stays with the sender. */
-const READ_AHEAD = 1024;
+/** How many bytes of a waiting body each stream reads ahead. A usual review needs no pause. */
+const READ_AHEAD = 16 * 1024;
 
 export function createWebhook(options: WebhookOptions): Webhook {
   const { logger, metrics } = options;
