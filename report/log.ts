@@ -4,6 +4,9 @@
 
 import pino from "pino";
 
+/** The most bytes that wait for the reader of standard output. Further lines are dropped. */
+const MOST_UNWRITTEN = 8 * 1024 * 1024;
+
 export type Logger = pino.Logger;
 
 export const LOG_LEVELS = ["trace", "debug", "info", "warn", "error", "silent"] as const;
@@ -39,7 +42,7 @@ export function createLog(
   };
   if (options.stream) return { log: pino(settings, options.stream), flush: () => undefined };
   // Asynchronous, so that a slow reader of standard output cannot stop a failover.
-  const out = pino.destination({ dest: 1, sync: false });
+  const out = pino.destination({ dest: 1, sync: false, maxLength: MOST_UNWRITTEN });
   // The reader closed the pipe, so the error cannot be reported.
   out.on("error", () => undefined);
   return {

@@ -4,7 +4,7 @@ import type { InjectContext } from "./inject/view.ts";
 import { injectWorkload } from "./inject/workload.ts";
 import { asObject, asString, at } from "./json.ts";
 import { keepSelector } from "./keep-selector.ts";
-import { manyKeys } from "./many-keys.ts";
+import { hasLongName, LONGEST_NAME, manyKeys } from "./many-keys.ts";
 import type { ReviewRequest, Verdict } from "./review.ts";
 
 export type Outcome = "injected" | "selector-kept" | "unchanged" | "skipped" | "denied";
@@ -54,7 +54,8 @@ function decide(request: ReviewRequest, context: InjectContext): InjectResult | 
   const many = manyKeys(object);
   if (many !== undefined)
     return { problem: `redis-ha: the ${kind.kind} has thousands of entries in ${many}. Remove most of them` };
-  const before = manyKeys(oldObject) === undefined ? oldObject : undefined;
+  if (hasLongName(object)) return { problem: "redis-ha: the name of a container or volume is too long. Shorten it" };
+  const before = manyKeys(oldObject) === undefined && !hasLongName(oldObject) ? oldObject : undefined;
   if (isService) return keepSelector(object, before);
   return isPod ? injectPod(object, context) : injectWorkload(object, { ...context, oldObject: before });
 }
@@ -73,13 +74,16 @@ function nothing(skipped: string, outcome: Outcome = "skipped"): Omit<Admission,
 }
 
 const MAX_ERRORS = 20;
+/** The most characters of one error. An error can repeat a text of the request. */
+const ERROR_LENGTH = 1000;
 
 /** Lists the errors of the object together, up to MAX_ERRORS, so that a person can correct them in one step. */
 function message(subject: string, errors: readonly string[]): string {
   const count = errors.length === 1 ? "one thing" : `${errors.length} things`;
-  return [`redis-ha refuses ${subject}; ${count} to change:`, ...errors.slice(0, MAX_ERRORS).map((error) => `- ${error}`)].join(
-    "\n",
-  );
+  return [
+    `redis-ha refuses ${subject}; ${count} to change:`,
+    ...errors.slice(0, MAX_ERRORS).map((error) => `- ${error.slice(0, ERROR_LENGTH)}`),
+  ].join("\n");
 }
 
 /** A pod that a controller creates has no name yet, only the beginning of one. */
@@ -89,5 +93,5 @@ function subjectOf({ kind, namespace, name, object }: ReviewRequest): string {
   const shown = [name, asString(at(metadata, "name")), generated === undefined ? undefined : `${generated}…`].find(
     (text) => text !== undefined && text !== "",
   );
-  return `${kind.kind} ${namespace ?? ""}/${shown ?? "?"}`;
+  return `${kind.kind} ${namespace ?? ""}/${shown?.slice(0, LONGEST_NAME) ?? "?"}`;
 }

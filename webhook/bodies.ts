@@ -27,6 +27,8 @@ const USUAL_SHARE = USUAL_ROOM / 8;
  * API server works on at most 600 requests, and so many of 100,000 bytes have room.
  */
 const OPEN = { room: 60_000_000, ahead: 300_000 } as const;
+/** The answer for a usual pod has fewer characters. */
+const LONG_ANSWER = 16 * 1024;
 /** How long a slow body may delay others, in ms. An API server sends the largest body in a small part of this time. */
 const PATIENCE_MS = 1000;
 
@@ -56,6 +58,13 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
     await turn.begun;
     if (bytes > OPEN.ahead && !request.socket.destroyed) reply.raw.once("close", count(request.socket, bytes - OPEN.ahead));
     return payload;
+  });
+
+  // A caller may never read its answer. So free the parsed body now, and count a long answer with its encrypted copy.
+  app.addHook("onSend", async (request, reply, payload) => {
+    request.body = undefined;
+    if (typeof payload === "string" && payload.length > LONG_ANSWER && !request.socket.destroyed)
+      reply.raw.once("close", count(request.socket, 2 * Buffer.byteLength(payload)));
   });
 
   // Use plain JSON.parse: fastify's parser refuses keys such as `constructor`, which is a valid label. Parsed objects

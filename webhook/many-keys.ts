@@ -1,5 +1,5 @@
 /** Finds objects that would take seconds to check. Pure. */
-import { asObject, at, field, type Json, objects } from "./json.ts";
+import { asObject, asString, at, field, type Json, objects } from "./json.ts";
 
 /**
  * More annotations, labels, containers, variables or mounts than any real object has. Kubernetes allows 256 KiB of
@@ -23,12 +23,27 @@ const LISTS_OF_CONTAINER: readonly string[] = ["env", "volumeMounts", "ports"];
 export function manyKeys(object: unknown): string | undefined {
   const found = MAPS.find((path) => hasMany(at(object, ...path)));
   if (found !== undefined) return found.join(".");
-  const spec = at(object, "spec", "template", "spec") ?? at(object, "spec");
+  return podSpecsOf(object).flatMap((spec) => longListOf(spec) ?? [])[0];
+}
+
+function longListOf(spec: unknown): string | undefined {
   const list = LISTS.find((name) => hasMany(at(spec, name)));
   if (list !== undefined) return `spec.${list}`;
   const containers = [...objects(at(spec, "containers")), ...objects(at(spec, "initContainers"))];
   return LISTS_OF_CONTAINER.find((name) => containers.some((container) => hasMany(field(container.object, name))));
 }
+
+/** The longest name in Kubernetes (a DNS subdomain). The API server checks names only after the webhooks. */
+export const LONGEST_NAME = 253;
+
+/** Whether a container or volume has a longer name than Kubernetes allows. Thousands of messages could repeat that name. */
+export function hasLongName(object: unknown): boolean {
+  const named = podSpecsOf(object).flatMap((spec) => LISTS.flatMap((list) => objects(at(spec, list))));
+  return named.some((entry) => (asString(field(entry.object, "name")) ?? "").length > LONGEST_NAME);
+}
+
+/** The spec of a pod, and that of a workload's template. A forged object can have both. */
+const podSpecsOf = (object: unknown): unknown[] => [at(object, "spec", "template", "spec"), at(object, "spec")];
 
 /** Does not make a list of all keys, because that takes long. */
 function hasMany(map: Json | undefined): boolean {

@@ -4,7 +4,7 @@ import { Compile } from "typebox/schema";
 import type { Operation } from "./inject/patch.ts";
 import type { Json } from "./json.ts";
 
-const text = { type: "string" } as const;
+const text = { type: "string", maxLength: 253 } as const;
 const GROUP_VERSION_KIND = {
   type: "object",
   required: ["group", "version", "kind"],
@@ -38,9 +38,11 @@ const ADMISSION_REVIEW = {
         namespace: { type: "string", maxLength: 253 },
         name: { type: "string", maxLength: 253 },
         dryRun: { type: "boolean" },
-        userInfo: { type: "object", properties: { username: { type: "string" } } },
+        userInfo: { type: "object", properties: { username: { type: "string", maxLength: 4096 } } },
         object: {},
         oldObject: {},
+        // The result of `parseReview` has this key only for an error.
+        problem: false,
       },
     },
   },
@@ -48,7 +50,7 @@ const ADMISSION_REVIEW = {
 
 const validator = Compile(ADMISSION_REVIEW);
 
-export type ReviewRequest = Static<typeof ADMISSION_REVIEW>["request"];
+export type ReviewRequest = Omit<Static<typeof ADMISSION_REVIEW>["request"], "problem">;
 
 /** The decision about an admission, without the AdmissionReview around it. */
 export interface Verdict {
@@ -82,11 +84,14 @@ export function answer(uid: string, verdict: Verdict): Json {
       allowed: denied === undefined,
       ...(denied === undefined ? {} : { status: { status: "Failure", ...denied } }),
       ...(patch ? { patchType: "JSONPatch", patch: Buffer.from(JSON.stringify(operations)).toString("base64") } : {}),
-      ...(warnings.length > 0 ? { warnings: warnings.slice(0, MOST_WARNINGS).map(cut) } : {}),
+      ...(warnings.length > 0 ? { warnings: shortWarnings(warnings) } : {}),
       auditAnnotations,
     },
   };
 }
+
+/** The warnings within the limits of Kubernetes. */
+export const shortWarnings = (warnings: readonly string[]): string[] => warnings.slice(0, MOST_WARNINGS).map(cut);
 
 function cut(warning: string): string {
   return warning.length > WARNING_LENGTH ? `${warning.slice(0, WARNING_LENGTH - 3)}...` : warning;

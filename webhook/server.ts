@@ -14,7 +14,7 @@ import { limitConnections } from "./connections.ts";
 import { gateRequests } from "./gate.ts";
 import { handshakesInTurns } from "./handshakes.ts";
 import type { WebhookMetrics } from "./metrics.ts";
-import { answer, parseReview } from "./review.ts";
+import { answer, parseReview, shortWarnings } from "./review.ts";
 
 export interface CertificatePair {
   /** PEM, the server's certificate first */
@@ -162,7 +162,8 @@ function handle({ config, logger, metrics, random, now }: WebhookOptions, reques
     return reply.code(400).send({ error: review.problem });
   }
   const admission = admit(review, { config, random: random ?? Math.random, now: now ?? Date.now });
-  const { outcome, subject, denied, operations, warnings } = admission;
+  const { outcome, subject, denied, operations } = admission;
+  const warnings = shortWarnings(admission.warnings);
   const kind = KINDS.includes(review.kind.kind) ? review.kind.kind : "other";
   metrics.admissions.inc({ kind, outcome });
   metrics.seconds.observe({ kind }, Number(process.hrtime.bigint() - started) / 1e9);

@@ -51,3 +51,11 @@ test("a Deployment with thousands of mounts is refused", () => {
     "in volumeMounts",
   );
 });
+
+test("no message repeats a long name", () => {
+  const name = "a".repeat(200_000);
+  const volumeMounts = Array.from({ length: 1999 }, () => ({ name: "data", mountPath: "/redis-ha" }));
+  const long = deployment({}, [{ name, image: "redis:7", volumeMounts }]);
+  expect(review(long, long).denied?.message).toBe("redis-ha: the name of a container or volume is too long. Shorten it");
+  expect(review(deployment({}), long).outcome).toBe("injected");
+});

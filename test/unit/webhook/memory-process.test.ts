@@ -2,14 +2,19 @@
  * Many of the largest reviews at once do not bring the bundled server, started as in the manifest, near the memory
  * limit of its container.
  */
+
+import { once } from "node:events";
 import { mkdtempSync } from "node:fs";
+import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { drive } from "../../../bench/webhook/load.ts";
 import { reviews } from "../../../bench/webhook/reviews.ts";
 import { remove, startRedisHa } from "../../../bench/webhook/servers.ts";
 import { createAuthority, writePair } from "./certificate.ts";
+import { review } from "./review.ts";
+import { redisPod } from "./support.ts";
 
 /**
  * Measured: 114 to 116 MiB, and 171 to 200 MiB if the server reads the bodies of all callers at once. The container's
@@ -18,23 +23,42 @@ import { createAuthority, writePair } from "./certificate.ts";
 const MOST_MIB = 145;
 const CALLERS = 24;
 
-test("a flood of the largest reviews from many callers stays far below the container's limit", async () => {
+/** Starts the bundled server, which ends with the test. */
+async function start(port: number) {
   const folder = mkdtempSync(join(tmpdir(), "redis-ha-memory-"));
   const authority = await createAuthority();
   writePair(folder, await authority.issue("localhost"));
-  const server = await startRedisHa(22_480, folder, "0");
-  try {
-    const target = { port: server.port, ca: authority.ca };
-    const [, usual, , largest] = reviews();
-    if (usual === undefined || largest === undefined) throw new Error("the benchmark has no such reviews");
-    await drive(target, usual.body, { connections: CALLERS, forMs: 1500 });
-    const { latenciesMs } = await drive(target, largest.body, { connections: CALLERS, forMs: 4000 });
-    const { mostMiB } = server.memory();
-    console.log(`${latenciesMs.length} reviews of ${largest.name} from ${CALLERS} callers: ${mostMiB.toFixed(0)} MiB at most`);
-    expect(latenciesMs.length).toBeGreaterThanOrEqual(CALLERS);
-    expect(mostMiB).toBeLessThan(MOST_MIB);
-  } finally {
+  const server = await startRedisHa(port, folder, "0");
+  onTestFinished(() => {
     server.stop();
     remove(folder);
+  });
+  return { server, target: { port: server.port, ca: authority.ca } };
+}
+
+test("a flood of the largest reviews from many callers stays far below the container's limit", async () => {
+  const { server, target } = await start(22_480);
+  const [, usual, , largest] = reviews();
+  if (usual === undefined || largest === undefined) throw new Error("the benchmark has no such reviews");
+  await drive(target, usual.body, { connections: CALLERS, forMs: 1500 });
+  const { latenciesMs } = await drive(target, largest.body, { connections: CALLERS, forMs: 4000 });
+  const { mostMiB } = server.memory();
+  console.log(`${latenciesMs.length} reviews of ${largest.name} from ${CALLERS} callers: ${mostMiB.toFixed(0)} MiB at most`);
+  expect(latenciesMs.length).toBeGreaterThanOrEqual(CALLERS);
+  expect(mostMiB).toBeLessThan(MOST_MIB);
+}, 60_000);
+
+test("callers that do not read their long answers cannot fill the heap", async () => {
+  const { target } = await start(22_490);
+  // The patch repeats the command.
+  const containers = [{ name: "redis", image: "redis:7", command: ["a".repeat(5_500_000)] }];
+  const body = JSON.stringify(review(redisPod(undefined, { containers, tolerations: Array(490_000).fill({}) })));
+  const options = { ...target, host: "127.0.0.1", servername: "localhost", method: "POST", path: "/mutate/pods" };
+  for (let caller = 0; caller < 10; caller += 1) {
+    const call = request({ ...options, headers: { "content-type": "application/json" } }).end(body);
+    const [answer] = await once(call, "response");
+    // The server may close the connections of earlier callers.
+    call.on("error", () => undefined);
+    expect(answer).toHaveProperty("statusCode", 200);
   }
 }, 60_000);
