@@ -1,4 +1,6 @@
 /** Doctor's checks of a group's size and settings that can lose data or block writes. Pure. */
+
+import { settingsPod } from "../../handlers/watch/valid-settings.ts";
 import { selects } from "../../kube/selector.ts";
 import type { Pod } from "../../kube/types.ts";
 import { ANNOTATION, budgetName } from "../../model/names.ts";
@@ -109,8 +111,9 @@ function sharedClaim({ name, redis }: GroupPods): Finding[] {
 }
 
 function settings({ name, redis }: GroupPods): Finding[] {
-  const newest = [...redis].sort((a, b) => b.fact.createdAt - a.fact.createdAt)[0];
-  if (newest === undefined) return [];
+  const chosen = settingsPod(redis.map(({ fact }) => fact));
+  const newest = redis.find(({ fact }) => fact === chosen);
+  if (newest === undefined || newest.fact.settingsInvalid) return [];
   const { auth, minReplicasToWrite } = newest.fact.settings;
   const image = newest.pod.spec?.containers.find((one) => one.name === newest.fact.settings.container)?.image ?? "";
   const found: Finding[] = [];

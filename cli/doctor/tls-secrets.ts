@@ -23,6 +23,7 @@ export function tlsSecretsOf(pods: readonly Pod[]): Wanted[] {
     const [namespace, cluster] = [pod.metadata?.namespace, pod.metadata?.labels?.[LABEL.cluster]];
     const secret = fact?.settings.tlsSecret;
     if (fact === undefined || fact.ended || secret === undefined || namespace === undefined || cluster === undefined) continue;
+    if (fact.settingsInvalid) continue;
     const service = fact.settings.masterService ?? masterServiceName(cluster);
     found.set(`${namespace}/${cluster}/${secret}`, { namespace, cluster, secret, service });
   }

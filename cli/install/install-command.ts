@@ -64,7 +64,9 @@ async function isLimited({ kube }: Target): Promise<boolean> {
       () => true,
       (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)),
     );
-  return (await exists(PATH.deployments(SYSTEM_NAMESPACE, DEPLOYMENT.handlers))) && !(await exists(pathOf(CLUSTER_WIDE_BINDING)));
+  return (
+    (await exists(pathOf({ ...CLUSTER_WIDE_BINDING, kind: "ClusterRole" }))) && !(await exists(pathOf(CLUSTER_WIDE_BINDING)))
+  );
 }
 
 async function install(target: Target, flags: Flags): Promise<void> {

@@ -46,7 +46,7 @@ export function uninstallCommand(): Command {
 
 /** What the user reads before anything is removed. Pure. */
 export function consequences(groups: readonly PrintedGroup[]): string[] {
-  if (groups.length === 0) return ["There are no groups: nothing stays."];
+  if (groups.length === 0) return ["There are no groups. Only the RoleBindings redis-ha-secrets.* of former groups stay."];
   const objects = groups.map(
     ({ namespace, cluster, service, master }) =>
       `  ${namespace}/${cluster}: Services ${service}, ${cluster}-replicas, ${cluster}-sentinel, the Secrets of its password; Service ${service} → ${master ?? "none"}`,
@@ -63,15 +63,15 @@ export function consequences(groups: readonly PrintedGroup[]): string[] {
 }
 
 /**
- * The order of removal. First the webhooks and the policies: without a server the webhooks would refuse requests. Then
- * the Deployments, which need their rights until the Lease is released. The namespace is last.
+ * The order of removal. First the webhooks: without a server they would refuse requests. Then the Deployments, which
+ * need their rights until the Lease is released. The policies limit these rights, so they go after the roles.
  */
 const ORDER: Readonly<Record<string, number>> = {
   MutatingWebhookConfiguration: 0,
-  ValidatingAdmissionPolicyBinding: 0,
-  ValidatingAdmissionPolicy: 0,
   Deployment: 1,
-  Namespace: 3,
+  ValidatingAdmissionPolicyBinding: 3,
+  ValidatingAdmissionPolicy: 3,
+  Namespace: 4,
 };
 const LAST = "Namespace";
 

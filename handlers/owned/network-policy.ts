@@ -22,6 +22,8 @@ type Port = { readonly protocol: "TCP" | "UDP"; readonly port: number; readonly 
 export interface NetworkPolicyFacts {
   /** the policy that redis-ha made for the group; undefined: none, or not listed yet */
   readonly managed: NetworkPolicy | undefined;
+  /** the policies are not listed yet, or exceed the budget of the namespace */
+  readonly unknown?: true;
   /** another policy has the name that redis-ha would use */
   readonly taken: boolean;
   /**
@@ -40,7 +42,7 @@ export function networkPolicyFacts(
   pods: readonly Pod[],
   policies: ReadonlyMap<string, NetworkPolicy> | undefined,
 ): NetworkPolicyFacts {
-  if (policies === undefined) return { managed: undefined, taken: false, isolated: () => true };
+  if (policies === undefined) return { managed: undefined, taken: false, unknown: true, isolated: () => true };
   const named = policies.get(`${namespace}/${networkPolicyName(cluster)}`);
   const isManaged = named?.metadata?.labels?.[LABEL.managedBy] === MANAGED_BY;
   const isolates = (policy: NetworkPolicy): boolean =>
@@ -101,15 +103,15 @@ export function networkPolicySpec(
 }
 
 /**
- * The change that the policy needs, if any; undefined: not known, because there is no master Service to own the policy.
+ * The change that the policy needs, if any; undefined: the policies or the owning master Service are not known.
  */
 export function networkPolicyChanges(
-  { managed, taken, isolated }: NetworkPolicyFacts,
+  { managed, taken, unknown, isolated }: NetworkPolicyFacts,
   settings: GroupSettings,
   handlersNamespace: string,
   owner: ServiceFact | undefined,
 ): Change[] | undefined {
-  if (owner === undefined) return undefined;
+  if (owner === undefined || unknown) return undefined;
   if (taken || (managed === undefined && settings.networkPolicy === "none")) return [];
   const alone = !isolated();
   const spec = networkPolicySpec(settings, handlersNamespace, !alone);

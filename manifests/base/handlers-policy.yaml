@@ -99,6 +99,11 @@ spec:
       reason: Forbidden
       message: A NetworkPolicy of redis-ha can select only pods of groups.
     - expression: >-
+        request.resource.resource != 'poddisruptionbudgets' || !has(object.spec.selector) ||
+        'redis-ha.io/cluster' in object.spec.selector.?matchLabels.orValue({})
+      reason: Forbidden
+      message: A PodDisruptionBudget of redis-ha can select only pods of groups.
+    - expression: >-
         request.resource.resource != 'rolebindings' ||
         object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'redis-ha-secrets' &&
         object.subjects.all(one, one.kind == 'ServiceAccount' &&
