@@ -5,20 +5,25 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { argv, exit, stderr } from "node:process";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { isNotFound } from "../kube/error.ts";
 import { PATH } from "../kube/paths.ts";
-import { DEFAULT_NAME, down, projectImageName, up } from "../test/cluster/cluster.ts";
 import { ClientFailed, ClientPod } from "../test/e2e/lib/client-pod.ts";
 import { Group } from "../test/e2e/lib/group.ts";
-import { connectK8s, EXAMPLES, install, installFromSources, isInstalled, type K8s, SYSTEM, signal } from "../test/e2e/lib/k8s.ts";
+import { EXAMPLES, type K8s, SYSTEM, signal } from "../test/e2e/lib/k8s.ts";
 import { messageOf, waitUntil } from "../test/e2e/lib/wait.ts";
+import { dockerCluster } from "./docker-cluster.ts";
 import { type Fault, observe } from "./fault.ts";
-import { bold, dim, green, headline, line, red, timeline } from "./output.ts";
+import { fromCache, fromDownload, fromSource } from "./local-cluster.ts";
+import { namedCluster } from "./named-cluster.ts";
+import { bold, dim, green, headline, line, type Moment, red, timeline } from "./output.ts";
+import { servePage } from "./page.ts";
+import { type DemoCluster, startFirst, type Way } from "./ways.ts";
 
 interface Options {
   json?: string;
   context?: string;
+  way?: string;
   name: string;
   down: boolean;
 }
@@ -26,12 +31,17 @@ interface Options {
 const NAMESPACE = "redis-ha-demo";
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const WRITERS = 8;
-const READY_MS = 60_000;
+/** Includes the time in which a node pulls the image of Redis. */
+const READY_MS = 180_000;
+const WAYS = waysFor({ name: "" })
+  .map(({ name }) => name)
+  .filter((name) => name !== "context");
 
 new Command("npm run demo --")
   .description("Shows on a real Kubernetes cluster what redis-ha does")
   .option("--json <file>", "write the numbers to this file")
   .option("--context <name>", "use your own cluster: a context of your kubeconfig (default: a new cluster on this machine)")
+  .addOption(new Option("--way <way>", "how to start the cluster (default: the quickest way)").choices(WAYS).conflicts("context"))
   .option("--name <name>", "the name of the new cluster on this machine", "demo")
   .option("--down", "remove everything at the end", false)
   .action(demo)
@@ -41,51 +51,39 @@ new Command("npm run demo --")
     exit(1);
   });
 
+/** The ways to get a cluster, the quickest first. */
+function waysFor({ context, name }: Pick<Options, "context" | "name">): Way[] {
+  return [
+    namedCluster(context, NAMESPACE),
+    fromCache(name),
+    dockerCluster("kind", name),
+    dockerCluster("minikube", name),
+    fromDownload(name),
+    fromSource(name),
+  ];
+}
+
 async function demo(options: Options): Promise<void> {
-  const k8s = await prepare(options);
+  headline("1. A cluster, in the quickest way that this machine offers");
+  const ways = waysFor(options).filter(({ name }) => name === (options.way ?? name));
+  const cluster = await startFirst(ways, line);
+  const { k8s } = cluster;
   try {
-    const result = await show(k8s);
+    headline("2. redis-ha: kubectl apply -k manifests/overlays/default");
+    await cluster.install();
+    line("installed");
+    await emptyNamespace(k8s);
+    const { result, failover } = await show(k8s);
     if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify(result, null, 2)}\n`);
-    if (options.down) await removeAll(k8s, options);
-    else printNextSteps(k8s, options);
-    if (result.lostWrites > 0) line(red(`${result.lostWrites} acknowledged writes were lost`));
+    if (options.down) await cluster.remove();
+    else printNextSteps(cluster);
+    headline("The failover of step 4");
+    timeline(failover);
+    headline("The status page");
+    if (options.down) line("run the demo without --down to open the page");
+    else line(`${green(`${await servePage(k8s.where, NAMESPACE)}#/${NAMESPACE}/cache`)}  (served until you remove the demo)`);
   } finally {
     k8s.close();
-  }
-}
-
-/** Returns a cluster with redis-ha and an empty namespace. */
-async function prepare(options: Options): Promise<K8s> {
-  let k8s: K8s;
-  if (options.context === undefined) {
-    headline(`1. A cluster on this machine: ${options.name}`);
-    await up({ name: options.name });
-    k8s = connectK8s({ cluster: options.name });
-    headline("2. redis-ha: images from this checkout, then kubectl apply -k manifests/overlays/default");
-    await installFromSources(k8s, options.name);
-  } else {
-    headline(`1. Your cluster: context ${options.context}`);
-    k8s = connectK8s({ context: options.context });
-    headline("2. redis-ha: kubectl apply -k manifests/overlays/default");
-    if (await isInstalled(k8s)) line("already installed; it is not changed");
-    else await installThere(k8s);
-  }
-  line("installed");
-  await emptyNamespace(k8s);
-  return k8s;
-}
-
-async function installThere(k8s: K8s): Promise<void> {
-  try {
-    await install(k8s);
-  } catch (error) {
-    const images = ["redis-ha", "redis-ha-boot"].map(projectImageName);
-    throw new Error(
-      `${messageOf(error)}\n\nThe nodes must be able to get these images:\n  ${images.join("\n  ")}\n` +
-        "Build them (npm run release, then the two commands at the top of docker/Dockerfile, with these tags), and load them:\n" +
-        `  kind load docker-image ${images.join(" ")}      # or: minikube image load …\n` +
-        "or push them to your registry and put its name into a copy of manifests/overlays/default.",
-    );
   }
 }
 
@@ -116,7 +114,7 @@ interface Result {
   steps: Fault[];
 }
 
-async function show(k8s: K8s): Promise<Result> {
+async function show(k8s: K8s): Promise<{ result: Result; failover: Moment[] }> {
   const client = await ClientPod.start(k8s, NAMESPACE);
   const group = new Group(k8s, client, NAMESPACE);
 
@@ -135,14 +133,15 @@ async function show(k8s: K8s): Promise<Result> {
   await client.startWriters(await group.throughService(), { writers: WRITERS, pauseMs: 2 });
   await client.calm();
   const killed = await observe(group, killText(k8s), EXPECTED, 0, async (pod) => await kill(k8s, group, pod));
-  printFault(killed.fault, killed.moments);
+  printFault(killed.fault);
 
   headline(`5. kubectl delete pod ${killed.fault.to}: the master is handed over first`);
   await client.calm();
   const deleted = await observe(group, "kubectl delete pod", EXPECTED, killed.fault.lostWrites, async (pod) => {
     await k8s.kube.remove(PATH.pods(NAMESPACE, pod.name));
   });
-  printFault(deleted.fault, deleted.moments);
+  timeline(deleted.moments);
+  printFault(deleted.fault);
   await client.stopWriters();
   const verdict = await client.verify(await group.throughService());
 
@@ -150,7 +149,7 @@ async function show(k8s: K8s): Promise<Result> {
   line(
     `${verdict.acked} writes were acknowledged, ${verdict.missing === 0 ? green("none was lost") : red(`${verdict.missing} were lost`)}`,
   );
-  return {
+  const result = {
     readyMs,
     gapMs: killed.fault.gapMs,
     lostWrites: verdict.missing,
@@ -158,6 +157,7 @@ async function show(k8s: K8s): Promise<Result> {
     masters: [killed.fault.from, killed.fault.to, deleted.fault.to],
     steps: [killed.fault, deleted.fault],
   };
+  return { result, failover: killed.moments };
 }
 
 const killText = (k8s: K8s): string =>
@@ -176,31 +176,22 @@ async function kill(k8s: K8s, group: Group, master: { name: string; ip: string }
   }
 }
 
-function printFault(fault: Fault, moments: Parameters<typeof timeline>[0]): void {
-  timeline(moments);
+function printFault(fault: Fault): void {
   const lost = fault.lostWrites === 0 ? green("0 lost") : red(`${fault.lostWrites} lost`);
   line(`write gap ${bold(`${Math.round(fault.gapMs)} ms`)}, ${fault.acknowledged} writes acknowledged meanwhile, ${lost}`);
   if (fault.clientStallMs > 100)
     line(dim(`this machine is busy: the writers' process did not run for ${fault.clientStallMs} ms`));
-  line(dim(`master: ${fault.from} → ${fault.to}; errors of the writers:  ${JSON.stringify(fault.errors)}`));
+  line(dim(`master: ${fault.from} → ${fault.to}`));
+  line(dim(`errors of the writers: ${JSON.stringify(fault.errors)}`));
 }
 
-function printNextSteps(k8s: K8s, options: Options): void {
+function printNextSteps({ k8s, kubeconfig, removeText }: DemoCluster): void {
   const kubectl = k8s.kubectlText;
   headline("Look around (the cluster keeps running)");
+  if (kubeconfig !== undefined) line(`export KUBECONFIG=${kubeconfig}`);
   line(`${kubectl} -n ${NAMESPACE} get pods -L redis-ha.io/role`);
-  line(`${kubectl} -n ${NAMESPACE} describe service cache-master          # what happened, as Events`);
+  line(`${kubectl} -n ${NAMESPACE} describe service cache-master   # the Events`);
   line(`${kubectl} -n ${NAMESPACE} annotate service cache-master redis-ha.io/handover=any`);
   line(`${kubectl} -n ${SYSTEM} logs -l app.kubernetes.io/name=redis-ha`);
-  const name = options.name === DEFAULT_NAME ? "" : ` --name ${options.name}`;
-  line(
-    options.context === undefined
-      ? `npm run cluster -- down${name}          # removes everything`
-      : `${kubectl} delete namespace ${NAMESPACE}; ${kubectl} delete -k manifests/overlays/default   # removes everything`,
-  );
-}
-
-async function removeAll(k8s: K8s, options: Options): Promise<void> {
-  if (options.context === undefined) await down({ name: options.name });
-  else await k8s.kubectl(["delete", "namespace", NAMESPACE, "--timeout=100s"]);
+  line(`${removeText}   # removes everything`);
 }

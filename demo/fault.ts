@@ -77,6 +77,8 @@ async function timelineSince(group: Group, startedAt: number): Promise<Timeline 
 }
 
 const STEPS: Readonly<Record<string, string>> = {
+  detected: "the master's failure is confirmed",
+  attached: "the other replicas follow the new master",
   paused: "writes to the old master are paused",
   equal: "a replica has every byte of it",
   voted: "a majority of the sentinels has voted",

@@ -1,7 +1,7 @@
 /** Prints the demo's output, in colour if it goes to a terminal. */
 import { env, stdout } from "node:process";
 
-const colours = stdout.isTTY && env.NO_COLOR === undefined;
+const colours = (stdout.isTTY || env.FORCE_COLOR === "1") && env.NO_COLOR === undefined;
 const paint =
   (code: number) =>
   (text: string): string =>
@@ -13,6 +13,8 @@ export const green = paint(32);
 export const red = paint(31);
 
 const TIME_WIDTH = 9;
+/** Whole words up to 100 characters. */
+const WRAPPED = /\S.{0,99}(?= |$)|\S+/g;
 
 export function headline(text: string): void {
   stdout.write(`\n${bold(text)}\n`);
@@ -32,6 +34,9 @@ export interface Moment {
 /** Prints the moments in order, each with its time. */
 export function timeline(moments: readonly Moment[]): void {
   for (const { ms, text, strong } of [...moments].sort((one, other) => one.ms - other.ms)) {
-    line(`${dim(`${Math.round(ms)} ms`.padStart(TIME_WIDTH))}  ${strong === true ? bold(text) : text}`);
+    for (const [index, part] of (text.match(WRAPPED) ?? []).entries()) {
+      const time = index === 0 ? `${Math.round(ms)} ms` : "";
+      line(`${dim(time.padStart(TIME_WIDTH))}  ${strong === true ? bold(part) : part}`);
+    }
   }
 }

@@ -39,6 +39,8 @@ export type UpOptions = {
   restartBackoffMaxS?: number;
   /** the mode of kube-proxy; default: iptables */
   proxyMode?: string;
+  /** returns the programs for a version of Kubernetes; default: the optimized build from source */
+  binaries?: (version: string) => Promise<Binaries>;
 };
 
 export const DEFAULT_NAME = "redis-ha";
@@ -59,12 +61,13 @@ export async function up(options: UpOptions = {}): Promise<Layout> {
     await removeLeftovers(name);
     await installPackages();
     const images = [PAUSE_IMAGE, ...(options.images ?? DEFAULT_IMAGES)];
-    const [binaries, archives] = await Promise.all([buildBinaries(version), archivesOf(images)]);
+    const [binaries, archives] = await Promise.all([(options.binaries ?? buildBinaries)(version), archivesOf(images)]);
     const store = await seedStore(binaries, archives);
     const wanted = {
       name,
       nodes: options.nodes ?? 2,
       kubernetes: version,
+      binaries,
       auditLog: options.auditLog ?? false,
       ...given(options),
     };
@@ -156,7 +159,7 @@ async function keepRunning(record: ClusterRecord, options: UpOptions): Promise<L
   say(is);
   const layout = layoutOf(name, record.index, nodes);
   const archives = await archivesOf(options.images ?? []);
-  const binaries = await buildBinaries(kubernetes);
+  const binaries = record.binaries ?? (await buildBinaries(kubernetes));
   await Promise.all(layout.nodes.map(async (node) => await importImages(binaries, node, archives)));
   return layout;
 }

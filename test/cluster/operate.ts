@@ -21,7 +21,7 @@ function layoutFor(choice: Choice): ReturnType<typeof runningLayout> {
 async function binariesFor(choice: Choice): ReturnType<typeof buildBinaries> {
   const record = readRecord(layoutFor(choice).name);
   if (record === undefined) throw new Error(`the cluster ${choice.name ?? DEFAULT_NAME} no longer exists`);
-  return await buildBinaries(record.kubernetes);
+  return record.binaries ?? (await buildBinaries(record.kubernetes));
 }
 
 /** Returns the kubeconfig of a cluster's administrator, for programs on this machine. */

@@ -51,6 +51,14 @@ export async function run(command: string, args: readonly string[], options: Run
   return result;
 }
 
+/** Whether a command is installed and ends without an error within 5 s. */
+export async function succeeds(command: string, args: readonly string[]): Promise<boolean> {
+  return await run(command, args, { timeoutMs: 5000 }).then(
+    () => true,
+    () => false,
+  );
+}
+
 function commandError(command: string, args: readonly string[], result: RunResult, log: string | undefined): Error {
   const tail = `${result.stdout}\n${result.stderr}`.trim().split("\n").slice(-12).join("\n");
   const shown = [command, ...args].join(" ").slice(0, 300);

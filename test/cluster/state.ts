@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Binaries } from "./build/all.ts";
 import { type Layout, layoutOf, MAX_CLUSTERS, MAX_NODES } from "./layout.ts";
 import { withLock } from "./lock.ts";
 import { CACHE, STATE } from "./paths.ts";
@@ -16,6 +17,8 @@ export type ClusterRecord = {
   restartBackoffMaxS?: number;
   /** the mode of kube-proxy; without it, iptables */
   proxyMode?: string;
+  /** the folders of its programs; without them, those that `buildBinaries` returns */
+  binaries?: Binaries;
   /** false until `up` has finished */
   ready: boolean;
 };

@@ -13,6 +13,12 @@ export const CONTAINERD = "2.1.5";
 export const RUNC = "1.3.4";
 export const CNI_PLUGINS = "1.7.1";
 export const COREDNS = "1.12.4";
+/** Only for the official binaries. A build from source takes the etcd that Kubernetes requires. */
+export const ETCD = "3.7.0";
+/** The oldest suite of Debian with containerd 2. Only for the demo. */
+export const RUNTIME_SUITE = "forky";
+/** The architecture of this machine, as Go and OCI name it. */
+export const ARCHITECTURE = process.arch === "arm64" ? "arm64" : "amd64";
 /** Built only for `npm run test:cert-manager`. */
 export const CERT_MANAGER = "1.21.2";
 /** The version of the Go module, here of Prometheus 3.16.0. Only for `npm run test:monitoring`. */

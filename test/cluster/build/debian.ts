@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { env } from "node:process";
 import { withLock } from "../lock.ts";
@@ -52,6 +52,27 @@ export async function downloadPackage(name: string, folder: string, log: string)
   if (first.code === 0) return;
   await run("apt-get", ["update", "-o", "DPkg::Lock::Timeout=300"], { log });
   await run("apt-get", download, { cwd: folder, log });
+}
+
+/**
+ * Downloads the current packages of another suite into a folder. apt checks Debian's signature, and keeps its lists in
+ * that folder.
+ */
+export async function downloadFromSuite(suite: string, names: readonly string[], folder: string, log: string): Promise<void> {
+  const [sources, lists] = [join(folder, "sources.list"), join(folder, "lists")];
+  const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
+  writeFileSync(sources, `deb [signed-by=${keyring} target=Packages] ${await debianMirror()} ${suite} main\n`);
+  mkdirSync(join(lists, "partial"), { recursive: true });
+  const settings = [
+    `Dir::Etc::SourceList=${sources}`,
+    "Dir::Etc::SourceParts=/dev/null",
+    `Dir::State::Lists=${lists}`,
+    "Dir::State::Status=/dev/null",
+    `Dir::Cache=${folder}`,
+    "APT::Sandbox::User=root",
+  ].flatMap((setting) => ["-o", setting]);
+  await run("apt-get", [...settings, "update"], { log });
+  await run("apt-get", [...settings, "download", ...names], { cwd: folder, log });
 }
 
 /** The Debian mirror of this machine's apt, or DEBIAN_MIRROR. */

@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { env } from "node:process";
 import { type RunResult, run } from "../process.ts";
 
-export type GoOptions = { log: string; cwd?: string; cgo?: boolean; bin?: string };
+export type GoOptions = { log: string; cwd?: string; cgo?: boolean; bin?: string; env?: NodeJS.ProcessEnv };
 
 const BUILD_TIMEOUT_MS = 3_600_000;
 const STRIPPED = "-s -w";
@@ -16,6 +16,7 @@ export async function go(args: readonly string[], options: GoOptions): Promise<R
     GOFLAGS: "-buildvcs=false",
     GOWORK: "off",
     GOGC: GARBAGE_PERCENT,
+    ...options.env,
   };
   const bin = options.bin === undefined ? {} : { GOBIN: options.bin };
   const where = options.cwd === undefined ? {} : { cwd: options.cwd };

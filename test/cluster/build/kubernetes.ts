@@ -1,4 +1,5 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { SOURCES } from "../paths.ts";
 import { COREDNS } from "../versions.ts";
@@ -17,23 +18,55 @@ const COMMANDS = [
   "kubectl",
 ];
 
+const MAIN = join(SOURCES, "go", "kubernetes", "main.go");
+
+/** The compiler writes no debug data, and collects garbage only above this many MiB. */
+const LESS_WORK = "-dwarf=false -d=gcstart=768";
+const QUICK = {
+  // No optimization and no inlining, except in the standard library: it has the garbage collector and TLS.
+  buildFlags: [`-gcflags=all=-N -l ${LESS_WORK}`, `-gcflags=std=${LESS_WORK}`, `-p=${availableParallelism()}`],
+  // Each processor has a compiler, so more threads only cost time. `gcstart` expects the default of GOGC.
+  env: { GOMAXPROCS: "1", GOGC: "" },
+};
+
+/** Tests and benchmarks use the optimized build. The demo uses the quick build (ADR 0086). */
+const BUILDS = {
+  optimized: { name: "kubernetes", time: "7 to 16 minutes", download: ["mod", "tidy"], options: {} },
+  quick: {
+    name: "kubernetes-quick",
+    time: "up to 10 minutes",
+    // `go mod tidy` also downloads the modules of tests and of other systems.
+    download: ["list", "-mod=mod", "."],
+    options: QUICK,
+  },
+};
+type Build = keyof typeof BUILDS;
+
+/** Go downloads only as many modules at once as it has processors. */
+const PARALLEL_DOWNLOADS = { GOMAXPROCS: "16" };
+
+/** The path of a build below the cache. */
+export const kubernetesPath = (version: string, build: Build): string =>
+  `bin/${BUILDS[build].name}-${version}-${sourceHash(MAIN)}`;
+
 /** Builds Kubernetes, etcd and CoreDNS as one binary with a link for each command; returns their folder. */
-export async function buildKubernetes(version: string): Promise<string> {
-  const main = join(SOURCES, "go", "kubernetes", "main.go");
+export async function buildKubernetes(version: string, build: Build = "optimized"): Promise<string> {
+  const { time, download, options } = BUILDS[build];
   return await cached({
-    path: `bin/kubernetes-${version}-${sourceHash(main)}`,
-    what: `build Kubernetes ${version} with etcd and CoreDNS (the first time: 7 to 16 minutes on 2 cores)`,
+    path: kubernetesPath(version, build),
+    what: `build Kubernetes ${version} with etcd and CoreDNS (the first time: ${time} on 2 cores)`,
     make: async (target, log) => {
       const source = `${target}-source`;
       rmSync(source, { recursive: true, force: true });
       mkdirSync(source, { recursive: true });
-      copyFileSync(main, join(source, "main.go"));
+      copyFileSync(MAIN, join(source, "main.go"));
       await writeModule(source, version, log);
+      await go(download, { cwd: source, log, env: build === "quick" ? PARALLEL_DOWNLOADS : {} });
       const [major = "", minor = ""] = version.split(".");
       const stamp = "-X k8s.io/component-base/version.git";
       const flags = `${stamp}Version=v${version} ${stamp}Major=${major} ${stamp}Minor=${minor}`;
       mkdirSync(target);
-      await goBuild(["."], join(target, "kubernetes"), { cwd: source, log, flags });
+      await goBuild(["."], join(target, "kubernetes"), { cwd: source, log, flags, ...options });
       for (const command of COMMANDS) symlinkSync("kubernetes", join(target, command));
       rmSync(source, { recursive: true });
     },
@@ -61,7 +94,6 @@ async function writeModule(source: string, version: string, log: string): Promis
     `-require=github.com/coredns/coredns@v${COREDNS}`,
   ];
   await go(["mod", "edit", ...required, ...replaced], options);
-  await go(["mod", "tidy"], options);
 }
 
 /** The modules that Kubernetes' go.mod replaces with folders of its own repository. */

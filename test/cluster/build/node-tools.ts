@@ -9,8 +9,16 @@ import { go, goBuild, goInstall } from "./go.ts";
 const CONTAINERD_MODULE = "github.com/containerd/containerd/v2";
 const CNI_MODULE = "github.com/containernetworking/plugins/plugins";
 
+/** The folders of the programs that run containers. */
+export type Runtime = { containerd: string; runc: string; cni: string };
+
+/** Builds those of these programs that are not in the cache. */
+export async function buildRuntime(): Promise<Runtime> {
+  return { containerd: await buildContainerd(), runc: await buildRunc(), cni: await buildCniPlugins() };
+}
+
 /** Builds containerd, its shim and ctr; returns their folder. */
-export async function buildContainerd(): Promise<string> {
+async function buildContainerd(): Promise<string> {
   return await cached({
     path: `bin/containerd-${CONTAINERD}`,
     what: `build containerd ${CONTAINERD} (about 90 s)`,
@@ -32,7 +40,7 @@ export async function buildContainerd(): Promise<string> {
 }
 
 /** Builds runc. Every pod needs its seccomp support, which needs Debian's libseccomp. */
-export async function buildRunc(): Promise<string> {
+async function buildRunc(): Promise<string> {
   return await cached({
     path: `bin/runc-${RUNC}`,
     what: `build runc ${RUNC} (about 20 s)`,
@@ -42,7 +50,7 @@ export async function buildRunc(): Promise<string> {
 }
 
 /** Builds the CNI plugins that the nodes use. */
-export async function buildCniPlugins(): Promise<string> {
+async function buildCniPlugins(): Promise<string> {
   const plugins = ["main/ptp", "main/loopback", "ipam/host-local", "meta/portmap"].map((name) => `${CNI_MODULE}/${name}`);
   return await cached({
     path: `bin/cni-${CNI_PLUGINS}`,

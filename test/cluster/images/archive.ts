@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { createReadStream, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../process.ts";
+import { ARCHITECTURE } from "../versions.ts";
 
 /** The part of an image's configuration that Docker calls "config". */
 export type ImageConfig = {
@@ -43,9 +44,8 @@ export async function writeArchive(
 
 function imageJson(config: ImageConfig, layerDigest: string): object {
   const created = "1970-01-01T00:00:00Z";
-  const architecture = process.arch === "arm64" ? "arm64" : "amd64";
   return {
-    architecture,
+    architecture: ARCHITECTURE,
     os: "linux",
     created,
     config,

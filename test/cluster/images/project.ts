@@ -1,13 +1,17 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { DIST } from "../../../scripts/bundle.ts";
 import { defaultImages } from "../../../scripts/manifests.ts";
+import { bootImage, serverImage } from "../../../scripts/release/images.ts";
+import { writeImage } from "../../../scripts/release/oci.ts";
 import { release } from "../../../scripts/release.ts";
 import { cached } from "../build/artifact.ts";
 import { installPackages } from "../build/debian.ts";
 import { withLock } from "../lock.ts";
 import { CACHE, PROJECT } from "../paths.ts";
-import { run } from "../process.ts";
+import { run, succeeds } from "../process.ts";
+import { ARCHITECTURE } from "../versions.ts";
 import { type Build, buildImage, importImage, limitStorage } from "./buildah.ts";
 import { imageArchive } from "./catalog.ts";
 
@@ -19,6 +23,7 @@ const TARGETS: Readonly<Record<string, readonly string[]>> = {
   "redis-ha-boot": ["docker/boot", "docker/install.c"],
 };
 const DOCKERFILE = "docker/Dockerfile";
+const PACKING = ["scripts/release", "package-lock.json"];
 /** How many archives of each image are kept, so that undoing a change of the sources needs no build. */
 const KEPT = 6;
 
@@ -30,18 +35,20 @@ export function projectImageName(target: string): string {
 
 /**
  * Makes the files of a release and builds the project's images from them. Images of unchanged files come from the
- * cache. Builds with Docker if its daemon answers, else with buildah.
+ * cache.
+ * @param how "built": from the Dockerfile, with Docker or else buildah. "packed": as in a release, which needs no base image.
  */
-export async function buildProjectImages(): Promise<ProjectImage[]> {
+export async function buildProjectImages(how: "built" | "packed" = "built"): Promise<ProjectImage[]> {
   const dockerfile = join(PROJECT, DOCKERFILE);
   return await withLock(join(CACHE, "locks", "project-images"), "a build of the project's images", async () => {
     await release();
     const images: ProjectImage[] = [];
     for (const [target, inputs] of Object.entries(TARGETS)) {
       const name = projectImageName(target);
-      const path = `project/${target}-${hashOf(PROJECT, [DOCKERFILE, ...inputs], name)}.tar`;
+      const [family, recipe] = how === "built" ? [target, [DOCKERFILE]] : [`packed-${target}`, PACKING];
+      const path = `project/${family}-${hashOf(PROJECT, [...recipe, ...inputs], name)}.tar`;
       const make = async (file: string, log: string): Promise<void> =>
-        await build({ context: PROJECT, dockerfile, target, name, file, log });
+        await (how === "built" ? build : pack)({ context: PROJECT, dockerfile, target, name, file, log });
       images.push({ name, archive: await cached({ path, what: `build the image ${name}`, make, kept: KEPT }) });
     }
     return images;
@@ -68,14 +75,15 @@ export async function build(wanted: Build): Promise<void> {
   await buildImage({ ...wanted, dockerfile });
 }
 
-async function dockerAnswers(): Promise<boolean> {
-  try {
-    return (
-      (await run("docker", ["version", "--format", "{{.Server.Version}}"], { allowFailure: true, timeoutMs: 5000 })).code === 0
-    );
-  } catch {
-    return false;
-  }
+async function pack({ target, name, file, log }: Build): Promise<void> {
+  const layout = `${file}-layout`;
+  writeImage(layout, name, [await (target === "redis-ha" ? serverImage(ARCHITECTURE, DIST) : bootImage(ARCHITECTURE))]);
+  await run("tar", ["--create", "--file", file, ...readdirSync(layout)], { cwd: layout, log });
+}
+
+/** Whether Docker is installed and its engine runs. */
+export async function dockerAnswers(): Promise<boolean> {
+  return await succeeds("docker", ["version", "--format", "{{.Server.Version}}"]);
 }
 
 /** The tool's own base images have the names of the official images, but other digests. */

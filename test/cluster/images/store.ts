@@ -7,7 +7,6 @@ import { cached } from "../build/artifact.ts";
 import { containerdAnswers, ctr } from "../ctr.ts";
 import type { NodeMachine } from "../layout.ts";
 import { run, waitFor } from "../process.ts";
-import { CONTAINERD } from "../versions.ts";
 import { sha256 } from "./archive.ts";
 
 /** How many sets of images the cache keeps. */
@@ -19,7 +18,7 @@ const PATIENCE_MS = 30_000;
  * the layers as hard links, because containerd never changes them, and the databases as real copies.
  */
 export async function seedStore(binaries: Binaries, archives: readonly string[]): Promise<string> {
-  const hash = createHash("sha256").update(CONTAINERD);
+  const hash = createHash("sha256").update(binaries.containerd);
   for (const archive of archives) hash.update(await identityOf(archive));
   return await cached({
     path: `stores/images-${hash.digest("hex").slice(0, 12)}`,

@@ -10,7 +10,14 @@ import { kubeconfigAccess, kubeconfigFiles } from "../../../kube/kubeconfig.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Deployment } from "../../../kube/types.ts";
 import { DEPLOYMENT } from "../../../model/names.ts";
-import { buildProjectImages, kubectl as clusterKubectl, containerPid, kubeconfigPath, load } from "../../cluster/cluster.ts";
+import {
+  buildProjectImages,
+  kubectl as clusterKubectl,
+  containerPid,
+  kubeconfigPath,
+  load,
+  type ProjectImage,
+} from "../../cluster/cluster.ts";
 import { type RunOptions, type RunResult, run } from "../../cluster/process.ts";
 
 export const PROJECT = join(import.meta.dirname, "..", "..", "..");
@@ -67,8 +74,8 @@ export async function install(k8s: K8s): Promise<void> {
  * Builds the project's images, loads them onto the nodes of a cluster of test/cluster, and installs from the manifests.
  * A running installation with the same images stays; an older one is replaced by a roll-out.
  */
-export async function installFromSources(k8s: K8s, cluster: string): Promise<void> {
-  const images = await buildProjectImages();
+export async function installFromSources(k8s: K8s, cluster: string, built?: readonly ProjectImage[]): Promise<void> {
+  const images = built ?? (await buildProjectImages());
   const wanted = images.map(({ archive }) => basename(archive)).join(" ");
   const before = await deployment(k8s);
   const running = before?.metadata?.annotations?.[INSTALLED];

@@ -1,0 +1,73 @@
+/** The ways that start a cluster of test/cluster. They differ in the origin of its programs. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { type Binaries, buildBinaries } from "../test/cluster/build/all.ts";
+import { installPackages } from "../test/cluster/build/debian.ts";
+import { kubernetesPath } from "../test/cluster/build/kubernetes.ts";
+import { buildPause } from "../test/cluster/build/node-tools.ts";
+import { downloadOfficial, officialPath, Unreachable } from "../test/cluster/build/official.ts";
+import { quickBinaries } from "../test/cluster/build/quick.ts";
+import { buildProjectImages, down, up } from "../test/cluster/cluster.ts";
+import { CACHE } from "../test/cluster/paths.ts";
+import { succeeds } from "../test/cluster/process.ts";
+import { kubernetesVersion } from "../test/cluster/versions.ts";
+import { connectK8s, installFromSources } from "../test/e2e/lib/k8s.ts";
+import type { DemoCluster, Offer, Way } from "./ways.ts";
+
+type Origin = (version: string) => Promise<Binaries>;
+
+const VERSION = kubernetesVersion();
+const official: Origin = async (version) => ({ ...(await downloadOfficial(version)), pause: await buildPause() });
+
+function asRoot(name: string, check: () => Promise<Offer>): Way {
+  const isRoot = process.platform === "linux" && process.getuid?.() === 0;
+  return { name, check: isRoot ? check : async () => ({ why: "it needs Linux and root" }) };
+}
+
+/** The way that uses the programs of an earlier demo or test. It prefers optimized programs. */
+export function fromCache(name: string): Way {
+  const origins: [string, Origin][] = [
+    [kubernetesPath(VERSION, "optimized"), buildBinaries],
+    [officialPath(VERSION), official],
+    [kubernetesPath(VERSION, "quick"), quickBinaries],
+  ];
+  return asRoot("cache", async () => {
+    const origin = origins.find(([path]) => existsSync(join(CACHE, path)))?.[1];
+    if (origin === undefined) return { why: `it does not have Kubernetes ${VERSION} yet` };
+    return { why: `it has Kubernetes ${VERSION} from an earlier run`, start: () => start(name, origin) };
+  });
+}
+
+/** The way that uses official binaries. Its check downloads them, and throws if a checksum is wrong. */
+export function fromDownload(name: string): Way {
+  return asRoot("download", async () => {
+    try {
+      await downloadOfficial(VERSION);
+      return { why: "the official binaries have their published checksums", start: () => start(name, official) };
+    } catch (error) {
+      if (error instanceof Unreachable) return { why: error.message };
+      throw error;
+    }
+  });
+}
+
+/** The way that compiles Kubernetes. */
+export function fromSource(name: string): Way {
+  return asRoot("source", async () =>
+    (await succeeds("go", ["version"]))
+      ? { why: "Go is installed and can compile Kubernetes", start: () => start(name, quickBinaries) }
+      : { why: "Go is not installed" },
+  );
+}
+
+async function start(name: string, binaries: Origin): Promise<DemoCluster> {
+  await installPackages();
+  const [images] = await Promise.all([buildProjectImages("packed"), up({ name, binaries })]);
+  const k8s = connectK8s({ cluster: name });
+  return {
+    k8s,
+    install: () => installFromSources(k8s, name, images),
+    remove: () => down({ name }),
+    removeText: `npm run cluster -- down --name ${name}`,
+  };
+}

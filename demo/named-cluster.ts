@@ -1,0 +1,40 @@
+/** The way for a cluster that the user names. */
+import { projectImageName } from "../test/cluster/cluster.ts";
+import { connectK8s, install, isInstalled, type K8s } from "../test/e2e/lib/k8s.ts";
+import { messageOf } from "../test/e2e/lib/wait.ts";
+import { line } from "./output.ts";
+import type { DemoCluster, Way } from "./ways.ts";
+
+/** The way is usable if `context` is given. It removes only `namespace`, never the cluster. */
+export function namedCluster(context: string | undefined, namespace: string): Way {
+  return {
+    name: "context",
+    check: async () =>
+      context === undefined
+        ? { why: "--context is not given" }
+        : { why: `you named the cluster ${context}`, start: async () => clusterOf(connectK8s({ context }), namespace) },
+  };
+}
+
+function clusterOf(k8s: K8s, namespace: string): DemoCluster {
+  return {
+    k8s,
+    install: async () => ((await isInstalled(k8s)) ? line("already installed; it is not changed") : await installThere(k8s)),
+    remove: async () => void (await k8s.kubectl(["delete", "namespace", namespace, "--timeout=100s"])),
+    removeText: `${k8s.kubectlText} delete namespace ${namespace}; ${k8s.kubectlText} delete -k manifests/overlays/default`,
+  };
+}
+
+async function installThere(k8s: K8s): Promise<void> {
+  try {
+    await install(k8s);
+  } catch (error) {
+    const images = ["redis-ha", "redis-ha-boot"].map(projectImageName);
+    throw new Error(
+      `${messageOf(error)}\n\nThe nodes must be able to get these images:\n  ${images.join("\n  ")}\n` +
+        "Build them (npm run release, then the two commands at the top of docker/Dockerfile, with these tags), and load them:\n" +
+        `  kind load docker-image ${images.join(" ")}      # or: minikube image load …\n` +
+        "or push them to your registry and put its name into a copy of manifests/overlays/default.",
+    );
+  }
+}

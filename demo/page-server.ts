@@ -1,0 +1,18 @@
+/** The process that page.ts starts. It is `redis-ha dashboard`, but ends with the demo's namespace or cluster. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { createPodProxy } from "../cli/dashboard-proxy.ts";
+import { startDashboard } from "../cli/dashboard-server.ts";
+import { connectK8s, SYSTEM, type Where } from "../test/e2e/lib/k8s.ts";
+
+const CHECK_MS = 5000;
+
+const [where = "", namespace] = process.argv.slice(2);
+const { kube } = connectK8s(JSON.parse(where) as Where);
+const uid = async (): Promise<string> =>
+  (await kube.get<{ metadata: { uid: string } }>(`/api/v1/namespaces/${namespace}`)).metadata.uid;
+
+const first = await uid();
+const { port } = await startDashboard(createPodProxy({ kube, system: SYSTEM }), 0);
+process.send?.(port);
+while ((await uid().catch(() => undefined)) === first) await sleep(CHECK_MS);
+process.exit();

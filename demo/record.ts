@@ -1,0 +1,25 @@
+/** `npm run demo:record` runs the demo, and writes its standard output as the README's picture. The cluster keeps running. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { PROJECT } from "../test/cluster/paths.ts";
+import { type Printed, terminalSvg } from "./terminal-svg.ts";
+
+const PICTURE = "docs/demo.svg";
+
+const demo = spawn("npm", ["run", "--silent", "demo"], {
+  cwd: PROJECT,
+  env: { ...process.env, NO_COLOR: undefined, FORCE_COLOR: "1" },
+  stdio: ["ignore", "pipe", "inherit"],
+});
+const lines: Printed[] = [{ ms: 0, text: "$ npm run demo" }];
+createInterface(demo.stdout).on("line", (text) => {
+  console.log(text);
+  lines.push({ ms: performance.now(), text });
+});
+const [code] = await once(demo, "close");
+if (code !== 0) throw new Error(`the demo failed, so ${PICTURE} is not changed`);
+writeFileSync(join(PROJECT, PICTURE), terminalSvg("npm run demo, recorded by npm run demo:record", lines));
+console.log(`\nwrote ${PICTURE} after ${Math.round(performance.now() / 1000)} s`);

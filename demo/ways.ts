@@ -1,0 +1,34 @@
+/** Chooses how the demo gets its cluster (ADR 0086). */
+import type { K8s } from "../test/e2e/lib/k8s.ts";
+
+export interface DemoCluster {
+  readonly k8s: K8s;
+  /** Installs redis-ha. */
+  install(): Promise<void>;
+  remove(): Promise<void>;
+  /** the command with which the user removes everything later */
+  readonly removeText: string;
+  /** the kubeconfig, if kubectl does not find the cluster without it */
+  readonly kubeconfig?: string;
+}
+
+/** Why a way can be used or cannot be used. Only a usable way has `start`. */
+export interface Offer {
+  readonly why: string;
+  readonly start?: () => Promise<DemoCluster>;
+}
+
+export interface Way {
+  readonly name: string;
+  check(): Promise<Offer>;
+}
+
+/** Starts a cluster in the first usable way, and prints the reason for each way that it checks. Throws if none is usable. */
+export async function startFirst(ways: readonly Way[], print: (text: string) => void): Promise<DemoCluster> {
+  for (const { name, check } of ways) {
+    const { why, start } = await check();
+    print(`${start === undefined ? "skipping" : "using"} ${name}: ${why}`);
+    if (start !== undefined) return await start();
+  }
+  throw new Error("no cluster can be started: name your cluster with --context, or install Docker, kubectl and kind");
+}

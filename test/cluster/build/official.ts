@@ -1,0 +1,101 @@
+/** The programs of a cluster from the releases of their projects, checked by the published checksums (ADR 0086). */
+import { chmodSync, mkdirSync, renameSync } from "node:fs";
+import { basename, join } from "node:path";
+import { sha256 } from "../images/archive.ts";
+import { run } from "../process.ts";
+import { step } from "../progress.ts";
+import { ARCHITECTURE, CNI_PLUGINS, CONTAINERD, COREDNS, ETCD, RUNC } from "../versions.ts";
+import type { Binaries } from "./all.ts";
+import { cached } from "./artifact.ts";
+
+type Folders = Omit<Binaries, "pause">;
+/** A single program with its name, or an archive with the number of folders above its programs. */
+type Download = { folder: keyof Folders; url: string; sums: string } & ({ program: string } | { depth: number });
+type Sites = { kubernetes: string; github: string };
+
+const SITES: Sites = { kubernetes: "https://dl.k8s.io", github: "https://github.com" };
+const COMMANDS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kubelet", "kubectl"];
+/** curl, unlike fetch, uses the proxy that the environment names. */
+const CURL = ["--fail", "--silent", "--show-error", "--location"];
+const CHECKSUM_LIMIT = ["--max-time", "5"];
+const STALL_LIMIT = ["--connect-timeout", "10", "--speed-limit", "1000", "--speed-time", "20"];
+
+/** A file cannot be downloaded. A wrong checksum is not such an error. */
+export class Unreachable extends Error {}
+
+function downloadsOf(version: string, sites: Sites): Download[] {
+  const asset = (project: string, tag: string, file: string, sums = `${file}.sha256`): { url: string; sums: string } => {
+    const release = `${sites.github}/${project}/releases/download/v${tag}`;
+    return { url: `${release}/${file}`, sums: `${release}/${sums}` };
+  };
+  const containerd = `containerd-static-${CONTAINERD}-linux-${ARCHITECTURE}.tar.gz`;
+  const cni = `cni-plugins-linux-${ARCHITECTURE}-v${CNI_PLUGINS}.tgz`;
+  return [
+    ...COMMANDS.map((program): Download => {
+      const url = `${sites.kubernetes}/release/v${version}/bin/linux/${ARCHITECTURE}/${program}`;
+      return { folder: "kubernetes", program, url, sums: `${url}.sha256` };
+    }),
+    {
+      folder: "kubernetes",
+      depth: 1,
+      ...asset("etcd-io/etcd", ETCD, `etcd-v${ETCD}-linux-${ARCHITECTURE}.tar.gz`, "SHA256SUMS"),
+    },
+    { folder: "kubernetes", depth: 0, ...asset("coredns/coredns", COREDNS, `coredns_${COREDNS}_linux_${ARCHITECTURE}.tgz`) },
+    { folder: "containerd", depth: 1, ...asset("containerd/containerd", CONTAINERD, containerd, `${containerd}.sha256sum`) },
+    { folder: "runc", program: "runc", ...asset("opencontainers/runc", RUNC, `runc.${ARCHITECTURE}`, "runc.sha256sum") },
+    { folder: "cni", depth: 0, ...asset("containernetworking/plugins", CNI_PLUGINS, cni) },
+  ];
+}
+
+/** The path of the downloaded programs below the cache. */
+export const officialPath = (version: string): string =>
+  `bin/official-${[version, ETCD, COREDNS, CONTAINERD, RUNC, CNI_PLUGINS].join("-")}`;
+
+/**
+ * Returns the folders of the official programs, and downloads the programs if they are not in the cache.
+ * @throws Unreachable within 5 s if a site does not answer, or later if a download stops
+ * @throws Error if a file does not have its published checksum
+ */
+export async function downloadOfficial(version: string, sites: Sites = SITES): Promise<Folders> {
+  const root = await cached({
+    path: officialPath(version),
+    what: `download the official binaries of Kubernetes ${version} and its container runtime`,
+    make: async (target) => {
+      // The small files come first, so that no large download begins if a site is blocked.
+      const all = await Promise.all(downloadsOf(version, sites).map(async (one) => ({ one, sum: await publishedSum(one) })));
+      for (const { one, sum } of all) await step(`download ${basename(one.url)}`, () => install(one, sum, target));
+    },
+  });
+  const at = (folder: keyof Folders): string => join(root, folder);
+  return { kubernetes: at("kubernetes"), containerd: at("containerd"), runc: at("runc"), cni: at("cni") };
+}
+
+async function curl(url: string, args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await run("curl", [...CURL, ...args, url], { allowFailure: true }).catch((error: unknown) => {
+    throw new Unreachable(String(error));
+  });
+  if (code !== 0) throw new Unreachable(`${new URL(url).host}: ${stderr.trim()}`);
+  return stdout;
+}
+
+/** A file of checksums has only the checksum, or lines as sha256sum prints them. */
+async function publishedSum({ url, sums }: Download): Promise<string> {
+  const lines = [...(await curl(sums, CHECKSUM_LIMIT)).matchAll(/^([0-9a-f]{64})(?: [ *](\S+))?$/gm)];
+  const sum = lines.find(([, , name = url]) => basename(name) === basename(url))?.[1];
+  if (sum === undefined) throw new Unreachable(`${sums} has no checksum of ${basename(url)}`);
+  return sum;
+}
+
+async function install(download: Download, published: string, target: string): Promise<void> {
+  const [file, folder] = [`${target}-download`, join(target, download.folder)];
+  await curl(download.url, [...STALL_LIMIT, "--output", file]);
+  const found = await sha256(file);
+  if (found !== published) throw new Error(`${download.url} has the checksum ${found}, but ${published} is published`);
+  mkdirSync(folder, { recursive: true });
+  if ("program" in download) {
+    chmodSync(file, 0o755);
+    renameSync(file, join(folder, download.program));
+    return;
+  }
+  await run("tar", ["--extract", "--no-same-owner", `--strip-components=${download.depth}`, "--file", file], { cwd: folder });
+}
