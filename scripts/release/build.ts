@@ -21,6 +21,7 @@ import {
   REPOSITORY,
   type Release,
   referenceOf,
+  SYSTEMS,
 } from "./names.ts";
 import { changesOf, releaseNotes } from "./notes.ts";
 import { type Image, writeChart, writeImage } from "./oci.ts";
@@ -53,11 +54,8 @@ export async function buildRelease(out: string, { registry, downloads, tag }: Bu
 
   // An image cannot contain its own digest. So only this second build of the program knows the images.
   await step("build the program with the names of the images", () => buildProgram(out, images));
-  for (const architecture of ARCHITECTURES)
-    write(
-      archiveOf(architecture),
-      await step(`build the executable for ${architecture}`, () => executableArchive(architecture, out)),
-    );
+  for (const system of SYSTEMS)
+    write(archiveOf(system), await step(`build ${archiveOf(system)}`, () => executableArchive(system, out)));
 
   const release = { ...place, digests: { boot, server, chart } };
   const checksum = (name: string): string => sha256Of(join(out, name));

@@ -1,5 +1,5 @@
 /** The program as a single executable application of Node: one file that runs without an installed Node. */
-import { copyFile, writeFile } from "node:fs/promises";
+import { copyFile, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { execPath } from "node:process";
 import { run } from "../../test/cluster/process.ts";
@@ -7,7 +7,9 @@ import { PROGRAM } from "../bundle.ts";
 import { LICENSES } from "../release.ts";
 import { copyOf, EXECUTABLE, inTemporaryFolder, pack } from "./archive.ts";
 import { nodePackage, npmPackage } from "./inputs.ts";
-import type { Architecture } from "./names.ts";
+import { signAdHoc } from "./macho.ts";
+import { fileOn, type System } from "./names.ts";
+import nodes from "./node-packages.json" with { type: "json" };
 
 /** The tool of the Node project that adds a program to Node. It is not in the lock file: only a release needs it. */
 const POSTJECT = {
@@ -15,33 +17,45 @@ const POSTJECT = {
   integrity: "sha512-b9Eb8h2eVqNE8edvKdwqkrY6O7kAwmI8kcnBv1NScolYJbo59XUF0noFq+lxbC1yN20bmC0WBEbDC5H/7ASb0A==",
 };
 
-/** Both names are from Node's documentation, "Single executable applications". */
+/** The names are from Node's documentation, "Single executable applications". */
 const INJECT = `require(process.argv[1]).inject("redis-ha", "NODE_SEA_BLOB", fs.readFileSync("blob"), {
   sentinelFuse: "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2",
+  machoSegmentName: "NODE_SEA",
 })`;
+
+/** The folder of the system's Node, and a Node of the same version that runs here. Node needs it to prepare the program. */
+async function nodesFor({ os, arch }: System): Promise<{ node: string; builder: string }> {
+  if (os === "linux") return { node: await nodePackage(arch), builder: execPath };
+  const node = await npmPackage(nodes[os].name, nodes[os]);
+  if (os === "windows") return { node, builder: execPath };
+  return { node, builder: join(await npmPackage(nodes.darwinOnLinux.name, nodes.darwinOnLinux), "bin/node") };
+}
 
 /**
  * Returns a tar.gz with the executable `redis-ha` and its licences.
  * @param program the folder with the program and its licences
  */
-export async function executableArchive(architecture: Architecture, program: string): Promise<Buffer> {
-  const node = await nodePackage(architecture);
+export async function executableArchive(system: System, program: string): Promise<Buffer> {
+  const { node, builder } = await nodesFor(system);
   const postject = await npmPackage("postject", POSTJECT);
   return await inTemporaryFolder(async (cwd) => {
     await copyFile(join(program, PROGRAM), join(cwd, PROGRAM));
-    await copyFile(join(node, "bin/node"), join(cwd, "redis-ha"));
+    await copyFile(join(node, "bin", fileOn(system, "node")), join(cwd, "redis-ha"));
     // The executable contains the path of `main`, so the path must be relative.
     await writeFile(
       join(cwd, "sea.json"),
       JSON.stringify({ main: PROGRAM, output: "blob", disableExperimentalSEAWarning: true }),
     );
-    await run(execPath, ["--experimental-sea-config", "sea.json"], { cwd });
+    await run(builder, ["--experimental-sea-config", "sea.json"], { cwd });
     // In a process of its own, because postject blocks for seconds and prints harmless warnings.
     await run(execPath, ["--eval", INJECT, postject], { cwd });
+    const injected = await readFile(join(cwd, "redis-ha"));
+    const content = system.os === "darwin" ? signAdHoc(injected, "redis-ha") : injected;
     const { compressed } = await pack([
-      copyOf(join(cwd, "redis-ha"), "redis-ha", EXECUTABLE),
+      { path: fileOn(system, "redis-ha"), content, mode: EXECUTABLE },
       copyOf(join(program, LICENSES), "LICENSE"),
-      copyOf(join(node, "LICENSE"), "LICENSE.node"),
+      // The package for Windows has no licence file.
+      copyOf(join(system.os === "windows" ? await nodePackage(system.arch) : node, "LICENSE"), "LICENSE.node"),
     ]);
     return compressed;
   });

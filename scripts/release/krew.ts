@@ -1,7 +1,7 @@
 /** The manifest for krew, the plugin manager of kubectl. Pure. */
 import { stringify } from "yaml";
 import manifest from "../../package.json" with { type: "json" };
-import { ARCHITECTURES, archiveOf, type Release } from "./names.ts";
+import { archiveOf, fileOn, type Release, SYSTEMS } from "./names.ts";
 
 /** Returns the manifest as YAML. `checksum` returns the SHA-256 of a file of the release. */
 export function krewManifest({ version, downloads }: Release, checksum: (name: string) => string): string {
@@ -13,11 +13,11 @@ export function krewManifest({ version, downloads }: Release, checksum: (name: s
       version: `v${version}`,
       shortDescription: "Operate highly available Redis and Valkey",
       description: manifest.description,
-      platforms: ARCHITECTURES.map((arch) => ({
-        selector: { matchLabels: { os: "linux", arch } },
-        uri: `${downloads}/${archiveOf(arch)}`,
-        sha256: checksum(archiveOf(arch)),
-        bin: "redis-ha",
+      platforms: SYSTEMS.map((system) => ({
+        selector: { matchLabels: system },
+        uri: `${downloads}/${archiveOf(system)}`,
+        sha256: checksum(archiveOf(system)),
+        bin: fileOn(system, "redis-ha"),
       })),
     },
   });

@@ -38,8 +38,22 @@ export interface Release {
 /** The folder of a part's OCI layout. */
 export const layoutOf = (folder: string, part: Part): string => `${folder}/oci/${REPOSITORY[part]}`;
 
-/** The name of the archive with the executable for one architecture. */
-export const archiveOf = (architecture: Architecture): string => `redis-ha-linux-${architecture}.tar.gz`;
+/** A system for which a release has an executable, as krew names it. */
+export interface System {
+  readonly os: "linux" | "darwin" | "windows";
+  readonly arch: Architecture;
+}
+export const SYSTEMS: readonly System[] = [
+  ...ARCHITECTURES.map((arch): System => ({ os: "linux", arch })),
+  { os: "darwin", arch: "arm64" },
+  { os: "windows", arch: "amd64" },
+];
+
+/** The name of the archive with the executable for one system. */
+export const archiveOf = ({ os, arch }: System): string => `redis-ha-${os}-${arch}.tar.gz`;
+
+/** The name of a program's file on a system. */
+export const fileOn = ({ os }: System, program: string): string => (os === "windows" ? `${program}.exe` : program);
 
 /** The full name of a part. It keeps the tag beside the digest, because `redis-ha doctor` reads the version from it. */
 export const referenceOf = ({ registry, version }: Pick<Release, "registry" | "version">, part: Part, digest: string): string =>

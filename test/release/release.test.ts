@@ -1,5 +1,5 @@
 /** Builds a release with the documented commands, pushes it to a real registry, and uses what the registry returns. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { env } from "node:process";
@@ -8,18 +8,24 @@ import { parse } from "yaml";
 import { VERSION } from "../../cli/version.ts";
 import { ROOT } from "../../scripts/bundle.ts";
 import { sha256Of } from "../../scripts/release/checksums.ts";
+import { signatureOf } from "../../scripts/release/macho.ts";
 import {
   ARCHITECTURES,
   type Architecture,
   archiveOf,
   FILE,
+  fileOn,
   REPOSITORY,
   type Release,
   referenceOf,
+  SYSTEMS,
+  type System,
 } from "../../scripts/release/names.ts";
+import { goBuild } from "../cluster/build/go.ts";
 import { buildHelm } from "../cluster/build/helm.ts";
 import { buildProjectImages, projectImageName } from "../cluster/images/project.ts";
 import { type RunResult, run } from "../cluster/process.ts";
+import { headersOf, signedParts } from "./foreign.ts";
 import { PASSWORD, type Registry, startRegistry, USER } from "./registry.ts";
 import { isNative, runIn, type Unpacked, unpack } from "./unpack.ts";
 
@@ -67,8 +73,37 @@ describe.each(ARCHITECTURES)("%s", (architecture) => {
     const image = await pull("server", architecture);
     expect(await runIn(image, [...image.config.Entrypoint, "--version"])).toContain(VERSION);
     for (const path of ["usr/local", "app"]) rmSync(join(image.root, path), { recursive: true });
-    await run("tar", ["--extract", "--file", join(out, archiveOf(architecture))], { cwd: image.root });
+    await run("tar", ["--extract", "--file", join(out, archiveOf({ os: "linux", arch: architecture }))], { cwd: image.root });
     expectImagesByDigest(await runIn(image, ["/redis-ha", "install", "--dry-run"]));
+  });
+});
+
+describe("executables that cannot run here", () => {
+  /** Unpacks an executable, checks that it contains the program and that Node will start it, and returns its path. */
+  async function withProgram(system: System): Promise<string> {
+    await run("tar", ["--extract", "--file", join(out, archiveOf(system))], { cwd: folder });
+    const file = join(folder, fileOn(system, "redis-ha"));
+    for (const part of [read("redis-ha.cjs"), "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2:1"])
+      expect(readFileSync(file).includes(part)).toBe(true);
+    return file;
+  }
+
+  test("the executable for Windows is well-formed and contains the program", async () => {
+    expect(await headersOf(await withProgram({ os: "windows", arch: "amd64" }))).toContain("coff-x86-64");
+  });
+
+  test("the executable for macOS is well-formed, contains the program, and has the signature of its bytes", async () => {
+    const file = await withProgram({ os: "darwin", arch: "arm64" });
+    expect(await headersOf(file)).toMatch(/sectname __NODE_SEA_BLOB\s+segname NODE_SEA/);
+    const { code, signature } = await signedParts(file);
+    expect(signature.equals(signatureOf(code, "redis-ha"))).toBe(true);
+  });
+
+  test("the linker of Go writes the same signature for macOS", async () => {
+    writeFileSync(join(folder, "main.go"), "package main\nfunc main() {}\n");
+    await goBuild(["main.go"], "by-go", { cwd: folder, log: join(folder, "go.log"), env: { GOOS: "darwin", GOARCH: "arm64" } });
+    const { code, signature } = await signedParts(join(folder, "by-go"));
+    expect(signatureOf(code, "a.out")).toEqual(signature);
   });
 });
 
@@ -85,7 +120,7 @@ test("Helm renders the chart from the registry, with the images by digest", asyn
 test("SHA256SUMS and the krew manifest have the checksums of the files", async () => {
   await run("sha256sum", ["--check", "--strict", FILE.checksums], { cwd: out });
   const { spec } = parse(read(FILE.krew)) as { spec: { platforms: { uri: string; sha256: string }[] } };
-  expect(spec.platforms).toHaveLength(ARCHITECTURES.length);
+  expect(spec.platforms).toHaveLength(SYSTEMS.length);
   for (const { uri, sha256 } of spec.platforms) expect(sha256Of(join(out, basename(uri)))).toBe(sha256);
 });
 

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import manifest from "../../../package.json" with { type: "json" };
 import { defaultImages } from "../../../scripts/manifests.ts";
+import nodes from "../../../scripts/release/node-packages.json" with { type: "json" };
 import { baseImages } from "../../cluster/images/project.ts";
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
@@ -18,6 +19,11 @@ test("the base image has a digest, and the version of Node that runs this test",
 
 test("the checksum of Node in the Dockerfile is that of the Node that runs this test", () => {
   expect(dockerfile).toContain(createHash("sha256").update(readFileSync(execPath)).digest("hex"));
+});
+
+test("each executable has the version of Node that prepares its program", () => {
+  expect(nodes.windows.version).toBe(versions.node);
+  expect(nodes.darwin.version).toBe(nodes.darwinOnLinux.version);
 });
 
 test("every Debian package has a version", () => {
