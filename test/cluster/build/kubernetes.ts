@@ -34,7 +34,7 @@ const BUILDS = {
   optimized: { name: "kubernetes", time: "7 to 16 minutes", download: ["mod", "tidy"], options: {} },
   quick: {
     name: "kubernetes-quick",
-    time: "up to 10 minutes",
+    time: "about 8 minutes",
     // `go mod tidy` also downloads the modules of tests and of other systems.
     download: ["list", "-mod=mod", "."],
     options: QUICK,
