@@ -88,6 +88,8 @@ export interface RedisUp {
   readonly offset: number;
   readonly replid: string;
   readonly replid2: string;
+  /** the first offset that the server got under its present replication ID; absent: it had no other ID */
+  readonly secondOffset?: number;
   readonly keys: number;
   /** the run-time parameters that redis-ha sets, by name (CONFIG GET) */
   readonly parameters: Readonly<Record<string, string>>;

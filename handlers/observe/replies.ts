@@ -155,6 +155,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
   for (const name of ["syslog-ident", ...SAVING]) parameters.delete(name);
   const isMaster = role === "master";
   const host = fields.get("master_host");
+  const secondOffset = number(fields.get("second_repl_offset"));
   const linkUp = fields.get("master_link_status") === "up";
   return {
     state: "up",
@@ -168,6 +169,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     offset: isMaster ? number(fields.get("master_repl_offset")) : number(fields.get("slave_repl_offset")),
     replid: kept(fields.get("master_replid")),
     replid2: kept(fields.get("master_replid2")),
+    ...(secondOffset > 0 ? { secondOffset } : {}),
     keys: keysOf(fields),
     // Limit their number: a hostile server may send more parameters than were asked for.
     parameters: Object.fromEntries([...parameters].slice(0, 10)),

@@ -48,7 +48,7 @@ export const failover: Policy = (context): Step => {
   if (facts.at < memory.promoteNotBefore) {
     return waitForSentinel("no promotion has succeeded yet. redis-ha waits for a failover by Sentinel, then tries again");
   }
-  const silent = begun.length > 0 ? [] : silentCandidates(facts, replid, memory);
+  const silent = begun.length > 0 ? [] : silentCandidates(facts, replid, memory, found.member);
   if (silent.length > 0) return waitForSilent(silent, unavailable(found, why));
   const message = unavailable(found, why);
   const byAnnotation = facts.settings.promotion === "sentinel";

@@ -27,9 +27,14 @@ export function fileTime({ redis }: RedisMember): number {
   return Math.max(redis.report?.rdbModifiedAt ?? 0, redis.report?.aofModifiedAt ?? 0);
 }
 
-/** Whether A has the same replication ID as B and a higher offset: A then has all data of B and more. */
-export const isAheadOf = ({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean =>
-  a.replid !== "" && a.replid === b.replid && a.offset > b.offset;
+/**
+ * Whether A has all data of B and more: a higher offset under the same replication ID. The former ID of B counts too,
+ * until B receives data under its new ID (replication.c, slaveTryPartialResynchronization).
+ */
+export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean {
+  const sharesFormerId = a.replid === b.replid2 && b.offset < (b.secondOffset ?? 0);
+  return a.replid !== "" && (a.replid === b.replid || sharesFormerId) && a.offset > b.offset;
+}
 
 /**
  * Whether a waiting server did not load the keys in its data files. The group must not start empty and overwrite these

@@ -42,16 +42,16 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
   }
   // A former master that never connected to its successor looks stale, but can have the newest data.
   const isAhead = (one: RedisMember): boolean =>
-    isEligible(one, replid) && fit.length > 0 && fit.every((other) => isAheadOf(one, other));
+    isEligible(one, "") && fit.length > 0 && fit.every((other) => isAheadOf(one, other));
   return up.filter((one) => fit.includes(one) || isAhead(one));
 }
 
 /**
  * Fit replicas that stopped answering just before the master's loss or later, so their last offset is unknown. Empty
  * when the wait for them is over. A replica that refuses connections is not silent: its process has ended, so the wait
- * would be useless.
+ * would be useless. The master before the `lost` one counts too: after a hand-over it has all writes.
  */
-export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory): MemberFact[] {
+export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);
   if (couldChooseForMs(facts, memory) >= FAILOVER.silentReplicaMs) return [];
   return facts.members.filter((member) => {
@@ -64,7 +64,10 @@ export function silentCandidates(facts: GroupFacts, replid: string, memory: Memo
       redis.last === undefined
     )
       return false;
-    return redis.forMs < lostFor + FAILOVER.silentReplicaMs && isFit({ member, redis: redis.last }, replid, lostFor);
+    // The state is `unknown` while a closed connection is opened again, for example after CLIENT KILL in a hand-over.
+    const isRecent = redis.state === "unknown" || redis.forMs < lostFor + FAILOVER.silentReplicaMs;
+    const isFormerMaster = redis.last.role === "master" && member !== lost && !pod.orphan;
+    return isRecent && (isFormerMaster || isFit({ member, redis: redis.last }, replid, lostFor));
   });
 }
 

@@ -614,3 +614,31 @@ with an unknown history no empty server is chosen before one with data:
       when: no server has data
       redis: { c: replica a 900 down=0s keys=0 }
       plan: ["promote b c for failover after a: votes 2 epoch 8 others c told a b c"]
+
+the former master is promoted if a slow replica got only the ID of the dead master:
+  about: the new master died directly after a hand-over
+  rounds:
+    - redis: { a: replica b 1000 down=always, b: refused, c: replica b 900 down=0s replid=history-2 replid2=history-1 second=901 }
+      sentinels: { a: b 8, b: b 8, c: b 8 }
+      service: { selects: b, record: b epoch 8 replid=history-2 }
+      plan: ["promote a c for failover after b: votes 2 epoch 9 others c told a b c"]
+
+the former master is not promoted if a replica has writes of the dead master:
+  about: the higher offset of the former master belongs to other writes
+  rounds:
+    - redis: { a: replica b 1000 down=always, b: refused, c: replica b 900 down=0s replid=history-2 replid2=history-1 second=801 }
+      sentinels: { a: b 8, b: b 8, c: b 8 }
+      service: { selects: b, record: b epoch 8 replid=history-2 }
+      plan: ["promote c for failover after b: votes 2 epoch 9 others a told a b c"]
+
+a failover waits for the former master, whose connection was just closed:
+  about: the new master died directly after a hand-over, and the other replica was behind (found by simulation, seed 3125550)
+  rounds:
+    - redis: { a: unknown was-master for=5s, b: refused, c: replica b 900 down=0s }
+      sentinels: { a: b 8, b: b 8, c: b 8 }
+      service: { selects: b, record: b epoch 8 }
+      plan: []
+      says: [WaitingForReplica]
+    - at: 5ms
+      redis: { a: replica b 1000 down=always }
+      plan: ["promote a c for failover after b: votes 2 epoch 9 others c told a b c"]

@@ -36,7 +36,7 @@ export function redisOf(
   if (kind === "refused" || kind === "timeout" || kind === "denied" || kind === "invalid" || kind === "unknown") {
     const followed = words.text("followed");
     const before = followed === undefined ? (words.has("known") ? "replica none 1000" : undefined) : `replica ${followed} 1000`;
-    const last = redisOf(pod, before, group, pods);
+    const last = redisOf(pod, words.has("was-master") ? "master 1000" : before, group, pods);
     return { state: kind, forMs: words.time("for") ?? 5, last: last?.state === "up" ? last : undefined };
   }
   if (kind !== "master" && kind !== "replica") throw new Error(`redis ${pod.name}: ${line}`);
@@ -68,6 +68,7 @@ export function redisOf(
     offset,
     replid: words.text("replid") ?? "history-1",
     replid2: words.text("replid2") ?? "",
+    secondOffset: words.number("second", 0),
     keys: words.number("keys", offset > 0 ? 100 : 0),
     parameters,
     ...(settings === undefined ? {} : { settings: Object.fromEntries(settings.split(",").map(split)) }),

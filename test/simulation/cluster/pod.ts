@@ -54,6 +54,7 @@ export class SimPod {
   sentinel: SentinelServer | undefined;
   #sentinelFile: SentinelFile | undefined;
   #restarts = 0;
+  readonly #statusVersion = { made: 0, written: 0 };
   #ending = false;
   #gone = false;
   #powerless = false;
@@ -97,15 +98,19 @@ export class SimPod {
     world.schedule(200 + world.random.next() * 1800, () => this.#start());
   }
 
-  /** Writes the kubelet's part of the status, as soon as it can reach the API server. */
-  #report(change: (status: Json) => Json): void {
+  /**
+   * Writes the kubelet's part of the status, as soon as it can reach the API server. An older status never replaces a
+   * newer one (status_manager.go, needsUpdate).
+   */
+  #report(change: (status: Json) => Json, version = ++this.#statusVersion.made): void {
     const { world, network, api } = this.#shared;
     world.schedule(10 + world.random.next() * 200, () => {
-      if (this.#gone) return;
+      if (this.#gone || version < this.#statusVersion.written) return;
       if (network.blocked(this.host, api.host) || api.state !== "well") {
-        world.schedule(500, () => this.#report(change));
+        world.schedule(500, () => this.#report(change, version));
         return;
       }
+      this.#statusVersion.written = version;
       const { object } = this;
       if (object !== undefined) api.put("pods", { ...object, status: change(object.status ?? {}) });
     });
