@@ -3,10 +3,13 @@
  * the others to it, announce it to the sentinels, check that a majority took it, then route. If this process ends in
  * between, the votes expire. If a server was promoted and no sentinel names it yet, `failover` does the rest.
  */
+
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { memberAt, nameAt, ownRedis } from "../../model/members.ts";
 import type { PromoteAction } from "../../model/plan.ts";
 import { CONNECTION, FAILOVER } from "../../model/timing.ts";
+import type { Link } from "../observe/link.ts";
 import { isMasterRole, redisFact } from "../observe/replies.ts";
 import { announceMaster, announceRecoveredMaster, remonitor } from "./announce.ts";
 import {
@@ -31,6 +34,7 @@ import { winVotes } from "./votes.ts";
 
 /** How long `settle` waits for the EndpointSlice, to record the time in the timeline. */
 const ROUTED_MS = 2000;
+const ASK_AGAIN_MS = 10;
 
 export async function promote(context: ActContext, action: PromoteAction): Promise<ActResult> {
   const kind = action.cause === "failover" || action.cause === "person" ? "failover" : action.cause;
@@ -163,9 +167,7 @@ async function settle(context: ActContext, action: PromoteAction, { member, mast
 async function freshest(context: ActContext, candidates: readonly MemberFact[]): Promise<MemberFact | undefined> {
   const read = await Promise.all(
     candidates.map(async (member) => {
-      const info = await redisLink(context, member)
-        ?.call(["INFO"], FAILOVER.silentReplicaMs)
-        .catch(() => undefined);
+      const info = await readInfo(redisLink(context, member));
       const redis = info === undefined ? undefined : redisFact(info, []);
       return redis === undefined || redis.loading ? undefined : { member, redis };
     }),
@@ -179,6 +181,19 @@ async function freshest(context: ActContext, candidates: readonly MemberFact[]):
       undefined,
     );
   return best?.member;
+}
+
+/**
+ * The reply to INFO; undefined if the server has ended or is silent. Asks again after a closed connection: the other
+ * replica of redis-ha closes all connections of a former master.
+ */
+async function readInfo(link: Link | undefined): Promise<unknown> {
+  const endsAt = performance.now() + FAILOVER.silentReplicaMs;
+  while (link !== undefined && link.state !== "refused" && performance.now() < endsAt) {
+    const info = await link.call(["INFO"], endsAt - performance.now()).catch(() => sleep(ASK_AGAIN_MS));
+    if (info !== undefined) return info;
+  }
+  return undefined;
 }
 
 /** Sends REPLICAOF NO ONE and checks it with ROLE. Returns what went wrong, or undefined. */
