@@ -1,7 +1,7 @@
 /**
  * A real API server with etcd and the controller that writes EndpointSlices, without kubelets and without a scheduler.
  */
-import { mkdirSync } from "node:fs";
+import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Api, connectApi } from "../../test/cluster/api.ts";
 import { buildKubernetes } from "../../test/cluster/build/kubernetes.ts";
@@ -17,11 +17,15 @@ import { run } from "../../test/cluster/process.ts";
 import { createRecord } from "../../test/cluster/state.ts";
 import { kubernetesVersion } from "../../test/cluster/versions.ts";
 
+/** The folder with all objects of the API server. */
+export const etcdFolder = ({ controlPlane }: Layout): string => join(controlPlane.dir, "etcd");
+
 /**
  * Starts the API server, etcd and the controller in the network of a control plane. There are no nodes, so this network
  * also has the addresses of all pods, and the modelled servers listen there. `down` removes everything.
+ * @param stored a copy of `etcdFolder` to start with
  */
-export async function startApi(name: string): Promise<{ layout: Layout; api: Api }> {
+export async function startApi(name: string, stored?: string): Promise<{ layout: Layout; api: Api }> {
   await down({ name });
   const version = kubernetesVersion();
   const kubernetes = await buildKubernetes(version);
@@ -36,6 +40,7 @@ export async function startApi(name: string): Promise<{ layout: Layout; api: Api
   await route("flush", "root", POD_NETWORK);
   await route("add", "local", POD_NETWORK, "dev", "lo");
   writeKubeconfig(layout, "admin", hostServer(layout), layout.kubeconfig);
+  if (stored !== undefined) cpSync(stored, etcdFolder(layout), { recursive: true });
   await startApiServer(layout, { kubernetes }, true);
   const api = connectApi(layout);
   await waitFor({ what: "the API server", timeoutMs: 120_000, log: apiServerLog(layout) }, async () =>

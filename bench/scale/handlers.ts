@@ -1,123 +1,103 @@
-/** Runs the program of the image with the handlers only, and measures its CPU time, memory and requests. */
+/** Runs the program of the image with the handlers only, and reads its state, CPU time and memory. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { ADMIN_PORT } from "../../model/names.ts";
+import { PAGE_PATH } from "../../page/server/paths.ts";
+import { MESSAGE, type Overview } from "../../page/wire.ts";
 import { bundle } from "../../scripts/bundle.ts";
-import { auditLogFiles } from "../../test/cluster/controlplane.ts";
+import { waitFor } from "../../test/cluster/cluster.ts";
 import { insideMachine } from "../../test/cluster/daemons.ts";
 import { innerServer, writeKubeconfig } from "../../test/cluster/kubeconfig.ts";
 import type { Layout } from "../../test/cluster/layout.ts";
 import { manifestEnv } from "../webhook/servers.ts";
+import { processCpuMs } from "./cpu.ts";
 
-const FIRST_PORT = 8080;
-/** The unit of the CPU times in /proc/PID/stat. */
-const TICK_MS = 10;
+const INSPECTOR_PORT = 9229;
 
 export interface ProcessOptions {
-  /** a folder for a CPU profile of the whole run; absent: none */
+  /** set: the process accepts a profiler */
   readonly profiles?: string | undefined;
-  /** the limit of the heap in MiB; absent: that of the manifests */
-  readonly heap?: string | undefined;
+  /** the memory limit of the container, in MiB; absent: that of the manifests */
+  readonly memory?: string | undefined;
+  readonly "watch-secrets"?: boolean | undefined;
+}
+
+/** The variables of the manifests. There is no container here, so this function computes the size of the heap. */
+function environment(memory = "256"): Record<string, string> {
+  const { NODE_OPTIONS = "", ...others } = manifestEnv("handlers.yaml");
+  const inMiB = (_: string, percent: string): string => `=${Math.floor((Number(memory) * Number(percent)) / 100)}`;
+  return { ...others, NODE_ENV: "production", NODE_OPTIONS: NODE_OPTIONS.replace(/-percentage=(\d+)/, inMiB) };
 }
 
 export class HandlersProcess {
+  /** `HOST:PORT` */
+  readonly inspector: string;
   readonly #child: ChildProcess;
   readonly #admin: string;
 
-  private constructor(child: ChildProcess, admin: string) {
-    this.#child = child;
-    this.#admin = admin;
+  /** Starts a replica of redis-ha beside the API server. */
+  static async start(layout: Layout, number: number, options: ProcessOptions): Promise<HandlersProcess> {
+    return new HandlersProcess(await bundle(), layout, number, options);
   }
 
-  /** Starts a replica of redis-ha beside the API server. */
-  static async start(layout: Layout, number: number, { profiles, heap }: ProcessOptions): Promise<HandlersProcess> {
-    const port = FIRST_PORT + number;
+  private constructor(bundled: string, layout: Layout, number: number, options: ProcessOptions) {
+    this.inspector = `${layout.hostLink.controlPlane}:${INSPECTOR_PORT + number}`;
+    this.#admin = `http://${layout.hostLink.controlPlane}:${ADMIN_PORT + number}`;
     const kubeconfig = join(layout.dir, "redis-ha.kubeconfig");
     writeKubeconfig(layout, "admin", innerServer(layout), kubeconfig);
-    const profiling = profiles === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${profiles}`];
-    const flags = ["--no-webhook", `--kubeconfig=${kubeconfig}`, `--admin-port=${port}`];
-    const command = [
+    const [program = "", ...args] = insideMachine(layout.controlPlane, [
       process.execPath,
-      ...profiling,
-      ...(heap === undefined ? [] : [`--max-old-space-size=${heap}`]),
-      await bundle(),
-      "serve",
-      ...flags,
-    ];
-    const [program = "", ...args] = insideMachine(layout.controlPlane, command);
+      ...(options.profiles === undefined ? [] : [`--inspect=${this.inspector}`]),
+      ...[bundled, "serve", "--no-webhook", `--kubeconfig=${kubeconfig}`, `--admin-port=${ADMIN_PORT + number}`],
+      ...(options["watch-secrets"] === true ? ["--watch-secrets"] : []),
+    ]);
     const log = openSync(join(layout.logs, `redis-ha-${number}.log`), "a");
-    const env = { ...process.env, ...manifestEnv(), NODE_ENV: "production", POD_NAME: `redis-ha-${number}` };
-    const child = spawn(program, args, { env, stdio: ["ignore", log, log] });
-    return new HandlersProcess(child, `http://${layout.hostLink.controlPlane}:${port}`);
+    const env = { ...process.env, ...environment(options.memory), POD_NAME: `redis-ha-${number}` };
+    this.#child = spawn(program, args, { env, stdio: ["ignore", log, log] });
   }
 
   /** CPU time so far, in ms. */
   get cpuMs(): number {
-    const fields = this.#read("stat").split(") ")[1]?.split(" ") ?? [];
-    return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
+    return processCpuMs(this.#child.pid ?? 0);
   }
 
-  /** The resident memory now, in MiB. */
-  get residentMiB(): number {
-    return Number(/^VmRSS:\s+(\d+)/m.exec(this.#read("status"))?.[1]) / 1024;
+  /** The resident memory: now (VmRSS), or the highest so far (VmHWM). */
+  memoryMiB(field: "VmRSS" | "VmHWM"): number {
+    const status = readFileSync(`/proc/${this.#child.pid}/status`, "utf8");
+    return Number(new RegExp(`^${field}:\\s+(\\d+)`, "m").exec(status)?.[1]) / 1024;
   }
 
-  #read(file: string): string {
-    if (this.#child.exitCode !== null) throw new Error(`redis-ha ended with ${this.#child.exitCode}; see its log`);
-    return readFileSync(`/proc/${this.#child.pid}/${file}`, "utf8");
+  /** The list of groups that a new reader of the page gets. */
+  async overview(): Promise<Overview> {
+    const { body } = await fetch(`${this.#admin}${PAGE_PATH.stream}`);
+    let text = "";
+    for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      text += chunk;
+      const data = new RegExp(`event: ${MESSAGE.overview}\ndata: (.*)\n`).exec(text)?.[1];
+      if (data !== undefined) return JSON.parse(data) as Overview;
+    }
+    throw new Error("the page sent no list of groups");
   }
 
-  /** How many groups are in the state `ok`, as this replica sees them. */
-  groupsOk(): Promise<number> {
-    return this.#metric('redis_ha_groups{state="ok"}');
+  /** Waits until this replica sees so many groups in the state `ok`. */
+  async untilOk(count: number): Promise<void> {
+    const keepWaiting = (): boolean => this.#child.exitCode === null && this.#child.signalCode === null;
+    await waitFor({ what: "all groups to be ok", timeoutMs: 120_000, everyMs: Math.max(100, count), keepWaiting }, async () => {
+      const ok = (await this.overview()).groups.filter(({ state }) => state === "ok").length;
+      if (ok < count) throw new Error(`${ok} groups are ok`);
+      return true;
+    });
   }
 
   /** How many rounds the loops of all groups have run so far. */
-  rounds(): Promise<number> {
-    return this.#metric('redis_ha_group_loop_seconds_count{phase="decide"}');
+  async rounds(): Promise<number> {
+    const metrics = await (await fetch(`${this.#admin}/metrics`)).text();
+    return Number(/^redis_ha_group_loop_seconds_count\{phase="decide"\} (\d+)/m.exec(metrics)?.[1]);
   }
 
-  /** How long the status of all groups takes, which `status` and `doctor` read, in ms. */
-  async statusMs(): Promise<number> {
-    const from = performance.now();
-    await (await fetch(`${this.#admin}/groups`)).json();
-    return performance.now() - from;
+  async stop(signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
+    if (this.#child.kill(signal)) await once(this.#child, "exit");
   }
-
-  /** 0 if the process does not answer yet, or has no such series. Throws if it has ended. */
-  async #metric(series: string): Promise<number> {
-    this.#read("stat");
-    const answer = await fetch(`${this.#admin}/metrics`).catch(() => undefined);
-    const line = (await answer?.text())?.split("\n").find((one) => one.startsWith(`${series} `));
-    return Number(line?.split(" ").at(-1) ?? 0);
-  }
-
-  async stop(): Promise<void> {
-    if (this.#child.exitCode !== null) return;
-    this.#child.kill("SIGTERM");
-    await once(this.#child, "exit");
-  }
-}
-
-/**
- * The number of requests of redis-ha in this time, by verb and kind of object, without watches. Times are in ms since
- * 1970.
- */
-export function requestsOf(layout: Layout, from: number, until: number): Record<string, number> {
-  const counts: Record<string, number> = {};
-  for (const file of auditLogFiles(layout))
-    for (const line of readFileSync(file, "utf8").split("\n")) {
-      if (!line.includes('"userAgent":"redis-ha/')) continue;
-      const { verb, objectRef, requestReceivedTimestamp } = JSON.parse(line) as {
-        verb: string;
-        objectRef?: { resource: string };
-        requestReceivedTimestamp: string;
-      };
-      const at = Date.parse(requestReceivedTimestamp);
-      if (verb === "watch" || at < from || at >= until) continue;
-      const what = `${verb} ${objectRef?.resource ?? "/version"}`;
-      counts[what] = (counts[what] ?? 0) + 1;
-    }
-  return counts;
 }

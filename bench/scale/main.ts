@@ -1,122 +1,124 @@
 /** npm run bench:scale -- [--groups 100] [--json FILE]: see README.md */
-import { mkdirSync, writeFileSync } from "node:fs";
-import { availableParallelism, loadavg } from "node:os";
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { ROUTINE } from "../../model/timing.ts";
 import { down, waitFor } from "../../test/cluster/cluster.ts";
-import type { Layout } from "../../test/cluster/layout.ts";
-import { say, step } from "../../test/cluster/progress.ts";
-import { commit } from "../../test/e2e/lib/commit.ts";
-import { startApi } from "./api-server.ts";
-import { measureFailovers } from "./failovers.ts";
-import { HandlersProcess, requestsOf } from "./handlers.ts";
-import { ModelServers } from "./model-servers.ts";
-import { createGroups } from "./objects.ts";
-import { realReplies } from "./real-replies.ts";
-import { type Idle, type Results, summary } from "./results.ts";
+import { step } from "../../test/cluster/progress.ts";
+import { type Bed, startBed } from "./bed.ts";
+import { countPrograms } from "./cpu.ts";
+import { type Failovers, watchFailovers } from "./failovers.ts";
+import { HandlersProcess } from "./handlers.ts";
+import { measureAnswers, measureIdle } from "./idle.ts";
+import { startProfile } from "./profile.ts";
+import { Results, spread, timed } from "./results.ts";
 
 const { values } = parseArgs({
   options: {
     groups: { type: "string", default: "100" },
-    /** replicas of redis-ha */
-    replicas: { type: "string", default: "2" },
-    /** how long the idle groups are measured */
+    parts: { type: "string", default: "idle,answers,single,together,leader" },
     seconds: { type: "string", default: "60" },
-    failovers: { type: "string", default: "10" },
-    /** the limit of the heap of each replica, in MiB */
-    heap: { type: "string" },
+    failovers: { type: "string", default: "20" },
+    memory: { type: "string" },
+    "watch-secrets": { type: "boolean" },
+    store: { type: "string" },
     json: { type: "string" },
-    /** write a CPU profile of each replica into this folder */
     profiles: { type: "string" },
   },
 });
 
 const CLUSTER = "scale";
-const WHOLE_MS = 300_000;
-const PROGRESS_MS = 5000;
-/** The first rounds after the start read and write more than later ones. */
+/** A group is read more often until it is calm. */
 const SETTLE_MS = ROUTINE.calmAfterMs + 10_000;
+const PAUSE_MS = 500;
 
 const names = Array.from({ length: Number(values.groups) }, (_, at) => `cache-${at + 1}`);
+const results = new Results(names.length, values.json);
 process.on("SIGINT", () => void down({ name: CLUSTER }).finally(() => process.exit(130)));
 try {
-  const results = await measure();
-  console.log(summary(results));
-  if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(results, null, 2)}\n`);
-} finally {
-  await down({ name: CLUSTER });
+  await measure(await startBed(CLUSTER, names, values.store));
+  console.log(results.summary());
+} catch (error) {
+  console.error(error);
+  process.exitCode = 1;
 }
+await down({ name: CLUSTER });
+process.exit();
 
-async function measure(): Promise<Results> {
-  const real = await realReplies();
-  const { layout, api } = await step("start an API server", () => startApi(CLUSTER));
-  const plans = await step(`create ${names.length} groups`, () =>
-    createGroups(api, names, (done) => {
-      if (done % 100 === 0) say(`${done} groups exist`);
-    }),
-  );
-  const servers = await step("start their servers", () => ModelServers.start(layout, plans, real));
-
-  if (values.profiles !== undefined) mkdirSync(values.profiles, { recursive: true });
-  const startedAt = performance.now();
-  const handlers: HandlersProcess[] = [];
-  for (let number = 0; number < Number(values.replicas); number += 1)
-    handlers.push(await HandlersProcess.start(layout, number, values));
-  await step("wait until all groups are ok", () => Promise.all(handlers.map(untilAllOk)));
-  const wholeMs = performance.now() - startedAt;
-  await sleep(SETTLE_MS);
-
-  const idle = await step(`measure the idle groups for ${values.seconds} s`, () => measureIdle(layout, handlers));
-  const statusMs = Math.max(...(await Promise.all(handlers.map((one) => one.statusMs()))));
-  const failoverMs = await step(`${values.failovers} failovers, then a tenth of the groups together`, () =>
-    measureFailovers(layout, names, Number(values.failovers), servers),
-  );
-  await Promise.all(handlers.map((one) => one.stop()));
-  api.close();
-  return {
-    about: {
-      date: new Date().toISOString().slice(0, 10),
-      commit: commit(),
-      cores: availableParallelism(),
-      load: loadavg()[0] ?? 0,
-    },
-    groups: names.length,
-    wholeMs,
-    idle,
-    statusMs,
-    failoverMs,
+async function measure(bed: Bed): Promise<void> {
+  const { layout } = bed;
+  const failovers = await watchFailovers(bed);
+  const start = async (number: number, role: string): Promise<HandlersProcess> => {
+    const one = await HandlersProcess.start(layout, number, values);
+    await phase(bed, `start of the ${role}`, one, async () => {
+      results.add(`start of the ${role}: until all groups are ok, ms`, await timed(() => one.untilOk(names.length)));
+    });
+    return one;
   };
-}
-
-async function untilAllOk(handlers: HandlersProcess): Promise<void> {
-  let shownAt = performance.now();
-  await waitFor({ what: "all groups to be ok", timeoutMs: WHOLE_MS, everyMs: 2000 }, async () => {
-    const ok = await handlers.groupsOk();
-    if (performance.now() - shownAt > PROGRESS_MS) {
-      shownAt = performance.now();
-      say(`${ok} groups are ok`);
+  const [leader, follower] = [await start(0, "leader"), await start(1, "follower")];
+  await step("wait until the groups are calm", () => sleep(SETTLE_MS));
+  const parts = new Set(values.parts.split(","));
+  if (parts.has("idle"))
+    await phase(bed, "idle", leader, () => measureIdle(results, layout, { leader, follower }, Number(values.seconds)));
+  if (parts.has("single")) await phase(bed, "single failovers", leader, () => measureSingle(failovers));
+  if (parts.has("answers")) await measureAnswers(results, layout, leader);
+  if (parts.has("together"))
+    for (const [at, fault] of (["killed process", "lost node"] as const).entries()) {
+      const tenth = names.filter((_, number) => number % 10 === (at + 1) % names.length);
+      const what = `${fault} of ${tenth.length} masters`;
+      await phase(bed, what, leader, async () =>
+        results.add(`${what}: failover, ms`, spread(await failovers.cause(fault, tenth))),
+      );
+      await step("bring the former masters back", async () => {
+        await failovers.repair(tenth);
+        await sleep(ROUTINE.calmAfterMs);
+        await leader.untilOk(names.length);
+      });
     }
-    return ok === names.length ? true : undefined;
-  });
+  results.add("highest memory, MiB", { leader: leader.memoryMiB("VmHWM"), follower: follower.memoryMiB("VmHWM") });
+  if (parts.has("leader")) await phase(bed, "killed leader", follower, () => measureChange(leader, follower, failovers));
+  failovers.stop();
 }
 
-async function measureIdle(layout: Layout, handlers: readonly HandlersProcess[]): Promise<Idle> {
-  const read = (): Promise<{ cpuMs: number; rounds: number }[]> =>
-    Promise.all(handlers.map(async (one) => ({ cpuMs: one.cpuMs, rounds: await one.rounds() })));
-  const [from, before] = [Date.now(), await read()];
-  await sleep(Number(values.seconds) * 1000);
-  const [until, after] = [Date.now(), await read()];
-  const seconds = (until - from) / 1000;
-  const since = (at: number, what: "cpuMs" | "rounds"): number =>
-    ((after[at]?.[what] ?? 0) - (before[at]?.[what] ?? 0)) / seconds;
-  return {
-    seconds,
-    replicas: handlers.map(({ residentMiB }, at) => ({
-      cores: since(at, "cpuMs") / 1000,
-      residentMiB,
-      roundsPerSecond: since(at, "rounds"),
-    })),
-    requests: requestsOf(layout, from, until),
+/** Runs one measurement. Also reports which programs used the CPU, and makes a profile of one replica if asked to. */
+async function phase({ layout }: Bed, what: string, profiled: HandlersProcess, work: () => Promise<void>): Promise<void> {
+  const folder = values.profiles;
+  if (folder !== undefined) mkdirSync(folder, { recursive: true });
+  const file = `${what.replaceAll(" ", "-")}.cpuprofile`;
+  const endProfile = folder === undefined ? undefined : await startProfile(profiled.inspector, join(folder, file));
+  const used = countPrograms(layout.controlPlane);
+  try {
+    await step(what, work);
+  } finally {
+    results.add(`${what}: CPU time, ms`, used());
+    await endProfile?.();
+  }
+}
+
+async function measureSingle(failovers: Failovers): Promise<void> {
+  const count = Number(values.failovers);
+  const tookMs: number[] = [];
+  for (let number = 0; number < count; number += 1) {
+    const one = [names[Math.floor((number * names.length) / count)] ?? ""];
+    tookMs.push(...(await failovers.cause("killed process", one)));
+    await failovers.repair(one);
+    await sleep(PAUSE_MS);
+  }
+  results.add("failover of one group, ms", spread(tookMs));
+}
+
+/** Kills the leader and a master at the same moment. */
+async function measureChange(leader: HandlersProcess, follower: HandlersProcess, failovers: Failovers): Promise<void> {
+  if ((await follower.overview()).replica.leads) throw new Error("the leader has lost the Lease during the run");
+  const leadsAll = async (): Promise<true | undefined> => {
+    const { replica, groups } = await follower.overview();
+    return (replica.leads && groups.filter(({ state }) => state === "ok").length >= names.length - 1) || undefined;
   };
+  const [, ledMs, [failoverMs = Number.NaN]] = await Promise.all([
+    leader.stop("SIGKILL"),
+    timed(() => waitFor({ what: "the new leader", timeoutMs: 60_000, everyMs: 200 }, leadsAll)),
+    failovers.cause("killed process", names.slice(-1)),
+  ]);
+  results.add("killed leader, ms", { "the follower leads all groups": ledMs, "failover at the same moment": failoverMs });
 }

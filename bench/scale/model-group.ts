@@ -1,5 +1,6 @@
 /** The servers of one healthy group: a master, its replicas, and a sentinel beside each, as models of the simulator. */
 import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
+import { SENTINELS } from "../../model/timing.ts";
 import { EMPTY } from "../../test/simulation/servers/data.ts";
 import { RedisServer } from "../../test/simulation/servers/redis.ts";
 import { SentinelServer } from "../../test/simulation/servers/sentinel-commands.ts";
@@ -48,16 +49,14 @@ export class ModelGroup {
     this.listening = Promise.all([...redis, ...this.#sentinels.map((server) => this.#listen(server))]);
   }
 
-  /** Kills the master's process, whose port then refuses connections. Returns the master's IP address. */
-  killMaster(): string {
-    const { proc, site } = this.#master;
-    proc.kill();
-    return site.ip;
+  /** Kills the master's process, whose port then refuses connections. */
+  killMaster(): void {
+    this.#master.proc.kill();
   }
 
-  /** Stops the master's process, as SIGSTOP does. Its connections stay open. */
+  /** Stops the master and the sentinel of its pod. Their connections stay open, as when their node is lost. */
   stopMaster(): void {
-    this.#master.proc.freeze();
+    for (const { proc } of this.#master.site.listeners.values()) proc.freeze();
   }
 
   get #master(): RedisServer {
@@ -66,10 +65,20 @@ export class ModelGroup {
     return master;
   }
 
-  /** Starts a killed server again, as a replica of the master that a sentinel names. */
-  async restart(ip: string): Promise<void> {
-    const pod = this.#plan.pods.find((one) => one.ip === ip);
-    if (pod !== undefined) await this.#startRedis(pod, this.#sentinels[0]?.master?.failover.currentAddress.ip);
+  /** Ends all faults. A failed server starts again, as a replica of the master that a sentinel names. */
+  async repair(): Promise<void> {
+    const masterIp = this.#sentinels.find(({ proc }) => !proc.frozen)?.master?.failover.currentAddress.ip;
+    for (const [at, pod] of this.#plan.pods.entries()) {
+      const [redis, sentinel] = [this.#servers.get(pod.ip), this.#sentinels[at]];
+      if (sentinel?.proc.frozen === true) {
+        redis?.proc.kill();
+        sentinel.proc.kill();
+        const restarted = new SentinelServer({ ...this.#common(pod.ip, "sentinel"), group: sentinel.group, file: sentinel.file });
+        this.#sentinels[at] = restarted;
+        await this.#listen(restarted);
+      }
+      if (redis?.proc.alive === false) await this.#startRedis(pod, masterIp);
+    }
   }
 
   #startRedis({ ip, uid }: ModelPod, masterIp: string | undefined): Promise<void> {
@@ -82,7 +91,7 @@ export class ModelGroup {
       parameters: {
         "syslog-ident": report,
         "replica-serve-stale-data": "yes",
-        "min-replicas-to-write": "0",
+        "min-replicas-to-write": "1",
         "min-replicas-max-lag": "10",
       },
       replicaof: masterIp === undefined ? undefined : { ip: masterIp, port: REDIS_PORT },
@@ -95,7 +104,7 @@ export class ModelGroup {
     const { pods } = this.#plan;
     const idOf = (pod: ModelPod): string => Buffer.from(pod.ip.padEnd(20, "-")).toString("hex");
     const others = (than: string): ModelPod[] => pods.filter((pod) => pod.ip !== than);
-    return new SentinelServer({
+    const sentinel = new SentinelServer({
       ...this.#common(ip, "sentinel"),
       group: this.#plan.name,
       file: {
@@ -115,6 +124,7 @@ export class ModelGroup {
         },
       },
     });
+    return Object.assign(sentinel, { pingPeriod: SENTINELS.pingMs, infoPeriod: SENTINELS.infoMs });
   }
 
   #common(ip: string, what: string): { name: string; proc: Proc; network: Network; site: Site; password: string } {

@@ -3,21 +3,23 @@
  * control plane, and sends them commands.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
 import { openSync } from "node:fs";
 import { join } from "node:path";
 import { insideMachine } from "../../test/cluster/daemons.ts";
 import type { Layout } from "../../test/cluster/layout.ts";
 import type { GroupPlan } from "./model-group.ts";
 import type { RealReplies } from "./real-replies.ts";
-import type { Done, Order } from "./servers.ts";
+import type { Order } from "./servers.ts";
 
 /** A group needs 24 sockets with two replicas of redis-ha, and many systems limit a process to 20,000. */
 const GROUPS_PER_PROCESS = 500;
 
-type Ask = (order: Order) => Promise<Done>;
+type Ask = (order: Order) => Promise<void>;
 
 export class ModelServers {
   readonly #processes = new Map<string, Ask>();
+  readonly #children: ChildProcess[] = [];
 
   /** Resolves when all servers listen. */
   static async start(layout: Layout, plans: readonly GroupPlan[], real: RealReplies): Promise<ModelServers> {
@@ -27,24 +29,21 @@ export class ModelServers {
     const log = openSync(join(layout.logs, "servers.log"), "a");
     for (let from = 0; from < plans.length; from += GROUPS_PER_PROCESS) {
       const groups = plans.slice(from, from + GROUPS_PER_PROCESS);
-      const ask = connectTo(spawn(program, args, { stdio: ["ignore", log, log, "ipc"] }));
+      const child = spawn(program, args, { stdio: ["ignore", log, log, "ipc"] });
+      servers.#children.push(child);
+      const ask = connectTo(child);
       for (const { name } of groups) servers.#processes.set(name, ask);
       await ask({ kind: "start", groups, real });
     }
     return servers;
   }
 
-  /** Kills the process of a group's master. */
-  killMaster(group: string): Promise<Done> {
-    return this.#ask({ kind: "kill master", group });
+  async stop(): Promise<void> {
+    for (const child of this.#children) if (child.kill()) await once(child, "exit");
   }
 
-  /** Starts a killed server again. */
-  async restart(group: string, ip: string): Promise<void> {
-    await this.#ask({ kind: "restart", group, ip });
-  }
-
-  #ask(order: Exclude<Order, { kind: "start" }>): Promise<Done> {
+  /** Applies a fault to the master of a group, or ends the fault. */
+  ask(order: Exclude<Order, { kind: "start" }>): Promise<void> {
     const ask = this.#processes.get(order.group);
     if (ask === undefined) throw new Error(`there is no group ${order.group}`);
     return ask(order);
@@ -53,13 +52,13 @@ export class ModelServers {
 
 /** Returns a function that sends an order to this process. The answers come in the order of the requests. */
 function connectTo(child: ChildProcess): Ask {
-  const waiting: PromiseWithResolvers<Done>[] = [];
-  child.on("message", (done) => waiting.shift()?.resolve(done as Done));
+  const waiting: PromiseWithResolvers<void>[] = [];
+  child.on("message", () => waiting.shift()?.resolve());
   child.on("exit", () => {
     for (const { reject } of waiting.splice(0)) reject(new Error("the model servers ended; see servers.log"));
   });
   return (order) => {
-    const answer = Promise.withResolvers<Done>();
+    const answer = Promise.withResolvers<void>();
     waiting.push(answer);
     child.send(order);
     return answer.promise;

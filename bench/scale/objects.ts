@@ -6,7 +6,15 @@ import fastJsonPatch from "fast-json-patch";
 import { offlineContext } from "../../cli/inject/inject-command.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
-import { ANNOTATION, masterName, REDIS_PORT, SECRET_KEY, SYSTEM_NAMESPACE, secretName } from "../../model/names.ts";
+import {
+  ANNOTATION,
+  HANDLERS_LABELS,
+  masterName,
+  REDIS_PORT,
+  SECRET_KEY,
+  SYSTEM_NAMESPACE,
+  secretName,
+} from "../../model/names.ts";
 import type { Api } from "../../test/cluster/api.ts";
 import { injectPod } from "../../webhook/inject/pod.ts";
 import type { GroupPlan, ModelPod } from "./model-group.ts";
@@ -18,27 +26,36 @@ type Client = Pick<Api, "call" | "create">;
 const PODS = 3;
 const NODES = 10;
 const PASSWORD = "the-password-of-all-groups";
-const AT_ONCE = 32;
 
-/** Creates groups with these names. @param say called with the number of groups that exist */
-export async function createGroups(
-  api: Client,
-  names: readonly string[],
-  say: (done: number) => void = () => undefined,
-): Promise<GroupPlan[]> {
+/** Creates groups with these names. */
+export async function createGroups(api: Client, names: readonly string[]): Promise<GroupPlan[]> {
   await api.create("/api/v1/namespaces", { metadata: { name: SYSTEM_NAMESPACE } });
   await api.create(`/api/v1/namespaces/${NAMESPACE}/serviceaccounts`, { metadata: { name: "default" } });
   for (let at = 0; at < NODES; at += 1) await api.create(PATH.nodes(), { metadata: { name: nodeName(at) } });
-  const plans: GroupPlan[] = [];
-  const waiting = [...names.entries()].reverse();
-  const work = async (): Promise<void> => {
-    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
-      plans.push(await createGroup(api, next[1], next[0]));
-      say(plans.length);
-    }
-  };
-  await Promise.all(Array.from({ length: AT_ONCE }, work));
-  return plans;
+  return await Promise.all(names.map((name, number) => createGroup(api, name, number)));
+}
+
+/** Creates the two pods by which the command line finds the handlers. Both addresses lead to the first replica. */
+export async function createHandlerPods(api: Client): Promise<void> {
+  await api.create(`/api/v1/namespaces/${SYSTEM_NAMESPACE}/serviceaccounts`, { metadata: { name: "default" } });
+  for (const number of [1, 2]) {
+    const metadata = { name: `redis-ha-${number}`, labels: HANDLERS_LABELS };
+    const spec = { containers: [{ name: "redis-ha", image: "redis-ha" }], nodeName: nodeName(number) };
+    await run(api, await createObject(api, PATH.pods(SYSTEM_NAMESPACE), { metadata, spec }), `10.244.255.${number}`);
+  }
+}
+
+/** Creates an object and returns it. Throws if the API server refuses it. */
+export async function createObject<T>(api: Client, path: string, object: object): Promise<T> {
+  const { status, body } = await api.call("POST", path, object);
+  if (status !== 201) throw new Error(`POST ${path}: ${status} ${body.slice(0, 300)}`);
+  return JSON.parse(body) as T;
+}
+
+/** The address of a pod. Both numbers start at 0. */
+export function podIp(group: number, pod: number): string {
+  const number = group * PODS + pod;
+  return `10.244.${Math.floor(number / 250)}.${(number % 250) + 1}`;
 }
 
 const nodeName = (at: number): string => `node-${at % NODES}`;
@@ -49,11 +66,7 @@ async function createGroup(api: Client, name: string, number: number): Promise<G
   const containers = [{ name: "redis", image: "redis:8", ports: [{ containerPort: REDIS_PORT }] }];
   const spec = { containers, automountServiceAccountToken: false };
   const workload = { selector: { matchLabels: labels }, template: { metadata: { labels, annotations }, spec }, replicas: PODS };
-  const create = async <T>(path: string, object: object): Promise<T> => {
-    const { status, body } = await api.call("POST", path, object);
-    if (status !== 201) throw new Error(`POST ${path}: ${status} ${body.slice(0, 300)}`);
-    return JSON.parse(body) as T;
-  };
+  const create = <T>(path: string, object: object): Promise<T> => createObject(api, path, object);
   const owned = async (path: string, kind: string, owner: object[]): Promise<object[]> => {
     const metadata = { name, ownerReferences: owner, labels };
     const made = await create<{ metadata: { uid: string } }>(path, { metadata, spec: workload });
@@ -66,8 +79,7 @@ async function createGroup(api: Client, name: string, number: number): Promise<G
 
   const pods: ModelPod[] = [];
   for (let at = 0; at < PODS; at += 1) {
-    const podNumber = number * PODS + at;
-    const ip = `10.244.${Math.floor(podNumber / 250)}.${(podNumber % 250) + 1}`;
+    const ip = podIp(number, at);
     const metadata = { name: `${name}-${at}`, ownerReferences, labels: { ...labels, "pod-template-hash": "1" }, annotations };
     const pod = { apiVersion: "v1", kind: "Pod", metadata, spec: { ...spec, nodeName: nodeName(number + at) } };
     const { operations, errors } = injectPod(pod, offlineContext(NAMESPACE, {}));
@@ -96,7 +108,12 @@ async function run(api: Client, { metadata, spec }: Pod, ip: string): Promise<vo
     containerStatuses: spec?.containers.map(running),
     initContainerStatuses: spec?.initContainers?.map(running),
   };
-  const path = PATH.pods(NAMESPACE, metadata?.name, "status");
+  await writeStatus(api, metadata, status);
+}
+
+/** Writes the status of a pod. Throws if the API server refuses it. */
+export async function writeStatus(api: Client, metadata: Pod["metadata"], status: object): Promise<void> {
+  const path = PATH.pods(metadata?.namespace, metadata?.name, "status");
   const answer = await api.call("PATCH", path, { status });
   if (answer.status !== 200) throw new Error(`PATCH ${path}: ${answer.status} ${answer.body.slice(0, 300)}`);
 }

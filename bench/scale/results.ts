@@ -1,54 +1,62 @@
-/** The results of a run, and their summary as text. */
+/** The results of a run. Each one is shown and stored at once, so a run that fails later still has them. */
+import { writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { say } from "../../test/cluster/progress.ts";
+import { commit } from "../../test/e2e/lib/commit.ts";
 import { circumstances, table } from "../markdown.ts";
 import { quantile } from "../quantile.ts";
 
-export interface Idle {
-  readonly seconds: number;
-  /** of each replica of redis-ha */
-  readonly replicas: readonly {
-    /** CPU time, as a share of one core */
-    readonly cores: number;
-    readonly residentMiB: number;
-    readonly roundsPerSecond: number;
-  }[];
-  /** number of requests to the API server, by verb and kind of object, without watches */
-  readonly requests: Readonly<Record<string, number>>;
+/** A number, or several with a name for each. */
+export type Figure = number | Readonly<Record<string, number>>;
+
+const rounded = (value: number): number => Number(value.toFixed(value < 10 ? 2 : value < 100 ? 1 : 0));
+
+function textOf(figure: Figure): string {
+  if (typeof figure === "number") return String(rounded(figure));
+  const parts = Object.entries(figure).map(([name, value]) => `${name}: ${rounded(value)}`);
+  return parts.join(", ") || "none";
 }
 
-export interface Results {
-  readonly about: Readonly<Record<string, string | number>>;
-  readonly groups: number;
-  /** from the start of redis-ha until all groups were ok */
-  readonly wholeMs: number;
-  readonly idle: Idle;
-  /** how long the status of all groups took */
-  readonly statusMs: number;
-  readonly failoverMs: { readonly alone: readonly number[]; readonly together: readonly number[] };
+export class Results {
+  readonly #about: Readonly<Record<string, string | number>>;
+  readonly #figures: Record<string, Figure> = {};
+  readonly #file: string | undefined;
+
+  /** @param file gets all results as JSON */
+  constructor(groups: number, file: string | undefined) {
+    this.#about = { date: new Date().toISOString().slice(0, 10), commit: commit(), cores: availableParallelism(), groups };
+    this.#file = file;
+  }
+
+  /** @param what ends with the unit */
+  add(what: string, figure: Figure): void {
+    this.#figures[what] = figure;
+    say(`${what} = ${textOf(figure)}`);
+    if (this.#file !== undefined)
+      writeFileSync(this.#file, `${JSON.stringify({ about: this.#about, figures: this.#figures }, null, 2)}\n`);
+  }
+
+  /** All results as Markdown. */
+  summary(): string {
+    const rows = Object.entries(this.#figures).map(([what, figure]) => [what, textOf(figure)]);
+    return `${circumstances(this.#about)}\n\n${table(["what", "measured"], rows)}`;
+  }
 }
 
-export function summary({ about, groups, wholeMs, idle, statusMs, failoverMs }: Results): string {
-  const each = (value: (one: Idle["replicas"][number]) => string): string => idle.replicas.map(value).join(" and ");
-  const { leases = 0, others = 0 } = sums(idle);
-  const ms = (value: number): string => `${Math.round(value)} ms`;
-  const spread = (all: readonly number[]): string =>
-    `best ${ms(Math.min(...all))}, median ${ms(quantile(all, 0.5))}, worst ${ms(Math.max(...all))}`;
-  const rows = [
-    ["CPU of each replica, idle", each(({ cores }) => `${(cores * 100).toFixed(1)} % of a core`)],
-    ["a group's part of it", each(({ cores }) => `${((cores * 100) / groups).toFixed(3)} %`)],
-    ["rounds a second", each(({ roundsPerSecond }) => roundsPerSecond.toFixed(0))],
-    ["resident memory", each(({ residentMiB }) => `${residentMiB.toFixed(0)} MiB`)],
-    ["requests to the API server, idle", `${others.toFixed(1)} a second, and ${leases.toFixed(1)} for the Lease`],
-    ["failover of one group", spread(failoverMs.alone)],
-    [`${failoverMs.together.length} failovers together`, spread(failoverMs.together)],
-    ["status of all groups", ms(statusMs)],
-    ["start until all groups are ok", `${(wholeMs / 1000).toFixed(1)} s`],
-  ];
-  return `${circumstances(about)}\n\n${table([`${groups} groups`, "measured"], rows)}`;
-}
+/** The lowest value, the median and the highest value. */
+export const spread = (all: readonly number[]): Figure => ({
+  least: Math.min(...all),
+  median: quantile(all, 0.5),
+  most: Math.max(...all),
+});
 
-/** Requests a second, for the Lease and for everything else. */
-function sums({ requests, seconds }: Idle): { leases: number; others: number } {
-  const found = { leases: 0, others: 0 };
-  for (const [what, count] of Object.entries(requests)) found[what.endsWith(" leases") ? "leases" : "others"] += count / seconds;
-  return found;
+/** How often each name occurs, divided by `per`. */
+export const counted = (names: readonly string[], per = 1): Figure =>
+  Object.fromEntries([...Map.groupBy(names, (name) => name)].map(([name, all]) => [name, all.length / per]));
+
+/** How long the work takes, in ms. */
+export async function timed(work: () => Promise<unknown>): Promise<number> {
+  const from = performance.now();
+  await work();
+  return performance.now() - from;
 }

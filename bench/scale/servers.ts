@@ -7,21 +7,18 @@ import { Network } from "../../test/simulation/world/network.ts";
 import { World } from "../../test/simulation/world/world.ts";
 import { type GroupPlan, ModelGroup } from "./model-group.ts";
 import type { RealReplies } from "./real-replies.ts";
-import { type Complete, listen } from "./socket-end.ts";
+import { type Complete, Encoded, listen } from "./socket-end.ts";
+
+export type Fault = "killed process" | "lost node";
 
 export type Order =
   | { readonly kind: "start"; readonly groups: readonly GroupPlan[]; readonly real: RealReplies }
-  | { readonly kind: "kill master"; readonly group: string }
-  | { readonly kind: "restart"; readonly group: string; readonly ip: string };
-
-/** at: when the order arrived, in ms since 1970. ip: the address of the killed server; "" for other orders */
-export interface Done {
-  readonly at: number;
-  readonly ip: string;
-}
+  | { readonly kind: Fault | "repair"; readonly group: string };
 
 /** How often the models' timers run. */
-const STEP_MS = 2;
+const STEP_MS = 10;
+/** After this time the servers of a new or repaired group have found each other. */
+const SETTLE_MS = { start: 2500, repair: 12_000 } as const;
 /** Fields that a real sentinel also returns for each server. */
 const SENTINEL_FIELDS = [
   ...["link-pending-commands", "0", "link-refcount", "1", "last-ping-sent", "0", "last-ok-ping-reply", "312"],
@@ -29,16 +26,21 @@ const SENTINEL_FIELDS = [
   ...["master-link-down-time", "0", "master-link-status", "ok", "replica-announced", "1", "slave-repl-offset", "81234"],
 ];
 
-const world = new World(1);
-const network = new Network(world);
-const groups = new Map<string, ModelGroup>();
+/** Each group has its own clock. */
+const groups = new Map<string, { readonly group: ModelGroup; readonly world: World }>();
+/**
+ * The clocks that run, each with the time at which it stops. The other groups only answer commands: the pings of 3,000
+ * sentinels would need a whole core.
+ */
+const running = new Map<World, number>();
 
-/** Runs the simulation in real time. */
+/** Runs the clocks in real time. */
 async function live(): Promise<never> {
-  const begin = performance.now();
-  for (;;) {
-    await world.run(performance.now() - begin);
-    await sleep(STEP_MS);
+  for (let last = performance.now(); ; await sleep(STEP_MS)) {
+    const passedMs = performance.now() - last;
+    last += passedMs;
+    await Promise.all([...running.keys()].map((world) => world.run(world.now + passedMs)));
+    for (const [world, until] of running) if (world.now > until) running.delete(world);
   }
 }
 
@@ -47,35 +49,41 @@ async function live(): Promise<never> {
  * they replace those of the real server.
  */
 function completion({ info, settings }: RealReplies): Complete {
+  const allSettings = new Encoded(settings);
   return ([name = "", second = "", third], reply) => {
     if (name === "INFO" && String(reply).includes("role:")) return `${info}\r\n${String(reply)}`;
-    if (name === "CONFIG" && third === "*") return settings;
+    if (name === "CONFIG" && third === "*") return allSettings;
     if (name !== "SENTINEL" || !Array.isArray(reply)) return reply;
     if (second === "MASTER") return [...SENTINEL_FIELDS, ...reply];
     return ["SENTINELS", "REPLICAS"].includes(second) ? reply.map((one: string[]) => [...SENTINEL_FIELDS, ...one]) : reply;
   };
 }
 
-function groupOf(name: string): ModelGroup {
-  const group = groups.get(name);
-  if (group === undefined) throw new Error(`there is no group ${name}`);
-  return group;
+async function start(plans: readonly GroupPlan[], complete: Complete): Promise<void> {
+  for (const [seed, plan] of plans.entries()) {
+    const world = new World(seed + 1);
+    const group = new ModelGroup(new Network(world), plan, (server) => listen(server, complete));
+    groups.set(plan.name, { group, world });
+    await Promise.all([group.listening, world.run(SETTLE_MS.start)]);
+  }
+  void live();
 }
 
-async function obey(order: Order): Promise<string> {
-  if (order.kind === "kill master") return groupOf(order.group).killMaster();
-  if (order.kind === "restart") await groupOf(order.group).restart(order.ip);
-  if (order.kind === "start") {
-    const complete = completion(order.real);
-    for (const plan of order.groups) groups.set(plan.name, new ModelGroup(network, plan, (server) => listen(server, complete)));
-    await Promise.all([...groups.values()].map(({ listening }) => listening));
-    void live();
-  }
-  return "";
+async function obey(order: Order): Promise<void> {
+  if (order.kind === "start") return await start(order.groups, completion(order.real));
+  const found = groups.get(order.group);
+  if (found === undefined) throw new Error(`there is no group ${order.group}`);
+  const { group, world } = found;
+  running.set(world, order.kind === "repair" ? world.now + SETTLE_MS.repair : Number.POSITIVE_INFINITY);
+  if (order.kind === "repair") await group.repair();
+  else if (order.kind === "lost node") group.stopMaster();
+  else group.killMaster();
+  // The other servers notice a closed connection at once, not at the next step.
+  await world.run(world.now + 1);
 }
 
 process.on("message", async (order: Order) => {
-  const at = Date.now();
-  process.send?.({ at, ip: await obey(order) } satisfies Done);
+  await obey(order);
+  process.send?.("done");
 });
 process.on("disconnect", () => process.exit());

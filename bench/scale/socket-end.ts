@@ -35,6 +35,7 @@ class SocketEnd extends End {
     socket.on("error", () => undefined);
     socket.on("close", () => this.ended());
     socket.on("data", (chunk) => {
+      if (server.proc.frozen) return;
       const commands: (readonly string[])[] = [];
       // A command has the same form as a reply that is an array of strings.
       for (const { bytes } of reader.read(chunk)) {
@@ -83,7 +84,17 @@ function wordsOf(bytes: Buffer): string[] {
   return words;
 }
 
+/** A reply that is encoded once and sent often. */
+export class Encoded {
+  readonly text: string;
+
+  constructor(reply: unknown) {
+    this.text = encode(reply);
+  }
+}
+
 function encode(reply: unknown): string {
+  if (reply instanceof Encoded) return reply.text;
   if (reply === null) return "$-1\r\n";
   if (reply instanceof Error) return `-${reply.message}\r\n`;
   if (typeof reply === "number") return `:${reply}\r\n`;

@@ -49,8 +49,8 @@ export async function startRedisHa(port: number, certs: string, core: string, ot
 }
 
 /** The environment from the manifest: memory limits of Node and of the C library. */
-export function manifestEnv(): Record<string, string> {
-  const manifest = parse(readFileSync(join(import.meta.dirname, "../../manifests/base/deployment.yaml"), "utf8")) as {
+export function manifestEnv(file = "deployment.yaml"): Record<string, string> {
+  const manifest = parse(readFileSync(join(import.meta.dirname, "../../manifests/base", file), "utf8")) as {
     spec: { template: { spec: { containers: { env: { name: string; value?: string }[] }[] } } };
   };
   const variables = manifest.spec.template.spec.containers[0]?.env ?? [];

@@ -1,0 +1,64 @@
+/** Sets up an API server with the objects of settled groups. */
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { PATH } from "../../kube/paths.ts";
+import type { Service } from "../../kube/types.ts";
+import { budgetName, MARK, masterServiceName } from "../../model/names.ts";
+import type { Api } from "../../test/cluster/api.ts";
+import { waitFor } from "../../test/cluster/cluster.ts";
+import type { Layout } from "../../test/cluster/layout.ts";
+import { step } from "../../test/cluster/progress.ts";
+import { etcdFolder, startApi } from "./api-server.ts";
+import { copyGroup } from "./copies.ts";
+import { HandlersProcess } from "./handlers.ts";
+import type { GroupPlan } from "./model-group.ts";
+import { ModelServers } from "./model-servers.ts";
+import { createGroups, createHandlerPods, NAMESPACE } from "./objects.ts";
+import { type RealReplies, realReplies } from "./real-replies.ts";
+
+export interface Bed {
+  readonly layout: Layout;
+  readonly servers: ModelServers;
+}
+
+/**
+ * Starts the API server and the servers of these groups. redis-ha does not run afterwards.
+ * @param store a folder that keeps the objects for later runs with as many groups
+ */
+export async function startBed(cluster: string, names: readonly string[], store: string | undefined): Promise<Bed> {
+  const real = await realReplies();
+  const folder = store === undefined ? undefined : join(store, String(names.length));
+  const stored = folder !== undefined && existsSync(plansFile(folder)) ? folder : undefined;
+  const { layout, api } = await step("start an API server", () => startApi(cluster, stored));
+  const plans =
+    stored === undefined
+      ? await step(`create ${names.length} groups`, () => settledGroups(layout, api, names, real))
+      : (JSON.parse(readFileSync(plansFile(stored), "utf8")) as GroupPlan[]);
+  api.close();
+  const servers = await step("start their servers", () => ModelServers.start(layout, plans, real));
+  if (folder !== undefined && stored === undefined) {
+    cpSync(etcdFolder(layout), folder, { recursive: true });
+    writeFileSync(plansFile(folder), JSON.stringify(plans));
+  }
+  return { layout, servers };
+}
+
+const plansFile = (folder: string): string => `${folder}.json`;
+
+/** redis-ha sets up the first group. The others are copies. */
+async function settledGroups(layout: Layout, api: Api, names: readonly string[], real: RealReplies): Promise<GroupPlan[]> {
+  const [name = ""] = names;
+  const [plan] = await createGroups(api, [name]);
+  if (plan === undefined) throw new Error("the first group was not created");
+  await createHandlerPods(api);
+  const servers = await ModelServers.start(layout, [plan], real);
+  const handlers = await HandlersProcess.start(layout, 0, {});
+  await waitFor({ what: "the objects of the first group", timeoutMs: 60_000 }, async () => {
+    const service = await api.get<Service>(PATH.services(NAMESPACE, masterServiceName(name)));
+    const budget = await api.get<object>(PATH.podDisruptionBudgets(NAMESPACE, budgetName(name)));
+    return budget && service?.metadata?.annotations?.[MARK.passwords];
+  });
+  await handlers.stop();
+  await servers.stop();
+  return [plan, ...(await copyGroup(api, plan, names))];
+}

@@ -1,0 +1,68 @@
+/** The measurements while no group has a fault. */
+import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { bundle } from "../../scripts/bundle.ts";
+import { auditLogFiles } from "../../test/cluster/controlplane.ts";
+import type { Layout } from "../../test/cluster/layout.ts";
+import { run } from "../../test/cluster/process.ts";
+import type { HandlersProcess } from "./handlers.ts";
+import { counted, type Results, spread, timed } from "./results.ts";
+
+/** Measures CPU, memory and requests of the replicas. */
+export async function measureIdle(
+  results: Results,
+  layout: Layout,
+  replicas: Readonly<Record<string, HandlersProcess>>,
+  seconds: number,
+): Promise<void> {
+  const from = Date.now();
+  const measure = async ([role, one]: [string, HandlersProcess]): Promise<void> => {
+    const before = { rounds: await one.rounds(), cpuMs: one.cpuMs };
+    await sleep(seconds * 1000);
+    const [cpuMs, rounds] = [one.cpuMs - before.cpuMs, (await one.rounds()) - before.rounds];
+    results.add(`idle ${role}`, {
+      "% of a core": cpuMs / seconds / 10,
+      MiB: one.memoryMiB("VmRSS"),
+      "rounds a second": rounds / seconds,
+      "ms a round": cpuMs / rounds,
+    });
+  };
+  await Promise.all(Object.entries(replicas).map(measure));
+  results.add("idle: requests of both replicas a second", counted(requestsOf(layout, from, from + seconds * 1000), seconds));
+}
+
+/** Verb and kind of object of each request of redis-ha in this time. Times are in ms since 1970. */
+function requestsOf(layout: Layout, from: number, until: number): string[] {
+  return auditLogFiles(layout)
+    .flatMap((file) => readFileSync(file, "utf8").split("\n").slice(0, -1))
+    .filter((line) => line.includes('"userAgent":"redis-ha/'))
+    .map((line) => JSON.parse(line) as { verb: string; objectRef?: { resource: string }; requestReceivedTimestamp: string })
+    .filter(({ requestReceivedTimestamp: at }) => Date.parse(at) >= from && Date.parse(at) < until)
+    .map(({ verb, objectRef }) => `${verb} ${objectRef?.resource ?? "/version"}`);
+}
+
+const TRIES = 3;
+/** The handlers reuse an answer for a while. */
+const PAUSE_MS = 2000;
+
+/** Measures the page's list of groups, and the commands from their start to their end. */
+export async function measureAnswers(results: Results, layout: Layout, leader: HandlersProcess): Promise<void> {
+  const program = await bundle();
+  const command = (name: string, expected: RegExp) => async (): Promise<void> => {
+    const args = [program, name, "-A", `--kubeconfig=${layout.kubeconfig}`];
+    // doctor finds no webhook here, and says so by its exit code.
+    const { stdout, stderr } = await run(process.execPath, args, { allowFailure: true });
+    if (!expected.test(stdout) || stdout.includes("no status from the handlers"))
+      throw new Error(`${name} failed: ${stderr} ${stdout.slice(0, 1000)}`);
+  };
+  const answers = {
+    "list of the page": () => leader.overview(),
+    "status -A": command("status", /cache-1/),
+    "doctor -A": command("doctor", /[1-9]\d* groups and the installation were checked/),
+  };
+  for (const [what, ask] of Object.entries(answers)) {
+    const tookMs: number[] = [];
+    while (tookMs.push(await timed(ask)) < TRIES) await sleep(PAUSE_MS);
+    results.add(`${what}, ms`, spread(tookMs));
+  }
+}

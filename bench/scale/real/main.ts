@@ -1,0 +1,36 @@
+/** npm run bench:scale:real -- [--groups 20] [--json FILE]: see ../README.md */
+import { parseArgs } from "node:util";
+import { down, up } from "../../../test/cluster/cluster.ts";
+import { step } from "../../../test/cluster/progress.ts";
+import { connectK8s, installFromSources } from "../../../test/e2e/lib/k8s.ts";
+import { Results } from "../results.ts";
+import { measureCreation } from "./creation.ts";
+import { measureHandlers, measurePods } from "./idle.ts";
+import { CLUSTER, IMAGE } from "./workloads.ts";
+
+const { values } = parseArgs({
+  options: {
+    groups: { type: "string", default: "20" },
+    parts: { type: "string", default: "pods,creation,idle" },
+    seconds: { type: "string", default: "30" },
+    patience: { type: "string", default: "600" },
+    json: { type: "string" },
+  },
+});
+
+const results = new Results(Number(values.groups), values.json);
+const parts = new Set(values.parts.split(","));
+process.on("SIGINT", () => void down({ name: CLUSTER }).finally(() => process.exit(130)));
+try {
+  await up({ name: CLUSTER, images: [IMAGE] });
+  const k8s = connectK8s({ cluster: CLUSTER });
+  await step("install redis-ha from this checkout", () => installFromSources(k8s, CLUSTER));
+  if (parts.has("pods")) await step("the CPU of pods", () => measurePods(results, k8s, Number(values.seconds)));
+  if (parts.has("creation"))
+    await step("create the groups", () => measureCreation(results, k8s, Number(values.groups), Number(values.patience)));
+  if (parts.has("idle")) await step("the CPU of the handlers", () => measureHandlers(results, k8s, Number(values.seconds)));
+  k8s.close();
+  console.log(results.summary());
+} finally {
+  await down({ name: CLUSTER });
+}

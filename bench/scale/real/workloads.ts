@@ -1,0 +1,47 @@
+/** The workloads of the measurements with real pods. */
+import { PATH } from "../../../kube/paths.ts";
+import type { Pod } from "../../../kube/types.ts";
+import { ANNOTATION, masterServiceName, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
+import { waitFor } from "../../../test/cluster/cluster.ts";
+import type { K8s } from "../../../test/e2e/lib/k8s.ts";
+
+export const CLUSTER = "scale";
+export const IMAGE = "docker.io/library/redis:8";
+export const PODS = 3;
+
+/** Creates a Deployment like that of the quick start. */
+export async function createGroup({ kube }: K8s, namespace: string, name: string): Promise<void> {
+  const labels = { app: name };
+  const containers = [{ name: "redis", image: IMAGE, ports: [{ containerPort: REDIS_PORT }] }];
+  const template = { metadata: { labels, annotations: { [ANNOTATION.cluster]: name } }, spec: { containers } };
+  const spec = { replicas: PODS, selector: { matchLabels: labels }, template };
+  await kube.create(PATH.deployments(namespace), { metadata: { name }, spec });
+}
+
+/** Creates a group that never gets a master, because an unusable Service has the name of its master Service. */
+export async function createWaitingGroup(k8s: K8s, namespace: string, name: string): Promise<void> {
+  const spec = { type: "ExternalName", externalName: "nowhere.invalid" };
+  await k8s.kube.create(PATH.services(namespace), { metadata: { name: masterServiceName(name) }, spec });
+  await createGroup(k8s, namespace, name);
+}
+
+/** Creates pods without redis-ha: each has a Redis and a sentinel with stock settings, and no probes. */
+export async function createPlainGroup({ kube }: K8s, namespace: string, app: string): Promise<void> {
+  let master: string | undefined;
+  for (let at = 0; at < PODS; at += 1) {
+    const name = `${app}-${at}`;
+    const follow = master === undefined ? [] : ["--replicaof", master, String(REDIS_PORT)];
+    const monitor = `sentinel monitor ${app} ${master ?? "$(IP)"} ${REDIS_PORT} 2`;
+    const sentinel = `echo ${monitor} >/tmp/conf && exec redis-server /tmp/conf --sentinel --port ${SENTINEL_PORT}`;
+    const env = [{ name: "IP", valueFrom: { fieldRef: { fieldPath: "status.podIP" } } }];
+    const containers = [
+      { name: "redis", image: IMAGE, args: ["redis-server", ...follow] },
+      { name: "sentinel", image: IMAGE, env, command: ["sh", "-c", sentinel] },
+    ];
+    await kube.create(PATH.pods(namespace), { metadata: { name, labels: { app } }, spec: { containers } });
+    master ??= await waitFor(
+      { what: "the plain master", timeoutMs: 60_000 },
+      async () => (await kube.get<Pod>(PATH.pods(namespace, name))).status?.podIP,
+    );
+  }
+}
