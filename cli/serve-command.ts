@@ -22,6 +22,7 @@ export function serveCommand(): Command {
         .default(SYSTEM_NAMESPACE),
     )
     .addOption(new Option("--watch-namespace <name>", "manage only the groups of this namespace").env("REDIS_HA_WATCH_NAMESPACE"))
+    .option("--watch-secrets", "request a Secret again only after a change (needs the rights to list and watch Secrets)")
     // No environment variables for ports: Kubernetes itself sets REDIS_HA_WEBHOOK_PORT to an address, for the Service
     // redis-ha-webhook.
     .addOption(

@@ -86,11 +86,11 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
     parts.certified = await serveWebhook({ flags, kube, reporter, log, metrics });
   };
   const startGroups = async (): Promise<void> => {
-    const { namespace, watchNamespace } = flags;
+    const { namespace, watchNamespace, watchSecrets = false } = flags;
     const scope = watchNamespace === undefined ? {} : { watchNamespace };
     const succeeds = isEarlierProcessOf(process.env.POD_NAME);
     const { forbidden } = injectConfig(VERSION, flags);
-    const options = { kube, reporter, log, metrics, namespace, identity, succeeds, forbidden, ...scope };
+    const options = { kube, reporter, log, metrics, namespace, identity, succeeds, forbidden, watchSecrets, ...scope };
     parts.handlers = await startHandlers({ ...options, kube: withSecretRights(options.kube, options.namespace) });
   };
   // In parallel: the handlers must not wait for the webhook's first certificate.

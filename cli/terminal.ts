@@ -82,14 +82,26 @@ export const visibleLine = (text: string): string => visible(text.replaceAll(/[\
  * A text from the cluster or a file, without characters that can hide text, move the cursor or change colours. Runs of
  * spaces are shortened, because they could fill the rest of a line.
  */
-export const harmless = (text: string): string => text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "?").replaceAll(/ {3,}/g, "  ");
+export const harmless = (text: string): string =>
+  MAY_HARM.test(text) ? text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "?").replaceAll(/ {3,}/g, "  ") : text;
+
+/** A quick test: the objects of 1,000 groups have millions of texts. */
+const MAY_HARM = /[^ -~]| {3}/;
 
 /** The same value with harmless texts, also in keys. */
-export function harmlessValue<T>(value: T): T {
+export const harmlessValue = <T>(value: T): T => (mayHarm(value) ? harmlessCopy(value) : value);
+
+function mayHarm(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return typeof value === "string" && MAY_HARM.test(value);
+  if (Array.isArray(value)) return value.some(mayHarm);
+  return Object.keys(value).some((key) => MAY_HARM.test(key) || mayHarm(Reflect.get(value, key)));
+}
+
+function harmlessCopy<T>(value: T): T {
   if (typeof value === "string") return harmless(value) as T;
-  if (Array.isArray(value)) return value.map(harmlessValue) as T;
+  if (Array.isArray(value)) return value.map(harmlessCopy) as T;
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [harmless(key), harmlessValue(one)])) as T;
+  return Object.fromEntries(Object.entries(value).map(([key, one]) => [harmless(key), harmlessCopy(one)])) as T;
 }
 
 /** Prints a text, or a list of lines. In a list, a text from the cluster cannot begin a new line. */

@@ -2,7 +2,6 @@
  * The serial loop of one group: observe, decide, act. It runs after each event, and regularly without one (law 2).
  * All I/O of the group starts here. The decisions are in policies/.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import { steadyNow } from "../model/clock.ts";
 import type { GroupFacts, MemberFact, PodFact, ServiceFact } from "../model/facts.ts";
 import { freshMemory, type Memory } from "../model/memory.ts";
@@ -11,12 +10,11 @@ import type { Plan } from "../model/plan.ts";
 import type { GroupSettings } from "../model/settings.ts";
 import { mergeTimelines, type Timeline } from "../model/timeline.ts";
 import { FAILOVER, ROUTINE, ROUTING } from "../model/timing.ts";
-import { logFault } from "../report/log.ts";
 import { CarryOut } from "./group/carry-out.ts";
 import { GroupNotifier } from "./group/notifier.ts";
 import { GroupObjects } from "./group/objects.ts";
 import { Outsiders } from "./group/outsiders.ts";
-import { Pace } from "./group/pace.ts";
+import { Rounds } from "./group/rounds.ts";
 import { Schedule } from "./group/schedule.ts";
 import type { GroupOptions, GroupView } from "./group/source.ts";
 import { GroupLinks } from "./observe/group-links.ts";
@@ -38,24 +36,11 @@ export class Group {
   readonly #objects: GroupObjects;
   readonly #outsiders: Outsiders;
   readonly #carryOut: CarryOut;
-  readonly #pace = new Pace(steadyNow());
-  readonly #schedule: Schedule;
-  /** when the last event came or the last action ran; undefined: the first round waits for its turn */
-  #activeAt: number | undefined;
+  readonly #rounds: Rounds;
   #timelines: readonly Timeline[] = [];
   #memory: Memory;
   #facts: GroupFacts | undefined;
   #plan: Plan | undefined;
-  #wanted = true;
-  /** a routine round waits for its turn */
-  #isQueued = false;
-  /** when the last such wait ended */
-  #waitedUntil = 0;
-  /** an event has come while the group was calm: its master may have failed */
-  #isDisturbed = false;
-  #running = false;
-  #stopped = false;
-  #timer: NodeJS.Timeout | undefined;
 
   constructor(options: GroupOptions) {
     this.#options = options;
@@ -80,39 +65,29 @@ export class Group {
       notifier: this.#notifier,
       recordTimeline: (timeline) => this.#record(timeline),
     });
-    this.#schedule = options.schedule ?? new Schedule();
-    this.#schedule.add("unsettled", this.#start);
+    this.#rounds = new Rounds({
+      schedule: options.schedule ?? new Schedule(),
+      namespace: options.group.namespace,
+      round: () => this.#round(),
+      state: () => this.#plan?.state,
+      pauseMs: () => this.#pauseMs(),
+      onError: (err) => {
+        options.metrics.unhandledErrors.inc();
+        options.log.error({ err, ...options.group }, "a round of the group's loop failed: this is a bug of redis-ha");
+      },
+    });
+    this.#rounds.begin();
   }
 
   /** Starts a round soon, because something may have changed. Cheap: many calls lead to one round. */
   wake(): void {
-    if (this.#activeAt === undefined) return;
-    this.#isDisturbed ||= this.#isCalm;
-    this.#activeAt = steadyNow();
-    this.#start();
+    this.#rounds.wake();
   }
 
   /** Like `wake`, for an event that concerns all groups: calm groups take turns. */
   wakeInTurn(): void {
-    if (this.#isCalm) this.#schedule.add("unsettled", this.#start);
-    else this.wake();
+    this.#rounds.wakeInTurn();
   }
-
-  get #isCalm(): boolean {
-    return this.#plan?.state === "ok" && steadyNow() - (this.#activeAt ?? 0) >= ROUTINE.calmAfterMs;
-  }
-
-  readonly #start = (): void => {
-    if (this.#isQueued) this.#waitedUntil = steadyNow();
-    this.#isQueued = false;
-    this.#schedule.remove(this.#start);
-    this.#activeAt ??= steadyNow();
-    this.#wanted = true;
-    if (!this.#running && !this.#stopped) {
-      this.#running = true;
-      this.#run().catch(logFault(this.#options.log, "the group's loop ended", { ...this.#options.group }));
-    }
-  };
 
   view(): GroupView {
     const { group, source } = this.#options;
@@ -122,52 +97,15 @@ export class Group {
       plan: this.#plan,
       facts: this.#facts,
       halted: this.#objects.halted,
-      waitedUntil: this.#isQueued ? steadyNow() : this.#waitedUntil,
+      waitedUntil: this.#rounds.waitedUntil,
       timelines: mergeTimelines(this.#timelines, source.timelines()),
       ...(certificate === undefined ? {} : { certificateUntil: certificate.until }),
     };
   }
 
   stop(): void {
-    this.#stopped = true;
-    clearTimeout(this.#timer);
-    this.#schedule.remove(this.#start);
+    this.#rounds.stop();
     this.#links.close();
-  }
-
-  async #run(): Promise<void> {
-    clearTimeout(this.#timer);
-    while (this.#wanted && !this.#stopped) {
-      const wait = this.#pace.next(steadyNow());
-      if (wait > 0) await sleep(wait);
-      const batch = this.#schedule.batches.enter(this.#isDisturbed || this.#plan?.state === "masterless");
-      if (batch !== undefined) await batch;
-      if (this.#stopped) break;
-      this.#isDisturbed = false;
-      this.#wanted = false;
-      try {
-        await this.#round();
-      } catch (error) {
-        this.#options.metrics.unhandledErrors.inc();
-        this.#options.log.error(
-          { err: error, ...this.#options.group },
-          "a round of the group's loop failed: this is a bug of redis-ha",
-        );
-      }
-    }
-    this.#running = false;
-    if (!this.#stopped) this.#planNextRound();
-  }
-
-  /** A round that is due at a fixed time, or of a group without its master, does not wait for other groups. */
-  #planNextRound(): void {
-    const pauseMs = this.#pauseMs();
-    const isUrgent = pauseMs < ROUTINE.roundMs || this.#plan?.state === "masterless";
-    const inTurn = (): void => {
-      this.#schedule.add(this.#isCalm ? "calm" : "unsettled", this.#start);
-      this.#isQueued = !this.#running;
-    };
-    this.#timer = setTimeout(isUrgent ? this.#start : inTurn, pauseMs);
   }
 
   /** How long to wait for the next round if no event comes. */
@@ -189,21 +127,21 @@ export class Group {
     const { source, metrics } = this.#options;
     const pods = source.pods();
     const settings = source.settings();
-    if (!(await this.#prepared(pods, settings)) || this.#stopped) return;
+    if (!(await this.#prepared(pods, settings)) || this.#rounds.isStopped) return;
     const { passwords, users } = this.#objects;
     await passwords.carryOut(this.#facts?.members ?? [], this.#links, this.#plan);
     // A group that was stopped meanwhile must not open connections, or act on what it has read.
-    if (this.#stopped) return;
+    if (this.#rounds.isStopped) return;
     this.#links.sync(pods, passwords.inUse, passwords.others, this.#objects.systemLogins);
     users.carryOut(pods, this.#links, this.#facts, this.#plan);
     const observed = performance.now();
     // Read the Service before the members. If the Service changes after that, the patch fails with a conflict. In the
     // other order, a patch with old facts could undo a newer route.
     const masterService = source.masterService(source.masterServiceName());
-    const members = await this.#links.read(pods);
-    if (this.#stopped) return;
+    const members = await this.#links.read(pods, source.leading());
+    if (this.#rounds.isStopped) return;
     const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts);
-    if (outsiders === undefined || this.#stopped) return;
+    if (outsiders === undefined || this.#rounds.isStopped) return;
     const facts = this.#gather(members, settings, outsiders, masterService);
     const decided = performance.now();
     const decision = decide(facts, this.#memory);
@@ -217,8 +155,8 @@ export class Group {
     const acting = performance.now();
     const { again, memory } = await this.#carryOut.run(plan.actions, facts, plan.memory);
     this.#memory = { ...this.#memory, ...memory };
-    if (plan.actions.length > 0) this.#activeAt = steadyNow();
-    if (again) this.#wanted = true;
+    if (plan.actions.length > 0) this.#rounds.noteActivity();
+    if (again) this.#rounds.wake();
     metrics.loopSeconds.observe({ phase: "observe" }, (decided - observed) / 1000);
     metrics.loopSeconds.observe({ phase: "decide" }, (acting - decided) / 1000);
     metrics.loopSeconds.observe({ phase: "act" }, (performance.now() - acting) / 1000);

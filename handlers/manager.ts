@@ -27,6 +27,7 @@ import type { EndpointsView } from "./watch/endpoints-view.ts";
 import { indexes } from "./watch/indexes.ts";
 import { groupOf } from "./watch/pod-spec.ts";
 import { watchProxies } from "./watch/proxy-watch.ts";
+import { withSecretCache } from "./watch/secret-cache.ts";
 import { watchUninjected } from "./watch/uninjected.ts";
 import { usedOfBudget, usedOfPod, usedOfPolicy, usedOfService, usedOfSlice } from "./watch/used-fields.ts";
 import { WorkloadRefs } from "./watch/workloads.ts";
@@ -48,6 +49,8 @@ export interface HandlersOptions {
    * watch only this namespace, with the rights that a Role can grant: nodes are not watched; default: all namespaces
    */
   readonly watchNamespace?: string;
+  /** watch the metadata of Secrets, so that unchanged ones are not requested again; needs more rights */
+  readonly watchSecrets?: boolean;
   /** annotations that users may not set, also not on running pods */
   readonly forbidden?: ReadonlySet<string>;
   readonly onReady?: () => void;
@@ -172,9 +175,18 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     inNamespace === undefined
       ? watchObjects<Node>({ kube, log, path: PATH.nodes(), onEvent: onCordon(wakeOnNode), onRestart: restarted("Node") })
       : undefined;
+  const ofSecrets = { kube, log, memory: others, path: PATH.secrets(inNamespace), identityOnly: true, onRestart: restarted("Secret") };
+  const secrets = options.watchSecrets === true ? watchObjects(ofSecrets) : undefined;
+  const forGroups = {
+    kube: secrets === undefined ? kube : withSecretCache(kube, secrets, term),
+    schedule,
+    reporter,
+    metrics,
+    log,
+  };
   const workloads = new WorkloadRefs(kube);
   const readPod = podReader(options.forbidden);
-  const watched = { pods, services, slices, proxies, budgets, policies, nodes };
+  const watched = { pods, services, slices, proxies, budgets, policies, nodes, secrets };
   const watches = { kube, log, leading, term, ...watched, others, indexes: indexes(watched), workloads, readPod };
 
   function wakeOnNode(name: string): void {
@@ -193,17 +205,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     const source = groupSource(watches, group);
     const shared = { cpu: limits.cpuOf(namespace), replies: limits.repliesOf(namespace) };
     entries.set(key, {
-      group: new Group({
-        kube,
-        group,
-        source,
-        schedule,
-        reporter,
-        metrics,
-        log,
-        ...shared,
-        handlersNamespace: options.namespace,
-      }),
+      group: new Group({ ...forGroups, group, source, ...shared, handlersNamespace: options.namespace }),
       endpoints: source.endpoints,
     });
   }
@@ -278,7 +280,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     stop: async () => {
       clearInterval(housekeeping);
       for (const { group } of entries.values()) group.stop();
-      for (const watch of [pods, services, slices, proxies, budgets, policies, nodes]) watch?.stop();
+      for (const watch of Object.values(watched)) watch?.stop();
       await Promise.all([uninjected.stop(), abandoned.stop()]);
       await electing.stop();
     },

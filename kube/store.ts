@@ -4,7 +4,12 @@ import { type KubeList, type KubeObject, keyOf } from "./types.ts";
 
 export type Change = "ADDED" | "MODIFIED" | "DELETED";
 
+/** Finds the objects with a key, in the order in which they got the key. */
+export type Index<T> = (key: string) => readonly T[];
+
 export interface Store<T> {
+  /** Adds an index. Each change updates only the entries of its object, before `onChange` is called. */
+  indexBy(indexKey: (object: T) => string): Index<T>;
   readonly items: ReadonlyMap<string, T>;
   /** Applies one event of a watch. An added or modified object never replaces a newer version. */
   apply(type: Change, object: T): void;
@@ -31,20 +36,40 @@ export function createStore<T extends KubeObject>(onChange: (type: Change, objec
    */
   let deleted: Map<string, bigint> | undefined;
 
+  const indexes: ((key: string, before: T | undefined, after: T | undefined) => void)[] = [];
+
+  function indexBy(indexKey: (object: T) => string): Index<T> {
+    const found = new Map<string, Map<string, T>>();
+    const update = (key: string, before: T | undefined, after: T | undefined): void => {
+      const [from, to] = [before && indexKey(before), after && indexKey(after)];
+      if (from !== undefined && from !== to) {
+        found.get(from)?.delete(key);
+        if (found.get(from)?.size === 0) found.delete(from);
+      }
+      if (to !== undefined && after !== undefined) found.set(to, (found.get(to) ?? new Map<string, T>()).set(key, after));
+    };
+    for (const [key, object] of items) update(key, undefined, object);
+    indexes.push(update);
+    return (wanted) => [...(found.get(wanted)?.values() ?? [])];
+  }
+
   function put(key: string, object: T): void {
     const before = items.get(key);
     if (before && before.metadata?.resourceVersion === object.metadata?.resourceVersion) return;
     items.set(key, object);
+    for (const update of indexes) update(key, before, object);
     onChange(before ? "MODIFIED" : "ADDED", object);
   }
 
   function drop(key: string, last: T): void {
     deleted?.set(key, versionOf(last));
+    for (const update of indexes) update(key, items.get(key), undefined);
     if (items.delete(key)) onChange("DELETED", last);
   }
 
   return {
     items,
+    indexBy,
     apply: (type, object) => {
       const key = keyOf(object);
       const known = items.get(key);

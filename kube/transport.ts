@@ -85,7 +85,8 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   function agentsFor(url: URL): { requests: HttpAgent; streams: HttpAgent } {
     if (agents) return agents;
     // lifo: use the most recent connection first. While a request hangs on it, the next request uses another one.
-    const options = { keepAlive: true, maxSockets: 256, maxFreeSockets: 8, scheduling: "lifo", timeout: IDLE_MS } as const;
+    // All free connections stay open until IDLE_MS: during many failovers each new one would cost a TLS handshake.
+    const options = { keepAlive: true, maxSockets: 256, maxFreeSockets: 256, scheduling: "lifo", timeout: IDLE_MS } as const;
     const streams = { keepAlive: false, maxSockets: Number.POSITIVE_INFINITY };
     agents =
       url.protocol === "https:"

@@ -11,7 +11,7 @@ import { type Kube, type Query, queryString } from "./client.ts";
 import { isGone, KubeError } from "./error.ts";
 import type { MemoryBudget } from "./memory-budget.ts";
 import { pagesOf } from "./pages.ts";
-import { type Change, createStore, versionOf } from "./store.ts";
+import { type Change, createStore, type Store, versionOf } from "./store.ts";
 import { trim } from "./trim.ts";
 import { type KubeList, type KubeObject, keyOf } from "./types.ts";
 
@@ -51,7 +51,7 @@ export interface WatchOptions<T extends KubeObject> {
   relistMs?: number;
 }
 
-export interface ObjectWatch<T> {
+export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
   stop(): void;
   /** By "namespace/name" (keyOf). This is the live map, not a copy. */
   items(): ReadonlyMap<string, T>;
@@ -218,6 +218,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       synced.resolve();
     },
     items: () => store.items,
+    indexBy: store.indexBy,
     learn: (object) => {
       const known = store.items.get(keyOf(object));
       if (known !== undefined && known.metadata?.uid === object.metadata?.uid) store.learn(keep(object) ?? known);

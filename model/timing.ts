@@ -22,6 +22,8 @@ export const ROUTINE = {
   calmAfterMs: 15_000,
   /** The time between two such rounds of one process: for all calm groups together, and for all other groups. */
   everyMs: { calm: 25, unsettled: 20 },
+  /** So many groups connect at a time. The turn of a group ends when the group is `ok`, or after `turnMs`. */
+  first: { atOnce: 8, turnMs: 250 },
   /** How often a group reads its Secrets. With many groups the period grows, to limit the requests to the API server. */
   secretMs: { least: 30_000, forEachGroup: 1000, most: 270_000 },
 } as const;

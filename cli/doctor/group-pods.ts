@@ -4,6 +4,7 @@
  */
 import { podFact } from "../../handlers/watch/pod-fact.ts";
 import type { Pod } from "../../kube/types.ts";
+import { readOnce } from "../../model/derived.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { LABEL } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
@@ -18,7 +19,10 @@ export interface GroupPods {
   readonly sentinels: readonly Pod[];
 }
 
-export function groupsOf({ pods }: Pick<Facts, "pods">): GroupPods[] {
+/** The groups of these pods. Several checks need them, so the pods are read once. */
+export const groupsOf = ({ pods }: Pick<Facts, "pods">): readonly GroupPods[] => readGroups(pods);
+
+const readGroups = readOnce((pods: Facts["pods"]): GroupPods[] => {
   const found = new Map<string, { pod: Pod; fact: PodFact }[]>();
   for (const pod of pods) {
     const fact = podFact(pod, () => false);
@@ -34,7 +38,7 @@ export function groupsOf({ pods }: Pick<Facts, "pods">): GroupPods[] {
     redis: all.filter(({ fact }) => fact.hasRedis),
     sentinels: all.flatMap(({ pod, fact }) => (fact.hasSentinel ? [pod] : [])),
   }));
-}
+});
 
 /**
  * The workload as kubectl takes it, such as `deployment cache`. The Deployment's name comes from its ReplicaSet's name;

@@ -3,7 +3,7 @@
 import { settingsPod } from "../../handlers/watch/valid-settings.ts";
 import { selects } from "../../kube/selector.ts";
 import type { Pod } from "../../kube/types.ts";
-import { ANNOTATION, budgetName } from "../../model/names.ts";
+import { ANNOTATION, budgetName, LABEL } from "../../model/names.ts";
 import { minReplicasFor } from "../../model/settings.ts";
 import { shell } from "../../model/shell.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
@@ -160,8 +160,10 @@ function settings({ name, redis }: GroupPods): Finding[] {
 
 function disruption({ name, namespace, cluster, redis }: GroupPods, { budgets }: Facts): Finding[] {
   if (budgets === undefined) return [];
+  // Most budgets name another group.
+  const near = budgets.filter(({ selector }) => (selector?.matchLabels?.[LABEL.cluster] ?? cluster) === cluster);
   const over = (pod: Pod): string[] =>
-    budgets
+    near
       .filter(
         (one) => one.namespace === namespace && one.selector !== undefined && selects(one.selector, pod.metadata?.labels ?? {}),
       )

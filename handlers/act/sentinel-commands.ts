@@ -201,12 +201,16 @@ export async function restartSentinel(context: ActContext, action: RestartSentin
   }
 }
 
+/** The versions of pods that got a slot. A busy watch can show such a version for longer than `SENTINELS.slotSeenMs`. */
+const gotSlot = new WeakSet<GiveSlotAction["pod"]>();
+
 /**
  * Writes the slot to the pod, where the sentinel's boot script waits for it (downward API). Conditional: a slot that
  * another handler gave meanwhile stays.
  */
 export async function giveSlot(context: ActContext, action: GiveSlotAction): Promise<ActResult> {
   const { namespace } = context.group;
+  if (gotSlot.has(action.pod)) return DONE;
   try {
     const path = `/metadata/annotations/${pointer(MARK.sentinelSlot)}`;
     const { uid, slot } = action.pod;
@@ -215,6 +219,7 @@ export async function giveSlot(context: ActContext, action: GiveSlotAction): Pro
       { op: "test", path, value: slot === undefined ? null : String(slot) },
       { op: "add", path, value: String(action.slot) },
     ]);
+    gotSlot.add(action.pod);
     context.log.info({ reason: REASON.SentinelSlotGiven, pod: action.pod.name, slot: action.slot }, "sentinel slot given");
     return DONE;
   } catch (error) {

@@ -5,6 +5,7 @@
 import { steadyNow } from "../../model/clock.ts";
 import { ROUTINE } from "../../model/timing.ts";
 import { Batches } from "./batches.ts";
+import { FirstRounds } from "./first-rounds.ts";
 import { Pace } from "./pace.ts";
 
 type Start = () => void;
@@ -42,6 +43,7 @@ class Queue {
 export class Schedule {
   /** for all rounds, also those after an event */
   readonly batches = new Batches();
+  readonly first = new FirstRounds();
   readonly #queues = { calm: new Queue(ROUTINE.everyMs.calm), unsettled: new Queue(ROUTINE.everyMs.unsettled) };
 
   /** Calls `start` when its turn has come. With few groups that is at once. */

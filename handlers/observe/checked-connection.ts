@@ -30,27 +30,35 @@ const ERROR = "-".charCodeAt(0);
  */
 const COST = { reply: 5, element: 1, byte: 0.02, atOnce: 100_000, perSecond: 20_000 } as const;
 
-/**
- * For the option `Connector` of ioredis. @param client returns the client of this connector; called when data arrives
- */
-export function checkedConnector(target: Target, client: () => Redis): new () => AbstractConnector {
-  return class extends AbstractConnector {
-    constructor() {
-      super(target.disconnectMs);
-    }
+interface Checked {
+  readonly target: Target;
+  /** returns the client of this connector; called when data arrives */
+  readonly client: () => Redis;
+}
 
-    /** Resolves with the socket at once. ioredis expects the rest from the socket's events. */
-    connect(): Promise<Socket> {
-      const socket = open(target, client);
-      this.stream = socket;
-      // Without a route or a free file descriptor the connection fails before ioredis listens for errors. ioredis then
-      // finds the error in `firstError`.
-      socket.once("error", (error) => {
-        this.firstError = error;
-      });
-      return Promise.resolve(socket);
-    }
-  };
+/** The options of ioredis for a checked connection. ioredis passes all its options to the connector. */
+export const checkedConnector = (checked: Checked) => ({ Connector: CheckedConnector, checked });
+
+class CheckedConnector extends AbstractConnector {
+  readonly #checked: Checked;
+
+  constructor(options: unknown) {
+    const { checked } = options as { checked: Checked };
+    super(checked.target.disconnectMs);
+    this.#checked = checked;
+  }
+
+  /** Resolves with the socket at once. ioredis expects the rest from the socket's events. */
+  connect(): Promise<Socket> {
+    const socket = open(this.#checked.target, this.#checked.client);
+    this.stream = socket;
+    // Without a route or a free file descriptor the connection fails before ioredis listens for errors. ioredis then
+    // finds the error in `firstError`.
+    socket.once("error", (error) => {
+      this.firstError = error;
+    });
+    return Promise.resolve(socket);
+  }
 }
 
 /**

@@ -57,7 +57,7 @@ export function newClient(endpoint: Endpoint, connectTimeoutMs: number, credenti
   const client: Redis = new Redis({
     host,
     port,
-    Connector: checkedConnector(target, () => client),
+    ...checkedConnector({ target, client: () => client }),
     ...(typeof credential === "string" ? { password: credential } : credential),
     ...(tls === undefined ? {} : { tls }),
     connectionName: name,

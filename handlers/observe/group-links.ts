@@ -2,36 +2,16 @@
 
 import type { ConnectionOptions } from "node:tls";
 import { steadyNow } from "../../model/clock.ts";
-import type {
-  Address,
-  MemberFact,
-  OutsiderFact,
-  PodFact,
-  RedisFact,
-  RedisUp,
-  SentinelDown,
-  SentinelFact,
-} from "../../model/facts.ts";
+import type { Address, MemberFact, OutsiderFact, PodFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
-import { BOOT_REPORT_PARAMETER, SENTINEL_PORT, TLS_REPLICATION } from "../../model/names.ts";
-import { LinkError } from "./calls.ts";
+import { SENTINEL_PORT } from "../../model/names.ts";
 import type { Credential, UserCredential } from "./client.ts";
 import { parseCharged } from "./cpu-budget.ts";
 import { Link, type LinkOptions } from "./link.ts";
-import { flatFields, redisFact, SAVING, sentinelFact } from "./replies.ts";
+import { downFact, type Member, readRedis, readSentinel } from "./read-member.ts";
+import { flatFields, redisFact } from "./replies.ts";
 import { listen, type SentinelEvent } from "./sentinel-events.ts";
-import { ALL_SETTINGS, SettingsReader } from "./settings-reader.ts";
-
-interface Member {
-  pod: PodFact;
-  readonly ip: string;
-  readonly redis: Link | undefined;
-  readonly sentinel: Link | undefined;
-  readonly events: Link | undefined;
-  readonly settings: SettingsReader;
-  lastRedis: RedisUp | undefined;
-  orphanSince: number | undefined;
-}
+import { SettingsReader } from "./settings-reader.ts";
 
 /** A plain pod of the same workload, as the API server describes it. */
 export type OutsiderPod = Omit<OutsiderFact, "redis" | "open">;
@@ -45,7 +25,6 @@ interface Outsider {
 
 /** How long a Redis is still watched after its pod object is gone: after a forced deletion it runs for a while. */
 const ORPHAN_MS = 60_000;
-const CONFIG_NAMES = [BOOT_REPORT_PARAMETER, "min-replicas-to-write", "min-replicas-max-lag", ...SAVING];
 
 interface Options extends Pick<LinkOptions, "cpu" | "replies"> {
   /** the name of the group in Sentinel, if its pods have no other name */
@@ -110,16 +89,19 @@ export class GroupLinks {
   /**
    * Reads all members in parallel. Never rejects. A server that stops answering delays one round, by one time limit at
    * most. Later rounds do not wait for it.
+   * @param copiesSettings whether this process copies the master's settings to the replicas
    */
-  async read(pods: readonly PodFact[]): Promise<MemberFact[]> {
+  async read(pods: readonly PodFact[], copiesSettings = true): Promise<MemberFact[]> {
+    // The settings are the longest reply, and a failover does not need them.
+    const withSettings = copiesSettings && this.reachesMaster;
     const withoutLinks = pods
       .filter((pod) => !this.#members.has(pod.uid))
       .map((pod) => ({ pod, redis: undefined, sentinel: undefined }));
     const linked = await Promise.all(
       [...this.#members.values()].map(async (member) => ({
         pod: member.orphanSince === undefined ? member.pod : { ...member.pod, orphan: true, terminating: true },
-        redis: await this.#readRedis(member),
-        sentinel: await this.#readSentinel(member),
+        redis: await readRedis(member, withSettings),
+        sentinel: await readSentinel(member, this.#masterName),
       })),
     );
     return [...linked, ...withoutLinks];
@@ -182,6 +164,11 @@ export class GroupLinks {
     this.#members.get(uid)?.settings.ignore(name);
   }
 
+  /** Whether a server that was a master at its last reading is still connected. */
+  get reachesMaster(): boolean {
+    return [...this.#members.values()].some(({ redis, lastRedis }) => redis?.state === "up" && lastRedis?.role === "master");
+  }
+
   get masterName(): string {
     return this.#masterName;
   }
@@ -238,61 +225,4 @@ export class GroupLinks {
     member.events?.close();
     this.#members.delete(uid);
   }
-
-  async #readRedis(member: Member): Promise<RedisFact | undefined> {
-    const link = member.redis;
-    if (link === undefined) return undefined;
-    if (link.state === "up") {
-      const names = member.pod.settings.tlsSecret === undefined ? CONFIG_NAMES : [...CONFIG_NAMES, TLS_REPLICATION];
-      const isDue = member.settings.isDue(member.lastRedis);
-      const [info, config, all] = await link.all([["INFO"], ["CONFIG", "GET", ...names], ...(isDue ? [ALL_SETTINGS] : [])]);
-      // Use a complete answer only: CONFIG GET returns the boot report, which identifies the process.
-      const incomplete = info instanceof Error || config instanceof LinkError;
-      const fact = incomplete ? undefined : parseCharged(link.options.cpu, () => redisFact(info, config));
-      if (fact !== undefined) {
-        if (isDue) member.settings.take(all, fact.runId);
-        member.lastRedis = { ...fact, settings: member.settings.of(fact.runId) };
-        return member.lastRedis;
-      }
-      if (info instanceof Error && /^(NOAUTH|NOPERM|WRONGPASS)/.test(info.message))
-        return { state: "denied", forMs: link.forMs, last: member.lastRedis };
-    }
-    return { ...downFact(link), last: member.lastRedis };
-  }
-
-  async #readSentinel(member: Member): Promise<SentinelFact | undefined> {
-    const link = member.sentinel;
-    if (link === undefined) return undefined;
-    if (member.events?.state === "invalid") return downFact(member.events);
-    if (link.state === "up") {
-      const name = this.#masterName;
-      const [debug, ...replies] = await link.all([
-        ["SENTINEL", "DEBUG"],
-        ["SENTINEL", "MYID"],
-        ["INFO", "sentinel"],
-        ["SENTINEL", "MASTER", name],
-        ["SENTINEL", "SENTINELS", name],
-        ["SENTINEL", "REPLICAS", name],
-        ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", name],
-      ]);
-      const [myId, info, master, sentinels, replicas, current] = replies;
-      // Only the sentinel's own error proves that it does not watch the group. A late answer proves nothing, and an
-      // incomplete one would look like a sentinel without peers.
-      const idle = master instanceof Error && /No such master/i.test(master.message);
-      const read = (idle ? [myId, info] : replies).every((reply) => !(reply instanceof Error));
-      const parse = (): SentinelFact => sentinelFact(myId, info, master, sentinels, replicas, debug, current, name);
-      if (read) return parseCharged(link.options.cpu, parse);
-    }
-    return downFact(link);
-  }
-}
-
-/** Why a server gave no usable answer. */
-function downFact(link: Link): SentinelDown {
-  const { state, forMs, invalidReply } = link;
-  return {
-    state: state === "up" || state === "connecting" ? "unknown" : state,
-    forMs,
-    ...(invalidReply === undefined ? {} : { invalidReply }),
-  };
 }

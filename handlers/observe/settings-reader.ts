@@ -9,19 +9,37 @@ export const ALL_SETTINGS: readonly string[] = ["CONFIG", "GET", "*"];
 /** How often to read the settings. Those of a master are copied to its replicas. Those of a replica rarely change. */
 const PERIOD_MS = { master: 1000, replica: 10_000 } as const;
 
+/** With many groups rounds are rare. Then the settings of a replica are read only in one of so many rounds. */
+const REPLICA_ROUNDS = 10;
+
 /** No real server reaches these limits. A hostile server may send anything. */
 const MOST = { settings: 1000, text: 1000, refused: 100 } as const;
+
+/** Most servers have the same settings as the server before. Then both share one object of about 15 KiB. */
+let latest: { readonly text: string; readonly settings: RedisUp["settings"] } | undefined;
+
+function settingsOf(entries: readonly [string, string][]): RedisUp["settings"] {
+  const text = JSON.stringify(entries);
+  if (latest?.text !== text) latest = { text, settings: Object.fromEntries(entries) };
+  return latest.settings;
+}
 
 export class SettingsReader {
   #settings: RedisUp["settings"];
   #readAt = Number.NEGATIVE_INFINITY;
+  #roundsLeft = 0;
   #runId = "";
   readonly #ignored = new Set<string>();
 
-  /** Whether it is time to read. Without the checksum in its boot report, a server's settings cannot be compared. */
+  /**
+   * Whether it is time to read. Call it once in each round.
+   * Without the checksum in its boot report, a server's settings cannot be compared.
+   */
   isDue(last: RedisUp | undefined): boolean {
     if (last?.report?.configuration === undefined || this.#ignored.size > MOST.refused) return false;
-    return last.runId !== this.#runId || steadyNow() - this.#readAt >= PERIOD_MS[last.role];
+    this.#roundsLeft -= 1;
+    const isOld = steadyNow() - this.#readAt >= PERIOD_MS[last.role] && (last.role === "master" || this.#roundsLeft <= 0);
+    return isOld || last.runId !== this.#runId;
   }
 
   /** Takes the reply to ALL_SETTINGS from the process with this run ID. */
@@ -30,7 +48,8 @@ export class SettingsReader {
     const shared = [...flatFields(reply)].filter(
       ([name, value]) => isShared(name) && value.length < MOST.text && !this.#ignored.has(name),
     );
-    this.#settings = Object.fromEntries(shared.slice(0, MOST.settings));
+    this.#settings = settingsOf(shared.slice(0, MOST.settings));
+    this.#roundsLeft = REPLICA_ROUNDS;
     this.#runId = runId;
     this.#readAt = steadyNow();
   }
@@ -41,6 +60,7 @@ export class SettingsReader {
   }
 
   readAgain(): void {
+    this.#roundsLeft = 0;
     this.#readAt = Number.NEGATIVE_INFINITY;
   }
 

@@ -5,25 +5,11 @@
 import type { Selector } from "../../kube/selector.ts";
 import type { EndpointSlice, KubeObject, NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kube/types.ts";
 import type { ObjectWatch } from "../../kube/watch.ts";
-import { readAgain, readOnce } from "../../model/derived.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { LABEL } from "../../model/names.ts";
 import { groupOf } from "./pod-spec.ts";
 
-type Watched<T> = Pick<ObjectWatch<T>, "items" | "changes">;
-
-/** Returns a function that finds the objects with a key. The key of each version of an object is read once. */
-export function indexBy<T extends KubeObject>(
-  watch: Watched<T>,
-  keyOf: (object: T) => string | undefined,
-): (key: string) => readonly T[] {
-  const keptKey = readOnce(keyOf);
-  const index = readAgain(
-    () => watch.changes,
-    () => Map.groupBy(watch.items().values(), keptKey),
-  );
-  return (key) => index().get(key) ?? [];
-}
+type Watched<T> = Pick<ObjectWatch<T>, "indexBy">;
 
 /**
  * Returns a function that finds the objects that may select pods of a group: those whose selector names this group or
@@ -33,7 +19,7 @@ function indexBySelector<T extends KubeObject>(
   watch: Watched<T>,
   selectorOf: (object: T) => Selector | undefined,
 ): (group: GroupId) => readonly T[] {
-  const index = indexBy(watch, (one) => `${namespaceOf(one)}/${selectorOf(one)?.matchLabels?.[LABEL.cluster] ?? ""}`);
+  const index = watch.indexBy((one) => `${namespaceOf(one)}/${selectorOf(one)?.matchLabels?.[LABEL.cluster] ?? ""}`);
   return ({ namespace, cluster }) => [...index(`${namespace}/`), ...index(`${namespace}/${cluster}`)];
 }
 
@@ -59,12 +45,11 @@ export function indexes(watches: {
   readonly policies: Watched<NetworkPolicy>;
 }): Indexes {
   return {
-    podsOf: indexBy(watches.pods, (pod) => `${namespaceOf(pod)}/${groupOf(pod) ?? ""}`),
-    slicesOf: indexBy(
-      watches.slices,
+    podsOf: watches.pods.indexBy((pod) => `${namespaceOf(pod)}/${groupOf(pod) ?? ""}`),
+    slicesOf: watches.slices.indexBy(
       (slice) => `${namespaceOf(slice)}/${slice.metadata?.labels?.["kubernetes.io/service-name"]}`,
     ),
-    servicesOf: indexBy(watches.services, (service) => `${namespaceOf(service)}/${service.metadata?.labels?.[LABEL.cluster]}`),
+    servicesOf: watches.services.indexBy((service) => `${namespaceOf(service)}/${service.metadata?.labels?.[LABEL.cluster]}`),
     budgetsFor: indexBySelector(watches.budgets, ({ spec }) => spec?.selector),
     policiesFor: indexBySelector(watches.policies, ({ spec }) => spec?.podSelector),
   };

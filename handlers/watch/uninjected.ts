@@ -31,8 +31,8 @@ export interface UninjectedOptions {
 }
 
 /**
- * The API server cannot select pods by annotation, so redis-ha reads all pods. It reads only their metadata, in pages,
- * because parsing a large answer would delay a failover.
+ * The API server cannot select pods by annotation, so redis-ha reads all pods that were not injected. It reads only
+ * their metadata, in pages, because parsing a large answer would delay a failover.
  */
 const METADATA = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 const PAGE = 100;
@@ -130,7 +130,7 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
 }
 
 async function* listUninjected(kube: Kube, namespace: string | undefined, signal: AbortSignal): AsyncGenerator<Pod> {
-  const query = { fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" };
+  const query = { labelSelector: `!${LABEL.instance}`, fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" };
   const pages = pagesOf<Pod>(kube, PATH.pods(namespace), PAGE, { query, accept: METADATA, signal });
   for await (const { items } of pages) yield* findUninjected(items);
 }

@@ -1,32 +1,44 @@
-/** The index of a watch's objects is built again after each change. */
+/** The index of a watch's objects follows each change. */
 import { expect, test } from "vitest";
-import { indexBy, indexes } from "../../../handlers/watch/indexes.ts";
+import { indexes } from "../../../handlers/watch/indexes.ts";
+import { createStore, type Store } from "../../../kube/store.ts";
 import type { KubeObject, NetworkPolicy, PodDisruptionBudget } from "../../../kube/types.ts";
 import { LABEL } from "../../../model/names.ts";
 
-const object = (namespace: string, name: string): KubeObject => ({ metadata: { namespace, name } });
+function watch<T extends KubeObject>(...items: T[]): Store<T> {
+  const store = createStore<T>(() => undefined);
+  store.replace({ items });
+  return store;
+}
 
-test("each key has its objects in the order of the watch, also after a change", () => {
-  const items = new Map([object("a", "1"), object("b", "2"), object("a", "3")].map((one) => [String(one.metadata?.name), one]));
-  const watch = { items: () => items, changes: 1 };
-  let read = 0;
-  const inNamespace = indexBy(watch, ({ metadata }) => {
-    read += 1;
-    return metadata?.namespace;
+const object = (name: string, app: string, resourceVersion = "1"): NetworkPolicy => ({
+  metadata: { name, resourceVersion, labels: { app } },
+});
+
+test("an index follows each change, and reads only the changed object", () => {
+  const store = watch(object("1", "a"), object("2", "b"), object("3", "a"));
+  const read = new Set<unknown>();
+  const ofApp = store.indexBy(({ metadata }) => {
+    read.add(metadata?.name);
+    return metadata?.labels?.app ?? "";
   });
-  const names = (namespace: string): unknown[] => inNamespace(namespace).map(({ metadata }) => metadata?.name);
-  expect([names("a"), names("b"), names("c")]).toEqual([["1", "3"], ["2"], []]);
-  expect(read, "the objects are read once for all keys").toBe(3);
-  items.delete("1");
-  watch.changes += 1;
-  expect([names("a"), names("b")]).toEqual([["3"], ["2"]]);
+  const names = (): string[] =>
+    ["a", "b"].map((app) =>
+      ofApp(app)
+        .map(({ metadata }) => metadata?.name)
+        .join(),
+    );
+  read.clear();
+  store.apply("MODIFIED", object("1", "a", "2"));
+  expect(ofApp("a")).toEqual([object("1", "a", "2"), object("3", "a")]);
+  store.apply("MODIFIED", object("1", "b", "3"));
+  expect(names()).toEqual(["3", "2,1"]);
+  store.apply("DELETED", object("1", "another label at its deletion", "4"));
+  expect(names()).toEqual(["3", "2"]);
+  expect([...read]).toEqual(["1"]);
 });
 
 test("a group sees the budgets and policies that may select its pods, and none that names another group", () => {
-  const watch = <T extends KubeObject>(...objects: T[]): { items: () => Map<string, T>; changes: number } => {
-    const items = new Map(objects.map((one) => [`${one.metadata?.namespace}/${one.metadata?.name}`, one]));
-    return { items: () => items, changes: 1 };
-  };
   const budget = (namespace: string, name: string, matchLabels?: Record<string, string>): PodDisruptionBudget => ({
     metadata: { namespace, name },
     spec: { selector: matchLabels === undefined ? {} : { matchLabels } },

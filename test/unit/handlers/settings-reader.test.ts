@@ -62,3 +62,10 @@ test("a server that refuses hundreds of settings is not compared any more", () =
   vi.advanceTimersByTime(60_000);
   expect(reader.isDue(MASTER)).toBe(false);
 });
+
+test("if rounds are rare, the settings of a replica are read in every tenth round", () => {
+  const reader = new SettingsReader();
+  reader.take([], "one");
+  vi.advanceTimersByTime(25_000);
+  expect(Array.from({ length: 10 }, () => reader.isDue(factOf("role:slave"))).indexOf(true)).toBe(9);
+});

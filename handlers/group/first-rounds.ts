@@ -1,0 +1,43 @@
+/**
+ * Starts the first rounds of groups, each of which reads Secrets and opens connections. The namespaces take turns, so a
+ * tenant with thousands of groups does not delay the others (ADR 0088).
+ */
+import { ROUTINE } from "../../model/timing.ts";
+
+type Start = () => void;
+
+export class FirstRounds {
+  /** by namespace, in the order of their turns */
+  readonly #waiting = new Map<string, Set<Start>>();
+  readonly #running = new Map<Start, NodeJS.Timeout>();
+
+  /** Calls `start` when its turn has come. With few groups that is at once. */
+  add(namespace: string, start: Start): void {
+    this.#waiting.set(namespace, (this.#waiting.get(namespace) ?? new Set<Start>()).add(start));
+    this.#startNext();
+  }
+
+  /** Call it when the group is connected or stopped. */
+  end(namespace: string, start: Start): void {
+    this.#waiting.get(namespace)?.delete(start);
+    clearTimeout(this.#running.get(start));
+    // Not at once: the caller may be about to stop the next group too.
+    if (this.#running.delete(start) && this.#waiting.size > 0) setImmediate(() => this.#startNext());
+  }
+
+  #startNext(): void {
+    for (const [namespace, starts] of this.#waiting) {
+      if (this.#running.size >= ROUTINE.first.atOnce) return;
+      const [start] = starts;
+      this.#waiting.delete(namespace);
+      if (start === undefined) continue;
+      starts.delete(start);
+      if (starts.size > 0) this.#waiting.set(namespace, starts);
+      this.#running.set(
+        start,
+        setTimeout(() => this.end(namespace, start), ROUTINE.first.turnMs),
+      );
+      start();
+    }
+  }
+}

@@ -1,0 +1,126 @@
+/** Decides when the rounds of one group run: one at a time, at once after an event, and otherwise in turn (ADR 0080). */
+import { setTimeout as sleep } from "node:timers/promises";
+import { steadyNow } from "../../model/clock.ts";
+import type { Plan } from "../../model/plan.ts";
+import { ROUTINE } from "../../model/timing.ts";
+import { Pace } from "./pace.ts";
+import type { Schedule } from "./schedule.ts";
+
+export interface RoundsOptions {
+  readonly schedule: Schedule;
+  readonly namespace: string;
+  readonly round: () => Promise<void>;
+  /** the result of the last round */
+  readonly state: () => Plan["state"] | undefined;
+  /** how long to wait for the next round if no event comes, in ms */
+  readonly pauseMs: () => number;
+  readonly onError: (error: unknown) => void;
+}
+
+export class Rounds {
+  readonly #options: RoundsOptions;
+  readonly #pace = new Pace(steadyNow());
+  /** when the last event came or the last action ran; undefined: the first round waits for its turn */
+  #activeAt: number | undefined;
+  #isWanted = false;
+  /** when the last wait for a turn ended; undefined: a round waits now */
+  #waitedUntil: number | undefined = 0;
+  /** an event has come while the group was calm: its master may have failed */
+  #isDisturbed = false;
+  #isRunning = false;
+  #isStopped = false;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(options: RoundsOptions) {
+    this.#options = options;
+  }
+
+  /** Asks for the first round, which may start during this call. */
+  begin(): void {
+    this.#options.schedule.first.add(this.#options.namespace, this.#start);
+  }
+
+  /** Starts a round soon, because something may have changed. Cheap: many calls lead to one round. */
+  wake(): void {
+    if (this.#activeAt === undefined) return;
+    this.#isDisturbed ||= this.#isCalm;
+    this.noteActivity();
+    this.#start();
+  }
+
+  /** Like `wake`, for an event that concerns all groups: calm groups take turns. */
+  wakeInTurn(): void {
+    if (this.#isCalm && !this.#isRunning) this.#enqueue("unsettled");
+    else this.wake();
+  }
+
+  /** Notes that the group is not calm. */
+  noteActivity(): void {
+    this.#activeAt = steadyNow();
+  }
+
+  /** Until when a round has waited for those of other groups, in ms since 1970. */
+  get waitedUntil(): number {
+    return this.#waitedUntil ?? steadyNow();
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
+  stop(): void {
+    const { schedule, namespace } = this.#options;
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+    schedule.remove(this.#start);
+    schedule.first.end(namespace, this.#start);
+  }
+
+  get #isCalm(): boolean {
+    return this.#options.state() === "ok" && steadyNow() - (this.#activeAt ?? 0) >= ROUTINE.calmAfterMs;
+  }
+
+  #enqueue(queue: keyof typeof ROUTINE.everyMs): void {
+    clearTimeout(this.#timer);
+    this.#options.schedule.add(queue, this.#start);
+    if (!this.#isRunning) this.#waitedUntil = undefined;
+  }
+
+  readonly #start = (): void => {
+    this.#waitedUntil ??= steadyNow();
+    this.#activeAt ??= steadyNow();
+    this.#options.schedule.remove(this.#start);
+    this.#isWanted = true;
+    if (!this.#isRunning && !this.#isStopped) this.#run().catch(this.#options.onError);
+  };
+
+  async #run(): Promise<void> {
+    const { schedule, namespace, state, round, onError } = this.#options;
+    this.#isRunning = true;
+    clearTimeout(this.#timer);
+    while (this.#isWanted && !this.#isStopped) {
+      const wait = this.#pace.next(steadyNow());
+      if (wait > 0) await sleep(wait);
+      const batch = schedule.batches.enter(this.#isDisturbed || state() === "masterless");
+      if (batch !== undefined) await batch;
+      if (this.#isStopped) break;
+      this.#isDisturbed = false;
+      this.#isWanted = false;
+      try {
+        await round();
+      } catch (error) {
+        onError(error);
+      }
+    }
+    this.#isRunning = false;
+    if (state() === "ok") schedule.first.end(namespace, this.#start);
+    if (!this.#isStopped) this.#planNext();
+  }
+
+  /** A round that is due at a fixed time, or of a group without its master, does not wait for other groups. */
+  #planNext(): void {
+    const pauseMs = this.#options.pauseMs();
+    const isUrgent = pauseMs < ROUTINE.roundMs || this.#options.state() === "masterless";
+    this.#timer = setTimeout(isUrgent ? this.#start : () => this.#enqueue(this.#isCalm ? "calm" : "unsettled"), pauseMs);
+  }
+}

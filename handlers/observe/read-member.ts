@@ -1,0 +1,79 @@
+/** Reads the Redis and the sentinel of one pod into facts. */
+import type { PodFact, RedisFact, RedisUp, SentinelDown, SentinelFact } from "../../model/facts.ts";
+import { BOOT_REPORT_PARAMETER, TLS_REPLICATION } from "../../model/names.ts";
+import { LinkError } from "./calls.ts";
+import { parseCharged } from "./cpu-budget.ts";
+import type { Link } from "./link.ts";
+import { redisFact, SAVING, sentinelFact } from "./replies.ts";
+import { ALL_SETTINGS, type SettingsReader } from "./settings-reader.ts";
+
+export interface Member {
+  pod: PodFact;
+  readonly ip: string;
+  readonly redis: Link | undefined;
+  readonly sentinel: Link | undefined;
+  readonly events: Link | undefined;
+  readonly settings: SettingsReader;
+  lastRedis: RedisUp | undefined;
+  orphanSince: number | undefined;
+}
+
+const CONFIG_NAMES = [BOOT_REPORT_PARAMETER, "min-replicas-to-write", "min-replicas-max-lag", ...SAVING];
+
+/** Never rejects. undefined: the pod has no Redis. */
+export async function readRedis(member: Member, withSettings: boolean): Promise<RedisFact | undefined> {
+  const link = member.redis;
+  if (link === undefined) return undefined;
+  if (link.state === "up") {
+    const names = member.pod.settings.tlsSecret === undefined ? CONFIG_NAMES : [...CONFIG_NAMES, TLS_REPLICATION];
+    const isDue = withSettings && member.settings.isDue(member.lastRedis);
+    const [info, config, all] = await link.all([["INFO"], ["CONFIG", "GET", ...names], ...(isDue ? [ALL_SETTINGS] : [])]);
+    // Use a complete answer only: CONFIG GET returns the boot report, which identifies the process.
+    const incomplete = info instanceof Error || config instanceof LinkError;
+    const fact = incomplete ? undefined : parseCharged(link.options.cpu, () => redisFact(info, config));
+    if (fact !== undefined) {
+      if (isDue) member.settings.take(all, fact.runId);
+      member.lastRedis = { ...fact, settings: withSettings ? member.settings.of(fact.runId) : undefined };
+      return member.lastRedis;
+    }
+    if (info instanceof Error && /^(NOAUTH|NOPERM|WRONGPASS)/.test(info.message))
+      return { state: "denied", forMs: link.forMs, last: member.lastRedis };
+  }
+  return { ...downFact(link), last: member.lastRedis };
+}
+
+/** Never rejects. undefined: the pod has no sentinel. @param name the name of the group in Sentinel */
+export async function readSentinel(member: Member, name: string): Promise<SentinelFact | undefined> {
+  const link = member.sentinel;
+  if (link === undefined) return undefined;
+  if (member.events?.state === "invalid") return downFact(member.events);
+  if (link.state === "up") {
+    const [debug, ...replies] = await link.all([
+      ["SENTINEL", "DEBUG"],
+      ["SENTINEL", "MYID"],
+      ["INFO", "sentinel"],
+      ["SENTINEL", "MASTER", name],
+      ["SENTINEL", "SENTINELS", name],
+      ["SENTINEL", "REPLICAS", name],
+      ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", name],
+    ]);
+    const [myId, info, master, sentinels, replicas, current] = replies;
+    // Only the sentinel's own error proves that it does not watch the group. A late answer proves nothing, and an
+    // incomplete one would look like a sentinel without peers.
+    const idle = master instanceof Error && /No such master/i.test(master.message);
+    const read = (idle ? [myId, info] : replies).every((reply) => !(reply instanceof Error));
+    const parse = (): SentinelFact => sentinelFact(myId, info, master, sentinels, replicas, debug, current, name);
+    if (read) return parseCharged(link.options.cpu, parse);
+  }
+  return downFact(link);
+}
+
+/** Why a server gave no usable answer. */
+export function downFact(link: Link): SentinelDown {
+  const { state, forMs, invalidReply } = link;
+  return {
+    state: state === "up" || state === "connecting" ? "unknown" : state,
+    forMs,
+    ...(invalidReply === undefined ? {} : { invalidReply }),
+  };
+}

@@ -1,0 +1,37 @@
+/** With `--watch-secrets`, a Secret is requested again only if a watch of the metadata shows a change (ADR 0089). */
+import type { Kube, RequestOptions } from "../../kube/client.ts";
+import { sizeOf } from "../../kube/memory-budget.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import type { ObjectWatch } from "../../kube/watch.ts";
+
+const SECRET = /^\/api\/v1\/namespaces\/([^/]+)\/secrets\/([^/]+)$/;
+/** A larger Secret is not kept: a tenant can make each a megabyte large. */
+const MOST_BYTES = 16 * 1024;
+/** A working watch gets a bookmark about once a minute. */
+const SILENT_MS = 65_000;
+
+/**
+ * Returns a client whose `get` answers from memory for a Secret that has not changed.
+ * @param term a new leader requests each Secret again: its watch may be behind what the former leader has read
+ */
+export function withSecretCache(
+  kube: Kube,
+  watch: Pick<ObjectWatch<KubeObject>, "items" | "lastEventAt">,
+  term: () => number,
+): Kube {
+  // The watch has another object for each version.
+  const kept = new WeakMap<KubeObject, { readonly secret: KubeObject; readonly term: number }>();
+  const get = async <T>(path: string, options?: RequestOptions): Promise<T> => {
+    const [, namespace, name] = SECRET.exec(path) ?? [];
+    const watched = name === undefined ? undefined : watch.items().get(`${namespace}/${name}`);
+    if (watched === undefined) return await kube.get<T>(path, options);
+    const [last, now] = [kept.get(watched), term()];
+    if (last?.term === now && performance.now() - watch.lastEventAt < SILENT_MS) return last.secret as T;
+    kept.delete(watched);
+    const secret = await kube.get<KubeObject>(path, options);
+    if (secret.metadata?.resourceVersion === watched.metadata?.resourceVersion && sizeOf(secret) <= MOST_BYTES)
+      kept.set(watched, { secret, term: now });
+    return secret as T;
+  };
+  return { ...kube, get };
+}

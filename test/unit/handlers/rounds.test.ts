@@ -1,0 +1,47 @@
+/** When the rounds of a group run among those of many other groups. */
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { Rounds, type RoundsOptions } from "../../../handlers/group/rounds.ts";
+import { Schedule } from "../../../handlers/group/schedule.ts";
+import { ROUTINE } from "../../../model/timing.ts";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+function begin(schedule: Schedule, options: Partial<RoundsOptions> = {}) {
+  const round = vi.fn(() => Promise.resolve());
+  const usual = { namespace: "large", round, pauseMs: () => ROUTINE.roundMs, onError: () => undefined };
+  const rounds = new Rounds({ schedule, state: () => "ok", ...usual, ...options });
+  rounds.begin();
+  return { rounds, round };
+}
+
+const hanging = (): Promise<void> => new Promise(() => undefined);
+
+test("a namespace with many groups whose first rounds hang delays another namespace by one turn", async () => {
+  const schedule = new Schedule();
+  for (let group = 0; group < 2000; group += 1) begin(schedule, { round: hanging });
+  const { round } = begin(schedule, { namespace: "small" });
+  expect(round).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(1.5 * ROUTINE.first.turnMs);
+  expect(round).toHaveBeenCalledOnce();
+});
+
+test("the next group starts as soon as a group is ok, and a stopped group never starts", async () => {
+  const schedule = new Schedule();
+  const all = Array.from({ length: 100 }, () => begin(schedule));
+  all[50]?.rounds.stop();
+  await vi.advanceTimersByTimeAsync(ROUTINE.first.turnMs - 1);
+  expect(all.flatMap(({ round }, at) => (round.mock.calls.length === 1 ? [] : [at]))).toEqual([50]);
+});
+
+test("after an event for all groups, a calm group does not go back behind the other calm groups", async () => {
+  const schedule = new Schedule();
+  const { rounds, round } = begin(schedule);
+  await vi.advanceTimersByTimeAsync(ROUTINE.calmAfterMs + 500);
+  for (let group = 0; group < 1000; group += 1) schedule.add(group < 150 ? "unsettled" : "calm", () => undefined);
+  round.mockClear();
+  rounds.wakeInTurn();
+  expect(round).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(150 * ROUTINE.everyMs.unsettled);
+  expect(round).toHaveBeenCalledOnce();
+});

@@ -1,0 +1,42 @@
+/** With `--watch-secrets`: when a Secret is requested again. */
+import { expect, test, vi } from "vitest";
+import { withSecretCache } from "../../../handlers/watch/secret-cache.ts";
+import type { Kube } from "../../../kube/client.ts";
+import { PATH } from "../../../kube/paths.ts";
+import { createStore } from "../../../kube/store.ts";
+
+const version = (resourceVersion: string) => ({ metadata: { namespace: "shop", name: "cache", resourceVersion } });
+
+function setUp(answer: object = version("1")) {
+  const store = createStore(() => undefined);
+  store.apply("ADDED", version("1"));
+  const get = vi.fn(() => Promise.resolve(answer));
+  const state = { items: () => store.items, lastEventAt: performance.now(), term: 1 };
+  const kube = withSecretCache({ get } as unknown as Kube, state, () => state.term);
+  return { store, state, get, read: (path = PATH.secrets) => kube.get(path("shop", "cache")) };
+}
+
+test.each<[string, number, (parts: ReturnType<typeof setUp>) => unknown]>([
+  ["no change", 1, () => undefined],
+  ["a change", 2, ({ store }) => store.apply("MODIFIED", version("2"))],
+  ["a deletion", 2, ({ store }) => store.apply("DELETED", version("2"))],
+  ["a change of the leader", 2, ({ state }) => Object.assign(state, { term: 2 })],
+  ["a silent watch", 2, ({ state }) => Object.assign(state, { lastEventAt: performance.now() - 70_000 })],
+  ["the reading of a Service with that name", 2, ({ read }) => read(PATH.services)],
+])("two readings with %s in between make %i requests", async (_, requests, between) => {
+  const parts = setUp();
+  await parts.read();
+  await between(parts);
+  expect(await parts.read()).toEqual(version("1"));
+  expect(parts.get).toHaveBeenCalledTimes(requests);
+});
+
+test.each([
+  ["is newer than the watch", version("2")],
+  ["is large", { ...version("1"), data: { key: "x".repeat(100_000) } }],
+])("a Secret that %s is not kept", async (_, answer) => {
+  const { read, get } = setUp(answer);
+  await read();
+  await read();
+  expect(get).toHaveBeenCalledTimes(2);
+});
