@@ -38,6 +38,7 @@ export class Group {
   readonly #carryOut: CarryOut;
   readonly #rounds: Rounds;
   #timelines: readonly Timeline[] = [];
+  #hasBegun = false;
   #memory: Memory;
   #facts: GroupFacts | undefined;
   #plan: Plan | undefined;
@@ -125,6 +126,9 @@ export class Group {
 
   async #round(): Promise<void> {
     const { source, metrics } = this.#options;
+    // The waits of a new group begin now: among many groups its first round may have waited for a long time.
+    if (!this.#hasBegun) this.#memory = freshMemory(steadyNow());
+    this.#hasBegun = true;
     const pods = source.pods();
     const settings = source.settings();
     if (!(await this.#prepared(pods, settings)) || this.#rounds.isStopped) return;

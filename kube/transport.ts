@@ -51,6 +51,8 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   let loadedAt = Number.NEGATIVE_INFINITY;
   let loading: Promise<Credentials> | undefined;
   let agents: { requests: HttpAgent; streams: HttpAgent } | undefined;
+  /** when each connection last brought an answer, by performance.now() */
+  const answeredAt = new WeakMap<object, number>();
 
   async function load(refused: boolean): Promise<Credentials> {
     access ??= findAccess();
@@ -129,16 +131,21 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
         ...currentCredentials.tls,
         ...(raw.signal ? { signal: raw.signal } : {}),
       });
+      const sentAt = performance.now();
       const timer = setTimeout(() => {
         // If one connection hangs for this long, the idle ones are probably dead too. Close them, so that the next
-        // request opens a new one.
-        for (const sockets of Object.values(pools.requests.freeSockets)) for (const socket of sockets ?? []) socket.destroy();
+        // request opens a new one. Keep those that have answered meanwhile: the API server may only be busy.
+        for (const sockets of Object.values(pools.requests.freeSockets))
+          for (const socket of sockets ?? []) if ((answeredAt.get(socket) ?? 0) < sentAt) socket.destroy();
         request.destroy(
           new KubeError({ status: 0, reason: "Timeout", message: `${what(raw)}: no answer in ${raw.timeoutMs} ms` }),
         );
       }, raw.timeoutMs);
       const finish = (): void => clearTimeout(timer);
-      request.on("response", (message) => resolve({ message, request, finish }));
+      request.on("response", (message) => {
+        answeredAt.set(message.socket, performance.now());
+        resolve({ message, request, finish });
+      });
       request.on("error", (error) => {
         finish();
         reject(failure(raw, error, request.reusedSocket));

@@ -45,6 +45,9 @@ export async function copyGroup(api: Api, plan: GroupPlan, [from = "", ...names]
   return plans;
 }
 
+/** The API server has added these keys to the selectors of a pod, and refuses a new pod that has both. */
+const withoutLabelKeys = (key: string, value: unknown): unknown => (key === "matchLabelKeys" ? undefined : value);
+
 async function objectsOf(api: Api, group: string): Promise<Original[]> {
   const found: Original[] = [];
   for (const kind of KINDS)
@@ -56,7 +59,7 @@ async function objectsOf(api: Api, group: string): Promise<Original[]> {
       found.push({
         kind,
         uid,
-        text: JSON.stringify({ ...object, spec, metadata: { name, labels, annotations, ownerReferences } }),
+        text: JSON.stringify({ ...object, spec, metadata: { name, labels, annotations, ownerReferences } }, withoutLabelKeys),
       });
     }
   return found;

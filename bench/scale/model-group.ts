@@ -92,7 +92,7 @@ export class ModelGroup {
         "syslog-ident": report,
         "replica-serve-stale-data": "yes",
         "min-replicas-to-write": "1",
-        "min-replicas-max-lag": "10",
+        "min-replicas-max-lag": "3",
       },
       replicaof: masterIp === undefined ? undefined : { ip: masterIp, port: REDIS_PORT },
     });

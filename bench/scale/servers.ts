@@ -51,7 +51,7 @@ async function live(): Promise<never> {
 function completion({ info, settings }: RealReplies): Complete {
   const allSettings = new Encoded(settings);
   return ([name = "", second = "", third], reply) => {
-    if (name === "INFO" && String(reply).includes("role:")) return `${info}\r\n${String(reply)}`;
+    if (name === "INFO" && second === "" && String(reply).includes("role:")) return `${info}\r\n${String(reply)}`;
     if (name === "CONFIG" && third === "*") return allSettings;
     if (name !== "SENTINEL" || !Array.isArray(reply)) return reply;
     if (second === "MASTER") return [...SENTINEL_FIELDS, ...reply];

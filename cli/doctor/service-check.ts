@@ -11,13 +11,14 @@ import { annotate, groupsOf } from "./group-pods.ts";
  * writes. This is only a hint, because such a Service is right for clients that only read. Headless Services are left
  * out: they give the pods of a StatefulSet their names.
  */
-export const clientServices: Check = (facts) =>
-  groupsOf(facts).flatMap(({ name, namespace, redis }) => {
+export const clientServices: Check = (facts) => {
+  const ofUsers = facts.services.filter((service) => !knowsGroup(service));
+  return groupsOf(facts).flatMap(({ name, namespace, redis }) => {
     if (redis.length < 2) return [];
-    return facts.services
+    return ofUsers
       .filter(({ metadata, spec }) => metadata?.namespace === namespace && spec?.clusterIP !== "None")
       .filter(({ metadata }) => redis.every(({ fact }) => fact.settings.masterService !== metadata?.name))
-      .filter((service) => !knowsGroup(service) && redis.some(({ pod }) => leadsTo(service, pod.metadata?.labels ?? {})))
+      .filter((service) => redis.some(({ pod }) => leadsTo(service, pod.metadata?.labels ?? {})))
       .map(({ metadata }) => {
         const service = metadata?.name ?? "?";
         const consent = `${ANNOTATION.cluster}=${redis[0]?.fact.settings.cluster}`;
@@ -29,6 +30,7 @@ export const clientServices: Check = (facts) =>
         );
       });
   });
+};
 
 /** Whether the selector has labels of redis-ha, as in the Services that redis-ha makes. */
 const knowsGroup = ({ spec }: Service): boolean => [LABEL.cluster, LABEL.role].some((key) => spec?.selector?.[key] !== undefined);

@@ -9,6 +9,7 @@ import { AbstractConnector, type Redis } from "ioredis";
 import { connectCharged, connectChargedTls, type Peer } from "./charged-socket.ts";
 import { REPLY_BYTES, type ReplyMemory } from "./reply-memory.ts";
 import { InvalidReply, type Reply, ReplyReader } from "./reply-reader.ts";
+import { stringLists } from "./string-lists.ts";
 
 export interface Target extends Peer {
   readonly memory?: ReplyMemory | undefined;
@@ -97,7 +98,7 @@ function open(target: Target, client: () => Redis): Socket {
         if (problem !== undefined) throw new InvalidReply(problem);
         count(REPLY_BYTES.element * reply.elements);
         // ioredis listens for this event. The socket does not emit it.
-        socket.emit("data", reply.bytes);
+        socket.emit("data", forClient(reply, client()));
         if (client().commandQueue.length === 0) batchBytes = 0;
         waitMs = waitAfter(reply);
       }
@@ -113,6 +114,17 @@ function open(target: Target, client: () => Redis): Socket {
   const socket: Socket = target.tls === undefined ? connectCharged(target, read) : connectChargedTls(target, target.tls, read);
   socket.once("close", () => reader.clear());
   return socket;
+}
+
+const EMPTY_LIST = Buffer.from("*0\r\n");
+
+/** The bytes for ioredis. A list of strings resolves its command here, and ioredis only has to end the command. */
+function forClient({ bytes }: Reply, client: Redis): Buffer {
+  const command = client.mode === "subscriber" ? undefined : client.commandQueue.peekFront()?.command;
+  const value = command && stringLists(bytes);
+  if (value === undefined) return bytes;
+  command?.resolve(value);
+  return EMPTY_LIST;
 }
 
 /**

@@ -51,8 +51,9 @@ const kept = (value = ""): string => readable(value.slice(0, MOST.text));
 /**
  * The `key:value` lines of INFO, without the error counters (errorstat_…), because scripts can create any number of
  * them. Empty if there are more lines than a real Redis sends.
+ * @param unused a sticky pattern for the beginning of lines to leave out
  */
-export function infoFields(reply: unknown): Map<string, string> {
+export function infoFields(reply: unknown, unused?: RegExp): Map<string, string> {
   const info = text(reply);
   const fields = new Map<string, string>();
   let lines = 0;
@@ -62,6 +63,8 @@ export function infoFields(reply: unknown): Map<string, string> {
     if (info.startsWith("errorstat_", start)) continue;
     lines += 1;
     if (lines > MOST.infoLines) return new Map();
+    if (unused !== undefined) unused.lastIndex = start;
+    if (unused?.test(info) === true) continue;
     const line = info.slice(start, Math.min(end, start + MOST.text));
     const at = line.indexOf(":");
     if (at <= 0 || line.startsWith("#")) continue;
@@ -143,9 +146,13 @@ function versionOf(fields: ReadonlyMap<string, string>): string {
   return valkey === undefined ? `redis ${kept(fields.get("redis_version"))}` : `valkey ${kept(valkey)}`;
 }
 
+/** Most lines of INFO begin like this, and no fact needs them. */
+const STATISTICS =
+  /used_|mem_|allocator_|total_|instantaneous_|active_|current_|expire|evict|event|io_|tracking_|acl_|pubsub|client/y;
+
 /** Converts the replies of INFO (default sections) and CONFIG GET. undefined: the first reply is no INFO. */
 export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
-  const fields = infoFields(info);
+  const fields = infoFields(info, STATISTICS);
   const role = fields.get("role");
   if (role === undefined) return undefined;
   const parameters = flatFields(config);

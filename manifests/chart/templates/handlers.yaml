@@ -75,7 +75,7 @@ spec:
                   fieldPath: metadata.namespace
             # See deployment.yaml. The heap is a share of the memory limit, so more groups need only a higher limit.
             - name: NODE_OPTIONS
-              value: --expose-gc --max-semi-space-size=2 --max-old-space-size-percentage=63
+              value: --expose-gc --max-semi-space-size=4 --max-old-space-size-percentage=62
             - name: MALLOC_ARENA_MAX
               value: "1"
             - name: MALLOC_MMAP_THRESHOLD_
