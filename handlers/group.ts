@@ -38,6 +38,8 @@ export class Group {
   readonly #carryOut: CarryOut;
   readonly #rounds: Rounds;
   #timelines: readonly Timeline[] = [];
+  /** the last round has completed a failover */
+  #hasFailedOver = false;
   #hasBegun = false;
   #memory: Memory;
   #facts: GroupFacts | undefined;
@@ -71,6 +73,7 @@ export class Group {
       namespace: options.group.namespace,
       round: () => this.#round(),
       state: () => this.#plan?.state,
+      needsMaster: () => this.#needsMaster(),
       pauseMs: () => this.#pauseMs(),
       onError: (err) => {
         options.metrics.unhandledErrors.inc();
@@ -107,6 +110,13 @@ export class Group {
   stop(): void {
     this.#rounds.stop();
     this.#links.close();
+  }
+
+  /** The round after a failover only writes labels, so it waits for the failovers of other groups. */
+  #needsMaster(): boolean {
+    const state = this.#plan?.state;
+    if (state === "ok" || state === "degraded") return !this.#links.reachesMaster;
+    return state === "handover" || (state === "masterless" && !this.#hasFailedOver);
   }
 
   /** How long to wait for the next round if no event comes. */
@@ -160,6 +170,7 @@ export class Group {
     const { again, memory } = await this.#carryOut.run(plan.actions, facts, plan.memory);
     this.#memory = { ...this.#memory, ...memory };
     if (plan.actions.length > 0) this.#rounds.noteActivity();
+    this.#hasFailedOver = again && plan.actions.some((action) => action.kind === "promote" && action.cause === "failover");
     if (again) this.#rounds.wake();
     metrics.loopSeconds.observe({ phase: "observe" }, (decided - observed) / 1000);
     metrics.loopSeconds.observe({ phase: "decide" }, (acting - decided) / 1000);

@@ -175,15 +175,17 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     inNamespace === undefined
       ? watchObjects<Node>({ kube, log, path: PATH.nodes(), onEvent: onCordon(wakeOnNode), onRestart: restarted("Node") })
       : undefined;
-  const ofSecrets = { kube, log, memory: others, path: PATH.secrets(inNamespace), identityOnly: true, onRestart: restarted("Secret") };
-  const secrets = options.watchSecrets === true ? watchObjects(ofSecrets) : undefined;
-  const forGroups = {
-    kube: secrets === undefined ? kube : withSecretCache(kube, secrets, term),
-    schedule,
-    reporter,
-    metrics,
+  const ofSecrets = {
+    kube,
     log,
+    memory: others,
+    path: PATH.secrets(inNamespace),
+    identityOnly: true,
+    onRestart: restarted("Secret"),
   };
+  const secrets = options.watchSecrets === true ? watchObjects(ofSecrets) : undefined;
+  const cached = secrets && withSecretCache(kube, secrets, term, (namespace) => others.isComplete(namespace));
+  const forGroups = { kube: cached ?? kube, schedule, reporter, metrics, log };
   const workloads = new WorkloadRefs(kube);
   const readPod = podReader(options.forbidden);
   const watched = { pods, services, slices, proxies, budgets, policies, nodes, secrets };

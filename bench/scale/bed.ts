@@ -1,6 +1,7 @@
 /** Sets up an API server with the objects of settled groups. */
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import { budgetName, MARK, masterServiceName } from "../../model/names.ts";
@@ -10,6 +11,7 @@ import type { Layout } from "../../test/cluster/layout.ts";
 import { step } from "../../test/cluster/progress.ts";
 import { etcdFolder, startApi } from "./api-server.ts";
 import { copyGroup } from "./copies.ts";
+import { countPrograms } from "./cpu.ts";
 import { HandlersProcess } from "./handlers.ts";
 import type { GroupPlan } from "./model-group.ts";
 import { ModelServers } from "./model-servers.ts";
@@ -36,11 +38,21 @@ export async function startBed(cluster: string, names: readonly string[], store:
       : (JSON.parse(readFileSync(plansFile(stored), "utf8")) as GroupPlan[]);
   api.close();
   const servers = await step("start their servers", () => ModelServers.start(layout, plans, real));
+  await step("wait until the control plane is idle", () => untilIdle(layout));
   if (folder !== undefined && stored === undefined) {
     cpSync(etcdFolder(layout), folder, { recursive: true });
     writeFileSync(plansFile(folder), JSON.stringify(plans));
   }
   return { layout, servers };
+}
+
+/** The controller of the EndpointSlices needs a while for thousands of Services. */
+async function untilIdle({ controlPlane }: Layout): Promise<void> {
+  await waitFor({ what: "an idle control plane", timeoutMs: 120_000 }, async () => {
+    const used = countPrograms(controlPlane);
+    await sleep(1000);
+    return Object.values(used()).every((ms) => ms < 100) || undefined;
+  });
 }
 
 const plansFile = (folder: string): string => `${folder}.json`;

@@ -31,6 +31,16 @@ export async function measureIdle(
   results.add("idle: requests of both replicas a second", counted(requestsOf(layout, from, from + seconds * 1000), seconds));
 }
 
+/** Each Secret is read at least once in this time. */
+const SECRETS_MS = 300_000;
+
+/** Waits until 5 minutes after `from` (in ms since 1970), and counts the requests that are too rare for `measureIdle`. */
+export async function measureRareRequests(results: Results, layout: Layout, from: number): Promise<void> {
+  await sleep(Math.max(0, from + SECRETS_MS - Date.now()));
+  const rare = requestsOf(layout, from, from + SECRETS_MS).filter((what) => /^list |secrets$/.test(what));
+  results.add("lists and Secrets over 5 minutes: requests a second", counted(rare, SECRETS_MS / 1000));
+}
+
 /** Verb and kind of object of each request of redis-ha in this time. Times are in ms since 1970. */
 function requestsOf(layout: Layout, from: number, until: number): string[] {
   return auditLogFiles(layout)

@@ -10,14 +10,14 @@ import { type Bed, startBed } from "./bed.ts";
 import { countPrograms } from "./cpu.ts";
 import { type Failovers, watchFailovers } from "./failovers.ts";
 import { HandlersProcess } from "./handlers.ts";
-import { measureAnswers, measureIdle } from "./idle.ts";
+import { measureAnswers, measureIdle, measureRareRequests } from "./idle.ts";
 import { startProfile } from "./profile.ts";
 import { Results, spread, timed } from "./results.ts";
 
 const { values } = parseArgs({
   options: {
     groups: { type: "string", default: "100" },
-    parts: { type: "string", default: "idle,answers,single,together,leader" },
+    parts: { type: "string", default: "idle,answers,single,together,secrets,leader" },
     seconds: { type: "string", default: "60" },
     failovers: { type: "string", default: "20" },
     memory: { type: "string" },
@@ -57,6 +57,7 @@ async function measure(bed: Bed): Promise<void> {
     return one;
   };
   const [leader, follower] = [await start(0, "leader"), await start(1, "follower")];
+  const startedAt = Date.now();
   await step("wait until the groups are calm", () => sleep(SETTLE_MS));
   const parts = new Set(values.parts.split(","));
   if (parts.has("idle"))
@@ -76,6 +77,7 @@ async function measure(bed: Bed): Promise<void> {
         await leader.untilOk(names.length);
       });
     }
+  if (parts.has("secrets")) await step("count rare requests", () => measureRareRequests(results, layout, startedAt));
   results.add("highest memory, MiB", { leader: leader.memoryMiB("VmHWM"), follower: follower.memoryMiB("VmHWM") });
   if (parts.has("leader")) await phase(bed, "killed leader", follower, () => measureChange(leader, follower, failovers));
   failovers.stop();

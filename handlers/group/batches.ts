@@ -3,32 +3,48 @@
  * once, the process reads the answers too late, and each time limit that ends starts another round (ADR 0080).
  */
 
-/** A round needs about 7 ms of CPU time, so a batch takes far less than a server may take to answer. */
+/** A round needs about 5 ms of CPU time, so a batch takes far less than a server may take to answer. */
 const BATCH = 4;
+/** After an iteration of this length the process is behind. Then only one round starts that is not urgent (ADR 0088). */
+const BEHIND_MS = 50;
 
 export class Batches {
-  readonly #waiting = { urgent: [] as (() => void)[], other: [] as (() => void)[] };
+  readonly #waiting = new Set<{ readonly isUrgent: () => boolean; readonly start: () => void }>();
   #started = 0;
+  #startedAt = 0;
 
-  /** Resolves when the round may start; undefined: it may start at once. Urgent rounds come before all others. */
-  enter(isUrgent: boolean): Promise<void> | undefined {
-    if (this.#started === BATCH) return new Promise((start) => this.#waiting[isUrgent ? "urgent" : "other"].push(start));
+  /**
+   * Resolves when the round may start; undefined: it may start at once. Urgent rounds come before all others.
+   * @param isUrgent asked for each batch, because a master can fail while the round waits
+   */
+  enter(isUrgent: () => boolean): Promise<void> | undefined {
+    const mustWait = this.#started === BATCH || (this.#waiting.size > 0 && !isUrgent());
+    if (mustWait) return new Promise((start) => this.#waiting.add({ isUrgent, start }));
     this.#count();
     return undefined;
   }
 
   #count(): void {
-    if (this.#started === 0) setImmediate(() => this.#nextBatch());
     this.#started += 1;
+    if (this.#started > 1) return;
+    this.#startedAt = performance.now();
+    setImmediate(() => this.#nextBatch());
   }
 
   #nextBatch(): void {
+    const isBehind = performance.now() - this.#startedAt > BEHIND_MS;
     this.#started = 0;
-    while (this.#started < BATCH) {
-      const start = this.#waiting.urgent.shift() ?? this.#waiting.other.shift();
-      if (start === undefined) return;
+    this.#startUpTo(BATCH, true);
+    this.#startUpTo(isBehind ? Math.min(BATCH, this.#started + 1) : BATCH, false);
+  }
+
+  #startUpTo(most: number, onlyUrgent: boolean): void {
+    for (const round of this.#waiting) {
+      if (this.#started >= most) return;
+      if (onlyUrgent && !round.isUrgent()) continue;
+      this.#waiting.delete(round);
       this.#count();
-      start();
+      round.start();
     }
   }
 }

@@ -12,6 +12,8 @@ export interface RoundsOptions {
   readonly round: () => Promise<void>;
   /** the result of the last round */
   readonly state: () => Plan["state"] | undefined;
+  /** whether clients may be waiting for a change of master */
+  readonly needsMaster: () => boolean;
   /** how long to wait for the next round if no event comes, in ms */
   readonly pauseMs: () => number;
   readonly onError: (error: unknown) => void;
@@ -95,13 +97,13 @@ export class Rounds {
   };
 
   async #run(): Promise<void> {
-    const { schedule, namespace, state, round, onError } = this.#options;
+    const { schedule, namespace, state, needsMaster, round, onError } = this.#options;
     this.#isRunning = true;
     clearTimeout(this.#timer);
     while (this.#isWanted && !this.#isStopped) {
       const wait = this.#pace.next(steadyNow());
       if (wait > 0) await sleep(wait);
-      const batch = schedule.batches.enter(this.#isDisturbed || state() === "masterless");
+      const batch = schedule.batches.enter(() => this.#isDisturbed || needsMaster());
       if (batch !== undefined) await batch;
       if (this.#isStopped) break;
       this.#isDisturbed = false;

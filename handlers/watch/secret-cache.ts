@@ -13,17 +13,19 @@ const SILENT_MS = 65_000;
 /**
  * Returns a client whose `get` answers from memory for a Secret that has not changed.
  * @param term a new leader requests each Secret again: its watch may be behind what the former leader has read
+ * @param isComplete whether the watch had memory for all Secrets of the namespace
  */
 export function withSecretCache(
   kube: Kube,
   watch: Pick<ObjectWatch<KubeObject>, "items" | "lastEventAt">,
   term: () => number,
+  isComplete: (namespace: string) => boolean,
 ): Kube {
   // The watch has another object for each version.
   const kept = new WeakMap<KubeObject, { readonly secret: KubeObject; readonly term: number }>();
   const get = async <T>(path: string, options?: RequestOptions): Promise<T> => {
     const [, namespace, name] = SECRET.exec(path) ?? [];
-    const watched = name === undefined ? undefined : watch.items().get(`${namespace}/${name}`);
+    const watched = namespace === undefined || !isComplete(namespace) ? undefined : watch.items().get(`${namespace}/${name}`);
     if (watched === undefined) return await kube.get<T>(path, options);
     const [last, now] = [kept.get(watched), term()];
     if (last?.term === now && performance.now() - watch.lastEventAt < SILENT_MS) return last.secret as T;

@@ -10,7 +10,7 @@ afterEach(() => void vi.useRealTimers());
 function begin(schedule: Schedule, options: Partial<RoundsOptions> = {}) {
   const round = vi.fn(() => Promise.resolve());
   const usual = { namespace: "large", round, pauseMs: () => ROUTINE.roundMs, onError: () => undefined };
-  const rounds = new Rounds({ schedule, state: () => "ok", ...usual, ...options });
+  const rounds = new Rounds({ schedule, state: () => "ok", needsMaster: () => false, ...usual, ...options });
   rounds.begin();
   return { rounds, round };
 }

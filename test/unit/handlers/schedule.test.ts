@@ -55,11 +55,24 @@ test("of many rounds only a few start together, and an urgent round overtakes th
   const started: string[] = [];
   const names = [...Array.from({ length: 100 }, () => "other"), "urgent"];
   const all = names.map(async (name) => {
-    await batches.enter(name === "urgent");
+    await batches.enter(() => name === "urgent");
     started.push(name);
   });
   await all[0];
   expect(started).toHaveLength(4);
   await vi.runAllTimersAsync();
   expect([started.length, started.indexOf("urgent")]).toEqual([101, 4]);
+});
+
+test("a process that is behind starts a round that has become urgent, and only one other round", async () => {
+  vi.useRealTimers();
+  vi.useFakeTimers({ toFake: ["performance"] });
+  const { batches } = new Schedule();
+  const started: number[] = [];
+  const urgent = new Set<number>();
+  for (let group = 0; group < 20; group += 1) void batches.enter(() => urgent.has(group))?.then(() => started.push(group));
+  urgent.add(15);
+  vi.advanceTimersByTime(100);
+  await new Promise(setImmediate);
+  expect(started).toEqual([15, 4]);
 });

@@ -11,8 +11,13 @@ function setUp(answer: object = version("1")) {
   const store = createStore(() => undefined);
   store.apply("ADDED", version("1"));
   const get = vi.fn(() => Promise.resolve(answer));
-  const state = { items: () => store.items, lastEventAt: performance.now(), term: 1 };
-  const kube = withSecretCache({ get } as unknown as Kube, state, () => state.term);
+  const state = { items: () => store.items, lastEventAt: performance.now(), term: 1, isComplete: true };
+  const kube = withSecretCache(
+    { get } as unknown as Kube,
+    state,
+    () => state.term,
+    () => state.isComplete,
+  );
   return { store, state, get, read: (path = PATH.secrets) => kube.get(path("shop", "cache")) };
 }
 
@@ -21,6 +26,7 @@ test.each<[string, number, (parts: ReturnType<typeof setUp>) => unknown]>([
   ["a change", 2, ({ store }) => store.apply("MODIFIED", version("2"))],
   ["a deletion", 2, ({ store }) => store.apply("DELETED", version("2"))],
   ["a change of the leader", 2, ({ state }) => Object.assign(state, { term: 2 })],
+  ["a lack of memory", 2, ({ state }) => Object.assign(state, { isComplete: false })],
   ["a silent watch", 2, ({ state }) => Object.assign(state, { lastEventAt: performance.now() - 70_000 })],
   ["the reading of a Service with that name", 2, ({ read }) => read(PATH.services)],
 ])("two readings with %s in between make %i requests", async (_, requests, between) => {
