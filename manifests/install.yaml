@@ -491,8 +491,8 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 3
+            timeoutSeconds: 10
+            failureThreshold: 12
           readinessProbe:
             httpGet:
               path: /readyz
@@ -507,7 +507,7 @@ spec:
                 seconds: 5
           resources:
             requests:
-              cpu: 50m
+              cpu: 200m
               memory: 96Mi
             limits:
               memory: 256Mi
@@ -622,8 +622,8 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 3
+            timeoutSeconds: 10
+            failureThreshold: 12
           readinessProbe:
             httpGet:
               path: /readyz
@@ -638,7 +638,7 @@ spec:
                 seconds: 5
           resources:
             requests:
-              cpu: 50m
+              cpu: 200m
               memory: 96Mi
             limits:
               memory: 256Mi

@@ -65,7 +65,7 @@ function changesOfDeployment(flag: string): Change[] {
       ].join("\n"),
     ],
     [
-      "            requests:\n              cpu: 50m\n              memory: 96Mi\n            limits:\n              memory: 256Mi\n",
+      "            requests:\n              cpu: 200m\n              memory: 96Mi\n            limits:\n              memory: 256Mi\n",
       "            {{- toYaml .Values.resources | nindent 12 }}\n",
     ],
   ];

@@ -70,8 +70,9 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 3
+            # Two minutes: on a busy node a restart would only add work (docs/adr/0088).
+            timeoutSeconds: 10
+            failureThreshold: 12
           readinessProbe:
             httpGet:
               path: /readyz
@@ -88,7 +89,7 @@ spec:
           resources:
             # No CPU limit, because a throttled process delays a failover.
             requests:
-              cpu: 50m
+              cpu: 200m
               memory: 96Mi
             limits:
               memory: 256Mi

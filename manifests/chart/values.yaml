@@ -35,7 +35,7 @@ extraArgs: []
 resources:
   # No CPU limit, because a throttled process delays a failover.
   requests:
-    cpu: 50m
+    cpu: 200m
     memory: 96Mi
   limits:
     memory: 256Mi

@@ -90,8 +90,9 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 3
+            # Two minutes: on a busy node a restart would only add work (docs/adr/0088).
+            timeoutSeconds: 10
+            failureThreshold: 12
           readinessProbe:
             httpGet:
               path: /readyz
