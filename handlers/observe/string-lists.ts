@@ -1,6 +1,6 @@
 /**
  * Decodes the usual replies of Sentinel and of CONFIG GET. ioredis makes a Buffer for each of their hundreds of
- * strings, which took a quarter of the CPU time of a round (ADR 0088). Pure.
+ * strings, which took a fifth of the CPU time of a round (ADR 0088). Pure.
  */
 import { isAscii } from "node:buffer";
 
