@@ -9,6 +9,7 @@ import { AbstractConnector, type Redis } from "ioredis";
 import { connectCharged, connectChargedTls, type Peer } from "./charged-socket.ts";
 import { REPLY_BYTES, type ReplyMemory } from "./reply-memory.ts";
 import { InvalidReply, type Reply, ReplyReader } from "./reply-reader.ts";
+import { stringLists } from "./string-lists.ts";
 
 export interface Target extends Peer {
   readonly memory?: ReplyMemory | undefined;
@@ -30,27 +31,35 @@ const ERROR = "-".charCodeAt(0);
  */
 const COST = { reply: 5, element: 1, byte: 0.02, atOnce: 100_000, perSecond: 20_000 } as const;
 
-/**
- * For the option `Connector` of ioredis. @param client returns the client of this connector; called when data arrives
- */
-export function checkedConnector(target: Target, client: () => Redis): new () => AbstractConnector {
-  return class extends AbstractConnector {
-    constructor() {
-      super(target.disconnectMs);
-    }
+interface Checked {
+  readonly target: Target;
+  /** returns the client of this connector; called when data arrives */
+  readonly client: () => Redis;
+}
 
-    /** Resolves with the socket at once. ioredis expects the rest from the socket's events. */
-    connect(): Promise<Socket> {
-      const socket = open(target, client);
-      this.stream = socket;
-      // Without a route or a free file descriptor the connection fails before ioredis listens for errors. ioredis then
-      // finds the error in `firstError`.
-      socket.once("error", (error) => {
-        this.firstError = error;
-      });
-      return Promise.resolve(socket);
-    }
-  };
+/** The options of ioredis for a checked connection. ioredis passes all its options to the connector. */
+export const checkedConnector = (checked: Checked) => ({ Connector: CheckedConnector, checked });
+
+class CheckedConnector extends AbstractConnector {
+  readonly #checked: Checked;
+
+  constructor(options: unknown) {
+    const { checked } = options as { checked: Checked };
+    super(checked.target.disconnectMs);
+    this.#checked = checked;
+  }
+
+  /** Resolves with the socket at once. ioredis expects the rest from the socket's events. */
+  connect(): Promise<Socket> {
+    const socket = open(this.#checked.target, this.#checked.client);
+    this.stream = socket;
+    // Without a route or a free file descriptor the connection fails before ioredis listens for errors. ioredis then
+    // finds the error in `firstError`.
+    socket.once("error", (error) => {
+      this.firstError = error;
+    });
+    return Promise.resolve(socket);
+  }
 }
 
 /**
@@ -89,7 +98,7 @@ function open(target: Target, client: () => Redis): Socket {
         if (problem !== undefined) throw new InvalidReply(problem);
         count(REPLY_BYTES.element * reply.elements);
         // ioredis listens for this event. The socket does not emit it.
-        socket.emit("data", reply.bytes);
+        socket.emit("data", forClient(reply, client()));
         if (client().commandQueue.length === 0) batchBytes = 0;
         waitMs = waitAfter(reply);
       }
@@ -105,6 +114,17 @@ function open(target: Target, client: () => Redis): Socket {
   const socket: Socket = target.tls === undefined ? connectCharged(target, read) : connectChargedTls(target, target.tls, read);
   socket.once("close", () => reader.clear());
   return socket;
+}
+
+const EMPTY_LIST = Buffer.from("*0\r\n");
+
+/** The bytes for ioredis. A list of strings resolves its command here, and ioredis only has to end the command. */
+function forClient({ bytes }: Reply, client: Redis): Buffer {
+  const command = client.mode === "subscriber" ? undefined : client.commandQueue.peekFront()?.command;
+  const value = command && stringLists(bytes);
+  if (value === undefined) return bytes;
+  command?.resolve(value);
+  return EMPTY_LIST;
 }
 
 /**

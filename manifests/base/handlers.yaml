@@ -53,9 +53,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # See deployment.yaml.
+            # See deployment.yaml. The heap is a share of the memory limit, so more groups need only a higher limit.
             - name: NODE_OPTIONS
-              value: --expose-gc --max-semi-space-size=2 --max-old-space-size=160
+              value: --expose-gc --max-semi-space-size=4 --max-old-space-size-percentage=62
             - name: MALLOC_ARENA_MAX
               value: "1"
             - name: MALLOC_MMAP_THRESHOLD_
@@ -70,8 +70,9 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 3
+            # Two minutes: on a busy node a restart would only add work (docs/adr/0088).
+            timeoutSeconds: 10
+            failureThreshold: 12
           readinessProbe:
             httpGet:
               path: /readyz
@@ -88,7 +89,7 @@ spec:
           resources:
             # No CPU limit, because a throttled process delays a failover.
             requests:
-              cpu: 50m
+              cpu: 200m
               memory: 96Mi
             limits:
               memory: 256Mi

@@ -73,9 +73,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # See deployment.yaml.
+            # See deployment.yaml. The heap is a share of the memory limit, so more groups need only a higher limit.
             - name: NODE_OPTIONS
-              value: --expose-gc --max-semi-space-size=2 --max-old-space-size=160
+              value: --expose-gc --max-semi-space-size=4 --max-old-space-size-percentage=62
             - name: MALLOC_ARENA_MAX
               value: "1"
             - name: MALLOC_MMAP_THRESHOLD_
@@ -90,8 +90,9 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 3
+            # Two minutes: on a busy node a restart would only add work (docs/adr/0088).
+            timeoutSeconds: 10
+            failureThreshold: 12
           readinessProbe:
             httpGet:
               path: /readyz
