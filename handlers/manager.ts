@@ -178,13 +178,13 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const ofSecrets = {
     kube,
     log,
-    memory: others,
+    memory: limits.secrets,
     path: PATH.secrets(inNamespace),
     identityOnly: true,
     onRestart: restarted("Secret"),
   };
   const secrets = options.watchSecrets === true ? watchObjects(ofSecrets) : undefined;
-  const cached = secrets && withSecretCache(kube, secrets, term, (namespace) => others.isComplete(namespace));
+  const cached = secrets && withSecretCache(kube, secrets, term, (namespace) => limits.secrets.isComplete(namespace));
   const forGroups = { kube: cached ?? kube, schedule, reporter, metrics, log };
   const workloads = new WorkloadRefs(kube);
   const readPod = podReader(options.forbidden);

@@ -15,7 +15,7 @@ import { podRef } from "./watch/workloads.ts";
 const AGAIN_MS = 60_000;
 
 /** The parts of the heap for other watched objects than those of groups, and for large replies. */
-const OF_HEAP = { others: 0.08, replies: 0.08 } as const;
+const OF_HEAP = { others: 0.08, secrets: 0.04, replies: 0.08 } as const;
 /** The part of the heap that groups cannot use, in bytes: for the program itself and for parsing a page. */
 const OWN_BYTES = 70 * 1024 * 1024;
 /**
@@ -54,6 +54,8 @@ export class NamespaceBudgets {
   readonly memory: MemoryBudget;
   /** for the watched objects that a failover does not need */
   readonly others: MemoryBudget;
+  /** for the names of Secrets, with `--watch-secrets`. A cluster can have far more of them than of other objects. */
+  readonly secrets: MemoryBudget;
   readonly #replies: MemoryRoom;
   readonly #options: BudgetOptions;
   readonly #cpu = new Map<string, CpuBudget>();
@@ -72,6 +74,7 @@ export class NamespaceBudgets {
     });
     this.memory.room.limit = options.fairLimit;
     this.others = new MemoryBudget({ bytes: OF_HEAP.others * heap });
+    this.secrets = new MemoryBudget({ bytes: OF_HEAP.secrets * heap });
     this.#replies = new MemoryRoom(OF_HEAP.replies * heap);
   }
 

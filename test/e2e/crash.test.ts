@@ -169,7 +169,7 @@ describe.each(ALL ? ALONE : [])("the replica of the handlers that leads is dead 
     const group = await startGroup(space);
     await twoHandlers(k8s);
     const dead = await leader(k8s);
-    // Stopped, not killed: its Lease must expire, and the kubelet restarts the container only after 30 s.
+    // Stopped, not killed: its Lease must expire, and the kubelet restarts the container only after 2 minutes.
     const stop = async (): Promise<void> => await signal(k8s, SYSTEM, dead, "redis-ha", "SIGSTOP");
     const other = async (): Promise<number> => await takenOver(dead, async () => await leader(k8s));
     try {
