@@ -1,6 +1,6 @@
 /** npm run bench:scale:real -- [--groups 20] [--json FILE]: see ../README.md */
 import { parseArgs } from "node:util";
-import { down, up } from "../../../test/cluster/cluster.ts";
+import { down, up, waitFor } from "../../../test/cluster/cluster.ts";
 import { step } from "../../../test/cluster/progress.ts";
 import { connectK8s, installFromSources } from "../../../test/e2e/lib/k8s.ts";
 import { Results } from "../results.ts";
@@ -32,5 +32,6 @@ try {
   k8s.close();
   console.log(results.summary());
 } finally {
-  await down({ name: CLUSTER });
+  // On a machine that is this busy, the processes can need longer to end than `down` waits.
+  await waitFor({ what: "the end of the cluster", timeoutMs: 120_000 }, () => down({ name: CLUSTER }).then(() => true));
 }
