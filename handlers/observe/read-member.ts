@@ -26,8 +26,6 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
   if (link === undefined) return undefined;
   if (link.state === "up") {
     const names = member.pod.settings.tlsSecret === undefined ? CONFIG_NAMES : [...CONFIG_NAMES, TLS_REPLICATION];
-    // Only the leader reads the settings, so those of an earlier term are stale.
-    if (!withSettings) member.settings.readAgain();
     const isDue = withSettings && member.settings.isDue(member.lastRedis);
     const [info, config, all] = await link.all([["INFO"], ["CONFIG", "GET", ...names], ...(isDue ? [ALL_SETTINGS] : [])]);
     // Use a complete answer only: CONFIG GET returns the boot report, which identifies the process.
