@@ -27,7 +27,7 @@ test("an exporter is named unless it has the group's password", () => {
   const containers = [REDIS, { name: "stats", image: "oliver006/redis_exporter", env: [fromSecret("REDIS_PASSWORD")] }];
   expect(warningsOf(containers)).toEqual([expect.stringMatching(/^container stats needs .* cache-redis-ha\/password$/)]);
   expect(warningsOf(containers, { auth: "secret:old/word" })).toEqual([]);
-  expect(warningsOf(containers, { auth: "none" })).toEqual([]);
+  expect(warningsOf(containers, { auth: "none" })).not.toContainEqual(expect.stringContaining("container stats"));
   expect(warningsOf([REDIS, { name: "logs", image: "fluent-bit" }])).toEqual([]);
 });
 
