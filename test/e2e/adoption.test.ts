@@ -158,12 +158,13 @@ async function release(group: Adopted): Promise<void> {
   });
 }
 
-/** Checks that the Service has its former selector, and no annotations or labels of redis-ha. */
+/** Checks that the Service is as the user wrote it: with its former selector, and only the annotation that consents. */
 async function expectGivenBack(group: Adopted): Promise<void> {
   const { spec, metadata } = await group.service();
   expect(spec?.selector).toEqual({ app: "legacy" });
-  const marks = Object.keys({ ...metadata?.annotations, ...metadata?.labels }).filter((key) => key.startsWith(PREFIX));
-  expect(marks).toEqual([]);
+  const keysWithPrefix = (map: object = {}): string[] => Object.keys(map).filter((key) => key.startsWith(PREFIX));
+  expect(keysWithPrefix(metadata?.labels)).toEqual([]);
+  expect(keysWithPrefix(metadata?.annotations)).toEqual([`${PREFIX}cluster`]);
 }
 
 test("a plain redis is adopted, grows to three, and is given back", { timeout: TEST_MS }, async ({ k8s, space }) => {
