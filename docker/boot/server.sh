@@ -52,9 +52,9 @@ draft=$folder/.user.conf
 final=$folder/.redis.conf
 rm -f "$draft" "$final" "$folder/started" "$folder/watched"
 : >"$draft" || die "cannot write to $folder as user $(id -u): is the volume mounted read-only?"
-# Tells the guard in bin/redis that the server starts through this wrapper.
+# Tells check_start in bin/redis that the server starts through this wrapper.
 : >"$folder/started"
-[ -z "${REDIS_HA_GUARD:-}" ] || kill "$REDIS_HA_GUARD" 2>/dev/null
+[ -z "${REDIS_HA_START_CHECK:-}" ] || kill "$REDIS_HA_START_CHECK" 2>/dev/null
 begin_tls
 
 # The user's file, standard input and options, in the order in which the server reads them.
@@ -147,5 +147,5 @@ while [ ! -e "$folder/watched" ] && [ $tries -lt 50 ]; do
   tries=$((tries + 1))
   blink
 done
-unset HA_SERVER_NAME REDIS_HA_SERVER REDIS_HA_GUARD
+unset HA_SERVER_NAME REDIS_HA_SERVER REDIS_HA_START_CHECK
 exec "$server" "$conf"

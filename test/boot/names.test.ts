@@ -26,7 +26,7 @@ const OWN: Readonly<Record<string, string>> = {
   REDIS_HA_SLOT_WAIT_S: "how long a sentinel waits for its slot",
   REDIS_HA_TURN_S: "how long each sentinel's turn to restart with a renewed certificate lasts (tests)",
   REDIS_HA_SERVER: "from bin/redis to the wrappers: the real server, if the start command has its full path",
-  REDIS_HA_GUARD: "from bin/redis to the wrappers: the PID of the process that stops a server without a wrapper",
+  REDIS_HA_START_CHECK: "from bin/redis to the wrappers: the PID of the process that stops a server without a wrapper",
 };
 
 let folder = "";
