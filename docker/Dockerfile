@@ -14,13 +14,15 @@ RUN apt-get update && \
 COPY docker/install.c /src/install.c
 RUN musl-gcc -std=gnu11 -Wall -Wextra -Werror -Os -s -static -o /install /src/install.c
 COPY docker/boot /boot
+COPY docker/guard.c /src/guard.c
+RUN musl-gcc -std=gnu11 -Wall -Wextra -Werror -Os -s -static -o /boot/guard /src/guard.c
 # Set the modes here too: a checkout can lose them.
 RUN find /boot -type f -exec chmod 0755 '{}' +
 
 FROM scratch AS redis-ha-boot
 COPY --from=boot-build /install /install
 COPY --from=boot-build /boot /boot
-# The C library, which is part of /install.
+# The C library, which is part of /install and /boot/guard.
 COPY --from=boot-build /usr/share/doc/musl-dev/copyright /usr/share/doc/musl/copyright
 USER 65532:65532
 ENTRYPOINT ["/install"]

@@ -100,6 +100,14 @@ export const TABLE = {
     description:
       "How long a master may be silent before Sentinel reports it as down. A master whose process has certainly ended is replaced at once.",
   },
+  guard: {
+    key: ANNOTATION.guard,
+    parse: oneOf("enabled", "disabled"),
+    allowed: "enabled or disabled",
+    defaultText: "enabled; disabled if down-after is not the default",
+    description:
+      "With the guard, a lost or stopped master is replaced after about 1s, and a busy master only after 30s. The guard needs a sentinel in the same pod.",
+  },
   failoverTimeout: {
     key: ANNOTATION.failoverTimeout,
     parse: duration(FAILOVER_TIMEOUT_FLOOR_MS),

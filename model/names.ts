@@ -14,6 +14,7 @@ export const ANNOTATION = {
   replicas: `${PREFIX}replicas`,
   quorum: `${PREFIX}quorum`,
   downAfter: `${PREFIX}down-after`,
+  guard: `${PREFIX}guard`,
   failoverTimeout: `${PREFIX}failover-timeout`,
   parallelSyncs: `${PREFIX}parallel-syncs`,
   durability: `${PREFIX}durability`,
@@ -183,6 +184,8 @@ export const ENV = {
   systemPassword: "REDIS_HA_SYSTEM_PASSWORD",
   quorum: "REDIS_HA_QUORUM",
   downAfterMs: "REDIS_HA_DOWN_AFTER_MS",
+  /** set only if the pod has a guard */
+  guardPort: "REDIS_HA_GUARD_PORT",
   failoverTimeoutMs: "REDIS_HA_FAILOVER_TIMEOUT_MS",
   parallelSyncs: "REDIS_HA_PARALLEL_SYNCS",
   minReplicasToWrite: "REDIS_HA_MIN_REPLICAS_TO_WRITE",
@@ -200,6 +203,8 @@ export const ENV = {
 
 export const REDIS_PORT = 6379;
 export const SENTINEL_PORT = 26379;
+/** The guards of a group connect to each other on this port (docker/guard.c). */
+export const GUARD_PORT = 26378;
 
 /**
  * Keys of a TLS Secret (type kubernetes.io/tls; cert-manager adds the CA), and the names of the files made from them.

@@ -32,6 +32,8 @@ export interface GroupSettings {
   readonly replicas?: number;
   readonly quorum?: number;
   readonly downAfterMs: number;
+  /** absent: `hasGuard` decides */
+  readonly guard?: "enabled" | "disabled";
   readonly failoverTimeoutMs: number;
   readonly parallelSyncs?: number;
   readonly minReplicasToWrite?: number;
@@ -120,6 +122,7 @@ export function parseSettings(
     ...optional("replicas", read(TABLE.replicas)),
     ...optional("quorum", read(TABLE.quorum)),
     downAfterMs,
+    ...optional("guard", read(TABLE.guard)),
     failoverTimeoutMs: read(TABLE.failoverTimeout) ?? FAILOVER_TIMEOUT_DEFAULT_MS,
     ...optional("parallelSyncs", read(TABLE.parallelSyncs)),
     ...optional("minReplicasToWrite", minReplicas ?? (replicated ? MIN_REPLICAS_REPLICATED : undefined)),

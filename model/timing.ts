@@ -84,6 +84,35 @@ export const FAILOVER = {
 } as const;
 
 /**
+ * The guard in each pod (docs/guard.md, ADR 0093). docker/guard.c and docker/boot/guard-task have copies of these
+ * limits. Times of silence count from the last heartbeat that was acknowledged.
+ */
+export const GUARD = {
+  /** The time between two heartbeats. */
+  tickMs: 100,
+  /** After this silence a peer makes the handlers check the master, so that their timeouts end by `lostMs`. */
+  lateMs: 300,
+  /** After this silence a master pauses writes. TCP has repeated a lost packet by then, which takes 200 ms. */
+  isolatedMs: 500,
+  /** After this silence a peer shortens down-after. The master needs the time since `isolatedMs` for its pause. */
+  lostMs: 800,
+  /** After this silence a connection is closed. By then the default down-after is over. */
+  closeMs: 5000,
+  /** A server that a signal has stopped for this long is replaced. */
+  stoppedMs: 1000,
+  /** A server that runs or waits for its disk for this long gets a PING. Without a reply within 1 s it is busy. */
+  workingMs: 1000,
+  /** A server counts as busy for this long after that PING. So the sentinels get a reply before down-after is restored. */
+  busyMs: 3000,
+  /** How often the guard renews a pause, and checks whether the sentinel names another master. */
+  repeatMs: 200,
+  /** The length of one CLIENT PAUSE. */
+  pauseMs: 1000,
+  /** down-after for a lost or stopped master, and for a busy master. The last digit marks the values of the guard. */
+  downAfterMs: { lost: 501, busy: 30_001 },
+} as const;
+
+/**
  * A planned change of master: hand-over, adoption and release. Writes to the old master are paused until it is demoted
  * (ADR 0005, ADR 0068). A hand-over also uses `PROXIES.waitMs` before the pause, `FAILOVER.voteMs` and
  * `FAILOVER.agreeMs` for the election, and `ROUTING` for the Service.

@@ -1,6 +1,6 @@
 /** The faults of the benchmark: how each one is caused and undone. */
 import { PATH } from "../../kube/paths.ts";
-import { heal, partition } from "../../test/cluster/cluster.ts";
+import { heal, partition, poweroff, poweron } from "../../test/cluster/cluster.ts";
 import { signal } from "../../test/e2e/lib/k8s.ts";
 import type { Stack } from "./stack.ts";
 
@@ -78,6 +78,13 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     kind: "silent",
     make: async ({ stack, node }) => await partition(node, { name: stack.cluster }),
     undo: async ({ stack, node }) => await heal(node, { name: stack.cluster }),
+  },
+  poweroff: {
+    what: "the master's node without power",
+    kind: "silent",
+    extra: true,
+    make: async ({ stack, node }) => await poweroff(node, { name: stack.cluster }),
+    undo: async ({ stack, node }) => await poweron(node, { name: stack.cluster }),
   },
   force: {
     what: "kubectl delete pod --force --grace-period=0",

@@ -21,7 +21,7 @@ interface Manifest {
     selector: { matchLabels: Record<string, string> };
     template: {
       metadata: { annotations: Record<string, string> };
-      spec: { affinity?: object; volumes?: object[]; containers: { image: string; volumeMounts?: object[] }[] };
+      spec: { affinity?: object; volumes?: object[]; containers: { image: string; args?: string[]; volumeMounts?: object[] }[] };
     };
   };
 }
@@ -31,19 +31,22 @@ export interface Variant {
   readonly smallDisk?: boolean;
   /** `durability: replicated` */
   readonly durable?: boolean;
+  /** the servers accept DEBUG; needs Redis 7 or newer */
+  readonly debug?: boolean;
 }
 
 /**
  * The quickstart with one pod per node. Pods of another revision do not count, or a roll-out would find no node for its
  * first pod.
  */
-export function manifestOf(image: string, { smallDisk = false, durable = false }: Variant = {}): string {
+export function manifestOf(image: string, { smallDisk = false, durable = false, debug = false }: Variant = {}): string {
   const manifest = parse(readFileSync(join(EXAMPLES, "quickstart.yaml"), "utf8")) as Manifest;
   const { spec } = manifest;
   const apart = { labelSelector: spec.selector, matchLabelKeys: ["pod-template-hash"], topologyKey: "kubernetes.io/hostname" };
   spec.template.spec.affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } };
   for (const container of spec.template.spec.containers) {
     container.image = image;
+    if (debug) container.args = ["--enable-debug-command", "yes"];
     if (smallDisk) container.volumeMounts = [{ name: "data", mountPath: "/data" }];
   }
   if (durable) spec.template.metadata.annotations[ANNOTATION.durability] = "replicated";

@@ -16,13 +16,14 @@ import { messageOf, say } from "../../test/e2e/lib/wait.ts";
 import { EXPECTED, type RedisHaStack } from "../failover/redis-ha-stack.ts";
 import { Site } from "../failover/site.ts";
 import type { Faults, MatrixFault } from "./fault.ts";
+import { BUSY } from "./faults/busy.ts";
 import { CLUSTER } from "./faults/cluster.ts";
 import { NETWORK } from "./faults/network.ts";
 import { PROCESSES } from "./faults/processes.ts";
 import { type MatrixSample, runFault } from "./run.ts";
 import { type MatrixResults, writeMatrix } from "./table.ts";
 
-const FAULTS: Faults = { ...PROCESSES, ...NETWORK, ...CLUSTER };
+const FAULTS: Faults = { ...PROCESSES, ...NETWORK, ...CLUSTER, ...BUSY };
 const NODES = 4;
 
 const { values } = parseArgs({
@@ -128,7 +129,11 @@ async function groupFor(fault: MatrixFault): Promise<{ stack: RedisHaStack; clie
     await site.close();
     group = undefined;
   }
-  group ??= { stack: await site.redisHaStack({ smallDisk, durable: values.durable }), smallDisk, clients: new Map() };
+  group ??= {
+    stack: await site.redisHaStack({ smallDisk, durable: values.durable, debug: names.includes("sleep-4") }),
+    smallDisk,
+    clients: new Map(),
+  };
   await untilSettled(group.stack.group, EXPECTED);
   return group;
 }

@@ -140,6 +140,9 @@ mv -f "$final" "$conf" || die "cannot write $conf"
 rm -f "$draft"
 umask "$mask"
 
+if [ -n "${REDIS_HA_GUARD_PORT:-}" ] && [ -n "$HA_CLI" ]; then
+  "$HA_BIN/guard" $$ "$HA_POD_IP" "$REDIS_HA_GUARD_PORT" "$HA_BIN/guard-task" </dev/null &
+fi
 watch_server $$ </dev/null &
 # Wait up to 1 s until the watcher has opened the placeholder port. Else the server logs failed connections.
 tries=0

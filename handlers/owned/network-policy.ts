@@ -6,7 +6,7 @@
 import { selects } from "../../kube/selector.ts";
 import type { NetworkPolicy, Pod } from "../../kube/types.ts";
 import type { GroupId, ServiceFact } from "../../model/facts.ts";
-import { ANNOTATION, LABEL, MANAGED_BY, networkPolicyName, SENTINEL_PORT } from "../../model/names.ts";
+import { ANNOTATION, GUARD_PORT, LABEL, MANAGED_BY, networkPolicyName, SENTINEL_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import type { Change, Pace } from "./change.ts";
@@ -71,7 +71,7 @@ function otherPorts(groupPorts: readonly number[]): Port[] {
 
 /**
  * The spec for a group.
- * @param isolated whether another policy selects the pods. Then only the ports of Redis and Sentinel are opened.
+ * @param isolated whether another policy selects the pods. Then only Redis, Sentinel and the guard are opened.
  * Otherwise this policy is the one that isolates the pods, and it must allow all other ports, such as an exporter's
  */
 export function networkPolicySpec(
@@ -99,7 +99,8 @@ export function networkPolicySpec(
     from: [{ podSelector: own }, handlers, { podSelector: clients }],
     ports: groupPorts.map((port) => ({ protocol: "TCP", port })),
   };
-  return { podSelector: own, policyTypes, ingress: isolated ? [toRedis] : [toRedis, { ports: otherPorts(groupPorts) }] };
+  const toGuard = { from: [{ podSelector: own }], ports: [{ protocol: "TCP", port: GUARD_PORT }] };
+  return { podSelector: own, policyTypes, ingress: [toRedis, isolated ? toGuard : { ports: otherPorts(groupPorts) }] };
 }
 
 /**

@@ -3,6 +3,7 @@
  * The settings are the annotations of the newest Redis pod. act/sentinel-commands.ts sends the differences.
  */
 import type { Address, GroupFacts, MemberFact, Monitored, PeerSeen, PodFact, SentinelUp } from "../../model/facts.ts";
+import { hasGuard } from "../../model/guard.ts";
 import {
   livingMajority,
   monitoring,
@@ -15,7 +16,7 @@ import {
 import type { Action, SentinelSettings } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { wantedSettings } from "../../model/sentinel-settings.ts";
-import { SENTINELS } from "../../model/timing.ts";
+import { GUARD, SENTINELS } from "../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
 /** Gives each new sentinel the lowest slot that no living pod has. */
@@ -126,7 +127,10 @@ export const sentinels: Policy = ({ facts, found }): Step => {
         actions.push({ kind: "monitor", member, master: found.address, settings: wanted, replace: true });
       else actions.push({ kind: "hello", member, master: found.address, epoch: found.epoch });
     } else {
-      const settings = differing(master, wanted);
+      const settings = differing(
+        master,
+        isExtendedByGuard(member.pod, master) ? { ...wanted, downAfterMs: master.downAfterMs } : wanted,
+      );
       const periods = {
         ...(differs(sentinel.pingPeriodMs, SENTINELS.pingMs) ? { pingPeriodMs: SENTINELS.pingMs } : {}),
         ...(differs(sentinel.infoPeriodMs, SENTINELS.infoMs) ? { infoPeriodMs: SENTINELS.infoMs } : {}),
@@ -168,6 +172,13 @@ export function watchAll(facts: GroupFacts, master: Address): Action[] {
 function otherNames({ members }: GroupFacts, others: SentinelUp["others"] = []): string[] {
   return others.flatMap(({ name, ip }) => (members.some(({ pod }) => pod.ip === ip) ? name : []));
 }
+
+/**
+ * Whether the pod's guard has extended down-after for a busy master. Only the guard may end that: the master can answer
+ * redis-ha before it answers the sentinel, which would then report it as down.
+ */
+const isExtendedByGuard = (pod: PodFact, { downAfterMs }: Monitored): boolean =>
+  downAfterMs === GUARD.downAfterMs.busy && hasGuard(pod.settings) && !pod.containerEnded;
 
 /** Whether to set a period. Redis 6.2 does not report its periods, and they cannot be set there. */
 const differs = (has: number | undefined, wanted: number): boolean => has !== undefined && has !== wanted;

@@ -73,7 +73,8 @@ async function libraries(architecture: Architecture): Promise<Entry[]> {
 /** The image redis-ha-boot. */
 export async function bootImage(architecture: Architecture): Promise<Image> {
   const layer = await pack([
-    { path: "install", content: await compileInstall(architecture), mode: EXECUTABLE },
+    { path: "install", content: await compile("install", architecture), mode: EXECUTABLE },
+    { path: "boot/guard", content: await compile("guard", architecture), mode: EXECUTABLE },
     ...copiesOf(join(ROOT, "docker/boot"), "boot", EXECUTABLE),
     copyOf(join(await debianPackage("musl-dev", architecture), copyright("musl-dev")), copyright("musl")),
   ]);
@@ -81,7 +82,7 @@ export async function bootImage(architecture: Architecture): Promise<Image> {
 }
 
 /** Does what musl-gcc does. That script works only for the architecture of the machine. */
-async function compileInstall(architecture: Architecture): Promise<Buffer> {
+async function compile(program: string, architecture: Architecture): Promise<Buffer> {
   const { cpu, node } = PLATFORM[architecture];
   const compiler = `/usr/bin/${cpu}-linux-gnu-gcc-12`;
   const isNative = node === `node-linux-${process.arch}`;
@@ -92,7 +93,7 @@ async function compileInstall(architecture: Architecture): Promise<Buffer> {
   const inputs = [
     "crt1.o",
     "crti.o",
-    join(ROOT, "docker/install.c"),
+    join(ROOT, `docker/${program}.c`),
     "-Wl,--start-group",
     "libc.a",
     "-lgcc",
@@ -100,7 +101,7 @@ async function compileInstall(architecture: Architecture): Promise<Buffer> {
     "crtn.o",
   ];
   return await inTemporaryFolder(async (folder) => {
-    const out = join(folder, "install");
+    const out = join(folder, program);
     await run(compiler, [...flags, ...headers, ...inputs, "-o", out], { cwd: join(musl, `usr/lib/${cpu}-linux-musl`) });
     return readFileSync(out);
   });

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connectApi } from "./api.ts";
 import { type Layout, nodeOf } from "./layout.ts";
@@ -77,15 +77,28 @@ export async function limitMemory(
   bytes: number,
   choice: Choice = {},
 ): Promise<void> {
-  const pid = await containerPid(namespace, pod, container, choice);
+  const { folder, isV1 } = cgroupOf(await containerPid(namespace, pod, container, choice), "memory");
+  writeFileSync(join(folder, isV1 ? "memory.limit_in_bytes" : "memory.max"), String(bytes));
+}
+
+/** Limits how many bytes a second the container of this process writes to each disk. 0: no limit. */
+export function limitWrites(pid: number, bytes: number): void {
+  const { folder, isV1 } = cgroupOf(pid, "blkio");
+  for (const disk of readdirSync("/sys/block").filter((name) => existsSync(`/sys/block/${name}/device`))) {
+    const device = readFileSync(`/sys/block/${disk}/dev`, "utf8").trim();
+    if (isV1) writeFileSync(join(folder, "blkio.throttle.write_bps_device"), `${device} ${bytes}`);
+    else writeFileSync(join(folder, "io.max"), `${device} wbps=${bytes || "max"}`);
+  }
+}
+
+/** @param controller its name in cgroup v1 */
+function cgroupOf(pid: number, controller: string): { folder: string; isV1: boolean } {
   const groups = readFileSync(`/proc/${pid}/cgroup`, "utf8")
     .split("\n")
     .map((line) => line.split(":"));
-  const v1 = groups.find(([, controllers]) => controllers?.split(",").includes("memory"));
+  const v1 = groups.find(([, controllers]) => controllers?.split(",").includes(controller));
   const [, , path = ""] = v1 ?? groups.find(([id]) => id === "0") ?? [];
-  const file =
-    v1 === undefined ? join("/sys/fs/cgroup", path, "memory.max") : join("/sys/fs/cgroup/memory", path, "memory.limit_in_bytes");
-  writeFileSync(file, String(bytes));
+  return { folder: join("/sys/fs/cgroup", v1 === undefined ? "" : controller, path), isV1: v1 !== undefined };
 }
 
 /** How many processes the kernel has killed since boot because memory ran out (`oom_kill` in /proc/vmstat). */

@@ -66,7 +66,14 @@ describe.each(ARCHITECTURES)("%s", (architecture) => {
     const image = await pull("boot", architecture);
     await run("mkdir", ["--mode=777", join(image.root, "redis-ha")]);
     await runIn(image, image.config.Entrypoint);
-    await run("diff", ["--recursive", "--exclude=.*", join(ROOT, "docker/boot"), join(image.root, "redis-ha/bin")]);
+    await run("diff", [
+      "--recursive",
+      "--exclude=.*",
+      "--exclude=guard",
+      join(ROOT, "docker/boot"),
+      join(image.root, "redis-ha/bin"),
+    ]);
+    await expect(runIn(image, ["/redis-ha/bin/guard"])).rejects.toThrow(/usage: guard/);
   });
 
   test("the image redis-ha starts; the executable runs without Node and names the images by digest", async () => {

@@ -269,7 +269,7 @@ export class Faults {
     let over = false;
     const block = (): void => {
       if (over) return;
-      redis.proc.freeze();
+      redis.proc.freeze("working");
       this.#world.schedule(busyMs, () => {
         if (over) return;
         redis.proc.thaw();

@@ -118,6 +118,7 @@ export class SimGroup {
         annotations: {
           [ANNOTATION.downAfter]: `${shape.downAfterMs}ms`,
           [ANNOTATION.failoverTimeout]: `${shape.failoverTimeoutMs}ms`,
+          [ANNOTATION.guard]: shape.guard === true ? "enabled" : "disabled",
           [ANNOTATION.recoveryWait]: "15s",
           ...(shape.plain === true ? { [ANNOTATION.masterService]: SERVICE } : {}),
         },

@@ -7,11 +7,11 @@ import { REASON } from "../../model/reasons.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { type Fault, isPlanned } from "./fault.ts";
 import { SERVICE, type SimGroup, selectorOf } from "./group.ts";
-import type { Plan } from "./plan.ts";
+import { ARMED_AFTER_MS, type Plan } from "./plan.ts";
 import type { RedisServer } from "./servers/redis.ts";
 
 export interface Breach {
-  /** LEASE, VOTES, HELD, PAUSE, ROUTED or KEPT */
+  /** LEASE, VOTES, HELD, PAUSE, ROUTED, FENCED or KEPT */
   readonly law: string;
   readonly why: string;
 }
@@ -27,6 +27,8 @@ const VOTED_LATELY_MS = 8000;
  */
 const PAUSE_MS = 40_000;
 const LOOK_MS = 500;
+/** How long the guards let a master be busy, in ms, as docs/guard.md promises. */
+const BUSY_MS = 30_000;
 /**
  * Time limit in ms for the repair of a changed selector. The handlers repair it at once, and once a second if the
  * changes continue (ADR 0041). The API server adds delays.
@@ -53,8 +55,10 @@ export class Laws {
   readonly #planned: boolean;
   /** true: the plan has only planned work and changes of the selector, so the handlers always run */
   readonly #attended: boolean;
-  /** true: servers are only busy, each time for less than half of down-after */
+  /** true: servers are only busy, each time for less than half of down-after, which the guards extend */
   readonly #onlyBusy: boolean;
+  /** true: the only fault is a cut of the network, and the guards are armed by then */
+  readonly #onlyCut: boolean;
   /** since when the selector of the master Service has another program's label without a repair */
   #astraySince: number | undefined;
   /** for each candidate: the sentinels that voted for it, with the time of the vote */
@@ -70,7 +74,11 @@ export class Laws {
     this.#planned = all.every(isPlanned);
     this.#attended = all.every((fault) => isPlanned(fault) || fault.kind === "merge selector");
     const busyMs = all.reduce((sum, fault) => sum + (fault.kind === "busy redis" ? fault.busyMs : Number.POSITIVE_INFINITY), 0);
-    this.#onlyBusy = all.length > 0 && busyMs < plan.shape.downAfterMs / 2;
+    const { guard, apart, replicas, downAfterMs } = plan.shape;
+    const isArmed =
+      guard === true && apart !== true && replicas >= 3 && all.length === 1 && (plan.faults[0]?.at ?? 0) >= ARMED_AFTER_MS;
+    this.#onlyBusy = all.length > 0 && busyMs < (isArmed ? BUSY_MS : downAfterMs) / 2;
+    this.#onlyCut = isArmed && all.every(({ kind }) => kind === "cut off" || kind === "split");
     this.#look();
     group.api.watch({
       plural: "services",
@@ -108,6 +116,7 @@ export class Laws {
   /** Called when a server becomes a master, before the handlers announce it to the sentinels. */
   promoted(server: RedisServer, by: string, deafMs: number): void {
     if (this.#onlyBusy) this.#broken("KEPT", `${server.name} was promoted although the master was only busy`);
+    this.#fenced();
     // A stale replica is no candidate for a failover. Only `recover` can promote it, and may do so without votes.
     if (by !== "redis-ha" || deafMs > FAILOVER.staleReplicaMs || server.following.syncing) return;
     const { sentinelPods, world, sentinels, record, pods } = this.#group;
@@ -129,6 +138,12 @@ export class Laws {
     );
     if (votes < needed)
       this.#broken("VOTES", `${server.name} was promoted by the handlers with ${votes} votes, ${needed} are a majority`);
+  }
+
+  /** With the guards, a cut of the network never leads to two writable servers. */
+  #fenced(): void {
+    const writable = this.#onlyCut ? this.#group.running.filter((server) => server.writable) : [];
+    if (writable.length > 1) this.#broken("FENCED", `${writable.map(({ name }) => name).join(" and ")} are both writable`);
   }
 
   #voted(sentinel: string, candidate: string): void {
@@ -179,6 +194,7 @@ export class Laws {
       if (since !== undefined && world.now - since > PAUSE_MS)
         this.#broken("PAUSE", `${server.name} has been paused for ${Math.round((world.now - since) / 1000)} s`);
     }
+    this.#fenced();
     if (this.#attended && this.#astraySince !== undefined && world.now - this.#astraySince > ASTRAY_MS)
       this.#broken("ROUTED", `the master Service has selected no pod for ${ASTRAY_MS / 1000} s`);
     world.schedule(LOOK_MS, () => this.#look());

@@ -2,6 +2,8 @@
  * The plan of a run: the shape of the group, and the faults. It is generated from a seed. If the run fails, the plan is
  * shrunk and stored in a file.
  */
+
+import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
 import type { Apart, Fault, Target } from "./fault.ts";
 import { drawNewSituation, drawSituation } from "./situations.ts";
 import { Random } from "./world/random.ts";
@@ -31,6 +33,8 @@ export interface Shape {
   readonly strangers?: boolean;
   /** a second group shares the handlers, the nodes and the addresses; absent: no */
   readonly neighbour?: boolean;
+  /** pods with a sentinel run the guard; absent: no */
+  readonly guard?: boolean;
 }
 
 export interface Plan {
@@ -58,6 +62,9 @@ const TARGETS: readonly Target[] = ["master", "master", "master", "replica", "ot
 /** Arbitrary faults begin within this time after the group has become healthy, in ms. */
 const WINDOW_MS = 20_000;
 
+/** This long after the group has become healthy, all guards are armed, in ms. */
+export const ARMED_AFTER_MS = 6000;
+
 /** Commands of a first start: for the first master, its replicas and the sentinels. */
 const FIRST_COMMANDS = ["REPLICAOF NO", "REPLICAOF", "MONITOR", "SENTINEL SET", "CONFIG SET"];
 
@@ -73,6 +80,28 @@ const EARLY_MS = 8000;
  * all other seeds keep their plans.
  */
 export function drawPlan(seed: number): Plan {
+  const plan = drawWithoutGuard(seed);
+  const random = new Random(seed, 13);
+  if (random.chance(1 / 40)) return drawForGuard(seed, random);
+  return random.chance(1 / 2) ? { ...plan, shape: { ...plan.shape, downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true } } : plan;
+}
+
+/** One fault of the master, when all guards are armed. The laws FENCED and KEPT apply to these plans. */
+function drawForGuard(seed: number, random: Random): Plan {
+  const replicas = random.pick([3, 3, 4, 5, 7]);
+  const shape: Shape = { ...drawShape(random), replicas, downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true };
+  const at = Math.round(ARMED_AFTER_MS + random.between(0, 1000));
+  const busyMs = Math.round(random.between(5000, 14_000));
+  const way = random.pick(["both", "in", "out"] as const);
+  const fault = random.pick<Fault>([
+    { at, kind: "cut off", target: "master", ms: span(random), way, from: random.pick(["all", "pods"] as const) },
+    { at, kind: "split", side: ["master", "replica"], with: ["client"], ms: span(random) },
+    { at, kind: "busy redis", target: "master", busyMs, freeMs: 100, ms: busyMs },
+  ]);
+  return { seed, shape, faults: [fault] };
+}
+
+function drawWithoutGuard(seed: number): Plan {
   const newest = new Random(seed, 12);
   if (newest.chance(1 / 10)) return drawJoining(seed, newest);
   const plan = drawUsual(seed);

@@ -1,5 +1,7 @@
 /** Finds reasons why a pod cannot be injected, as messages for its user. */
-import { ANNOTATION, INJECTED, SENTINEL_PORT } from "../../model/names.ts";
+
+import { hasGuard } from "../../model/guard.ts";
+import { ANNOTATION, GUARD_PORT, INJECTED, SENTINEL_PORT } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { asObject, at, field, type JsonObject, named, objects } from "../json.ts";
 
@@ -14,7 +16,7 @@ const MOUNT_PATHS = [INJECTED.mountPath, INJECTED.podInfoMountPath, INJECTED.tls
 
 /** @param target name of the container that runs Redis or Sentinel; undefined if it was not found */
 export function checkPod(pod: JsonObject, settings: GroupSettings, target: string | undefined): string[] {
-  return [...checkHost(pod), ...checkSentinelPort(pod, settings, target), ...checkNames(pod), ...checkMounts(pod, target)];
+  return [...checkHost(pod), ...checkPorts(pod, settings, target), ...checkNames(pod), ...checkMounts(pod, target)];
 }
 
 function checkHost(pod: JsonObject): string[] {
@@ -29,15 +31,19 @@ function checkHost(pod: JsonObject): string[] {
   return errors;
 }
 
-/** The sentinel could not start on a port that is in use, and the group would not be protected. */
-function checkSentinelPort(pod: JsonObject, settings: GroupSettings, target: string | undefined): string[] {
+/** The sentinel or the guard could not start on a port that is in use, and the group would not be protected. */
+function checkPorts(pod: JsonObject, settings: GroupSettings, target: string | undefined): string[] {
   if (settings.sentinel !== "sidecar" && settings.role !== "sentinel") return [];
   const containers = [...objects(at(pod, "spec", "initContainers")), ...objects(at(pod, "spec", "containers"))];
   return containers.flatMap(({ object }) => {
     const name = field(object, "name");
     if (name === INJECTED.sentinelContainer || (settings.role === "sentinel" && name === target)) return [];
-    const taken = objects(field(object, "ports")).some(({ object: port }) => field(port, "containerPort") === SENTINEL_PORT);
-    if (!taken) return [];
+    const ports = objects(field(object, "ports")).map(({ object: port }) => field(port, "containerPort"));
+    if (hasGuard(settings) && ports.includes(GUARD_PORT))
+      return [
+        `container "${String(name)}": port ${GUARD_PORT} is needed by the guard of this pod; use another port, or set ${ANNOTATION.guard} to disabled`,
+      ];
+    if (!ports.includes(SENTINEL_PORT)) return [];
     const help = settings.role === "sentinel" ? "" : `, or set ${ANNOTATION.sentinel} to none`;
     return [`container "${String(name)}": port ${SENTINEL_PORT} is needed by the sentinel of this pod; use another port${help}`];
   });

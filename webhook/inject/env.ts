@@ -1,6 +1,9 @@
 /** The variables that Redis and sentinel containers both get for the boot scripts. */
+
+import { hasGuard } from "../../model/guard.ts";
 import {
   ENV,
+  GUARD_PORT,
   INJECTED,
   LABEL,
   masterName,
@@ -39,6 +42,7 @@ export function groupEnv(view: PodView): JsonObject[] {
     ...password(settings),
     ...given(ENV.quorum, settings.quorum),
     text(ENV.downAfterMs, String(settings.downAfterMs)),
+    ...given(ENV.guardPort, hasGuard(settings) ? GUARD_PORT : undefined),
     text(ENV.failoverTimeoutMs, String(settings.failoverTimeoutMs)),
     ...given(ENV.parallelSyncs, settings.parallelSyncs),
     ...given(ENV.minReplicasToWrite, settings.minReplicasToWrite),
@@ -55,7 +59,7 @@ export function injectEnv(view: PodView, patch: Patch, container: JsonObject, pa
   const list = field(container, "env");
   // Empty the variables of settings that this pod does not have: its template can be a copy of a pod that had them.
   // Otherwise the server would look for missing files and users, or the sentinel would use another name.
-  for (const name of [ENV.tlsFolder, ENV.usersFolder, ENV.systemPassword, ENV.chosenMasterName]) {
+  for (const name of [ENV.tlsFolder, ENV.usersFolder, ENV.systemPassword, ENV.chosenMasterName, ENV.guardPort]) {
     const stale = view.fresh && named(wanted, name) === undefined ? named(list, name) : undefined;
     if (stale !== undefined && field(stale.object, "value") !== "") patch.replace([...path, "env", stale.index], text(name, ""));
   }

@@ -1,8 +1,8 @@
 /** Faults of the processes of the master and the sentinels. */
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
-import { DOWN_AFTER_DEFAULT_MS } from "../../../model/annotation-table.ts";
 import { masterServiceName, REQUEST } from "../../../model/names.ts";
+import { GUARD } from "../../../model/timing.ts";
 import { limitMemory, oomKills } from "../../../test/cluster/cluster.ts";
 import { leader } from "../../../test/e2e/lib/handlers.ts";
 import { stopAt } from "../../../test/e2e/lib/stop-at.ts";
@@ -55,7 +55,7 @@ async function untilKilledForMemory({ stack, pod, note }: Scene, container: stri
 function stopped(stopS: number): MatrixFault {
   return {
     what: `SIGSTOP of the master for ${stopS} s`,
-    allowed: stopS * 1000 > DOWN_AFTER_DEFAULT_MS ? "death" : "none",
+    allowed: stopS * 1000 > GUARD.stoppedMs ? "death" : "none",
     act: async (scene) => {
       await signalRedis(scene, scene.pod, "SIGSTOP");
       await seconds(stopS);

@@ -1,5 +1,5 @@
 /** A pod of the group with its containers, which the kubelet of its node starts, restarts and ends. */
-import { IN_SYNC_GATE, MARK, REDIS_PORT } from "../../../model/names.ts";
+import { ANNOTATION, IN_SYNC_GATE, MARK, REDIS_PORT } from "../../../model/names.ts";
 import { type Disk, EMPTY } from "../servers/data.ts";
 import { RedisServer } from "../servers/redis.ts";
 import type { SentinelFile } from "../servers/sentinel.ts";
@@ -9,6 +9,7 @@ import { type Host, Proc, type World } from "../world/world.ts";
 import type { ApiServer, Json, Meta, Thing } from "./api.ts";
 import { chooseMaster, makeSentinelFile, type Pod, Watcher } from "./boot.ts";
 import { NAMESPACE } from "./controllers.ts";
+import { Guard } from "./guard.ts";
 import { type Part, type PodSettings, podObject } from "./pod-object.ts";
 import { preStop } from "./prestop.ts";
 
@@ -243,6 +244,8 @@ export class SimPod {
       const server = this.#run(site, proc, parameters, replicaof);
       world.log(this.name, `starts at ${site.ip} with ${server.head.keys} keys, as a replica of ${replicaof.ip}`);
       this.#reportState();
+      const isGuarded = this.part.sentinel && this.#shared.settings.annotations[ANNOTATION.guard] === "enabled";
+      if (isGuarded) new Guard(pod, server, () => this.sentinel);
       await new Watcher(pod).run();
     };
     script.after(50 + world.random.next() * 100, () => void start());
@@ -385,7 +388,7 @@ export class SimPod {
       const saves = redis.proc.alive && !redis.proc.frozen;
       const saveMs = saves && redis.disk.kind === "rdb" && redis.head.keys > 0 ? settings.diskMs : 0;
       if (saves && saveMs === 0) redis.save();
-      if (saveMs > 0) redis.proc.freeze();
+      if (saveMs > 0) redis.proc.freeze("working");
       world.schedule(saveMs + 20 + world.random.next() * 50, () => {
         if (saveMs > 0) redis.save();
         redis.proc.kill();

@@ -90,7 +90,7 @@ const RETRANSMIT_MS = 3000;
  * If only the other direction is cut, data still arrives for this time after the first unacknowledged packet, in ms.
  * Then TCP only repeats that packet (0.3 s measured between two network namespaces).
  */
-const UNACKNOWLEDGED_MS = 300;
+export const UNACKNOWLEDGED_MS = 300;
 
 /** The share of a dying process's connections that are reset. */
 const RESET = 0.5;

@@ -47,6 +47,7 @@ export class Proc {
   alive = true;
   silent = false;
   #frozen = false;
+  #frozenAs: "stopped" | "working" = "stopped";
   readonly #held: (() => void)[] = [];
   readonly #onKill: (() => void)[] = [];
 
@@ -84,7 +85,13 @@ export class Proc {
     return true;
   }
 
-  freeze(): void {
+  /** The state that the kernel reports: stopped by a signal, or at work on a long command. undefined: not frozen. */
+  get state(): "stopped" | "working" | undefined {
+    return this.#frozen ? this.#frozenAs : undefined;
+  }
+
+  freeze(state: "stopped" | "working" = "stopped"): void {
+    this.#frozenAs = state;
     this.#frozen = true;
   }
 

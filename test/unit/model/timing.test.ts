@@ -2,11 +2,42 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { DOWN_AFTER_DEFAULT_MS, DOWN_AFTER_FLOOR_MS } from "../../../model/annotation-table.ts";
-import { CERTIFICATES, CONNECTION, FAILOVER, LEADERSHIP, PROXIES, ROUTING, SENTINELS, TRANSFER } from "../../../model/timing.ts";
+import {
+  CERTIFICATES,
+  CONNECTION,
+  FAILOVER,
+  GUARD,
+  LEADERSHIP,
+  PROXIES,
+  ROUTING,
+  SENTINELS,
+  TRANSFER,
+} from "../../../model/timing.ts";
 import { DEFAULT_GRACE_S } from "../../../webhook/inject/env.ts";
 
 const sum = (times: readonly number[]): number => times.reduce((total, ms) => total + ms, 0);
 const LONGEST_SYNC_MS = PROXIES.minSyncMs + Math.max(...PROXIES.syncMs);
+
+describe("GUARD", () => {
+  const { tickMs, lateMs, isolatedMs, lostMs, closeMs, workingMs, busyMs, pauseMs, repeatMs } = GUARD;
+  const PING_MS = 1000; // guard-task, to_redis
+
+  test("a master pauses before a peer shortens down-after, whatever the phases of their ticks", () => {
+    expect(isolatedMs + 2 * tickMs).toBeLessThan(lostMs);
+  });
+
+  test("the handlers have noticed the silence by then", () => expect(lateMs + CONNECTION.answerMs).toBeLessThan(lostMs));
+
+  test("a pause lasts for several renewals", () => expect(3 * repeatMs).toBeLessThan(pauseMs));
+
+  test("the short down-after lasts until the default one is over", () =>
+    expect(closeMs).toBeGreaterThanOrEqual(DOWN_AFTER_DEFAULT_MS));
+
+  test("a server counts as busy well before down-after, and until the next check has ended", () => {
+    expect(2 * (workingMs + PING_MS)).toBeLessThan(DOWN_AFTER_DEFAULT_MS);
+    expect(workingMs + PING_MS + SENTINELS.pingMs).toBeLessThan(busyMs);
+  });
+});
 
 describe("LEADERSHIP", () => {
   const { leaseMs, renewMs, marginMs } = LEADERSHIP;
@@ -134,6 +165,20 @@ describe("the boot scripts", () => {
       expect(2 * equalS + failoverS + promotionS).toBeLessThanOrEqual(attemptS);
       expect(attemptS * 1000).toBeLessThan(pauseMs);
     });
+  });
+
+  test.each(["late", "isolated", "lost", "close", "stopped", "working", "busy", "repeat"] as const)(
+    "guard.c has the limit %s",
+    (name) => {
+      const ticks = read("../guard.c", new RegExp(` ${name.toUpperCase()} = (\\d+)`));
+      expect(ticks * read("../guard.c", /TICK_MS = (\d+)/)).toBe(GUARD[`${name}Ms`]);
+    },
+  );
+
+  test("guard-task has the limits of the guard", () => {
+    expect(read("guard-task", /^PAUSE_MS=(\d+)/)).toBe(GUARD.pauseMs);
+    expect(read("guard-task", /^LOST_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.lost);
+    expect(read("guard-task", /^BUSY_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.busy);
   });
 
   test("watch.sh has the same default of down-after as the annotation", () => {

@@ -1,0 +1,281 @@
+/*
+ * The guard runs beside each Redis server, and tells a lost server from a busy server (docs/guard.md, ADR 0093).
+ *
+ *   guard SERVER_PID POD_IP PORT SCRIPT
+ *
+ * Each pair of guards has one TCP connection, and both guards send one byte in each tick. The peer's kernel
+ * acknowledges the byte, so a peer that waits for the CPU does not look lost. SCRIPT (boot/guard-task) sends all
+ * commands to Redis and Sentinel. The limits mirror GUARD in model/timing.ts, which has their reasons.
+ */
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <spawn.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum { TICK_MS = 100 };
+/* All in ticks. */
+enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
+enum { REFRESH_LEAST = 10, REFRESH_MOST = 300 };
+/* The bits of a heartbeat. IS_ARMED: the sender pauses its server if it is cut off. */
+enum { IS_ARMED = 1, IS_STOPPED = 2, IS_BUSY = 4 };
+enum { MOST_PEERS = 16, TEXT = 1024 };
+
+struct peer {
+  char ip[INET6_ADDRSTRLEN];
+  int socket;        /* -1: none */
+  bool is_connected; /* a heartbeat has arrived on this socket */
+  int bits;          /* of its last heartbeat */
+  int queued;        /* the heartbeats that it has not acknowledged */
+  int waited;        /* the ticks since it last acknowledged any heartbeat. A slow network only increases `queued` */
+  long heard_at; /* the tick of the last heartbeat, or of the last attempt to connect */
+};
+
+/* One run of SCRIPT at a time for each task. */
+struct task {
+  char *name;
+  pid_t pid;
+  int output;
+  long started_at;
+};
+
+static struct peer peers[MOST_PEERS];
+static int peer_count;
+/* How many peers a master must reach to take writes. 0: the guard never pauses. */
+static int needed;
+static long tick, changed_at;
+static char *own_ip, *port, *script;
+
+/* Starts a task, unless it runs or was started less than `interval` ticks ago. Returns whether it was started. */
+static bool start(struct task *task, long interval, char *argument) {
+  int ends[2];
+  if (task->pid != 0 || tick - task->started_at < interval || pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) return false;
+  posix_spawn_file_actions_t files;
+  posix_spawn_file_actions_init(&files);
+  posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO);
+  if (posix_spawn(&task->pid, script, &files, NULL, (char *[]){script, task->name, argument, NULL}, environ) != 0) {
+    task->pid = 0;
+    close(ends[0]);
+  }
+  posix_spawn_file_actions_destroy(&files);
+  close(ends[1]);
+  task->output = ends[0];
+  task->started_at = tick;
+  return task->pid != 0;
+}
+
+/* Returns the output of a task that has just succeeded, or NULL. The next call overwrites the output. */
+static char *finish(struct task *task) {
+  static char output[TEXT];
+  int status = -1;
+  if (task->pid == 0 || waitpid(task->pid, &status, WNOHANG) == 0) return NULL;
+  ssize_t length = read(task->output, output, TEXT - 1);
+  output[length > 0 ? length : 0] = '\0';
+  close(task->output);
+  task->pid = 0;
+  return status == 0 ? output : NULL;
+}
+
+/* Returns a socket that listens at this address, or that connects to it. -1: failed. */
+static int open_socket(const char *ip, bool listens) {
+  struct addrinfo *to, hints = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
+  if (getaddrinfo(ip, port, &hints, &to) != 0) return -1;
+  int fd = socket(to->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), on = 1;
+  setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  bool is_open = listens ? bind(fd, to->ai_addr, to->ai_addrlen) == 0 && listen(fd, MOST_PEERS) == 0
+                         : connect(fd, to->ai_addr, to->ai_addrlen) == 0 || errno == EINPROGRESS;
+  freeaddrinfo(to);
+  if (!is_open) close(fd);
+  return is_open ? fd : -1;
+}
+
+static void replace_socket(struct peer *peer, int fd) {
+  if (peer->is_connected) changed_at = tick;
+  if (peer->socket >= 0) close(peer->socket);
+  peer->socket = fd;
+  peer->is_connected = false;
+  peer->queued = peer->waited = peer->bits = 0;
+  peer->heard_at = tick;
+}
+
+static struct peer *find_peer(const char *ip) {
+  for (int i = 0; i < peer_count; i++)
+    if (strcmp(peers[i].ip, ip) == 0) return &peers[i];
+  return NULL;
+}
+
+/* Reads `NEEDED IP…` from the task `peers`: often after a change, then more and more seldom. */
+static void refresh_peers(void) {
+  static struct task task = {.name = "peers"};
+  char *text = finish(&task);
+  long interval = REFRESH_LEAST + (tick - changed_at) / 8;
+  start(&task, interval < REFRESH_MOST ? interval : REFRESH_MOST, NULL);
+  if (text == NULL) return;
+  struct peer listed[MOST_PEERS];
+  int count = 0;
+  needed = (int)strtol(text, &text, 10);
+  char *ip = strtok(text, " \n");
+  for (; ip != NULL && count < MOST_PEERS; ip = strtok(NULL, " \n")) {
+    struct peer *known = find_peer(ip);
+    listed[count] = known != NULL ? *known : (struct peer){.socket = -1};
+    snprintf(listed[count++].ip, INET6_ADDRSTRLEN, "%s", ip);
+    if (known != NULL) *known = (struct peer){.socket = -1};
+    else changed_at = tick;
+  }
+  if (ip != NULL) needed = 0;
+  for (int i = 0; i < peer_count; i++) replace_socket(&peers[i], -1);
+  memcpy(peers, listed, count * sizeof *peers);
+  peer_count = count;
+}
+
+/* Accepts only peers. If two guards connect to each other at once, the connection from the lower address stays. */
+static void accept_peers(int listener) {
+  for (int i = 0; i < MOST_PEERS; i++) {
+    struct sockaddr_storage from;
+    socklen_t size = sizeof from;
+    char ip[INET6_ADDRSTRLEN] = "";
+    int fd = accept4(listener, (struct sockaddr *)&from, &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    if (fd < 0) return;
+    getnameinfo((struct sockaddr *)&from, size, ip, sizeof ip, NULL, 0, NI_NUMERICHOST);
+    struct peer *peer = find_peer(ip);
+    if (peer != NULL && (peer->socket < 0 || strcmp(ip, own_ip) < 0)) replace_socket(peer, fd);
+    else close(fd);
+    /* The address may belong to a new pod. A service mesh also hides addresses, so do not react to every attempt. */
+    if (peer == NULL && tick - changed_at > REFRESH_MOST) changed_at = tick;
+  }
+}
+
+/* Reads the heartbeats of a peer, checks its acknowledgements, and sends a heartbeat. */
+static void exchange(struct peer *peer, char bits) {
+  if (!peer->is_connected && tick - peer->heard_at >= CONNECT) replace_socket(peer, open_socket(peer->ip, false));
+  if (peer->socket < 0) return;
+  char received[TEXT];
+  ssize_t length = recv(peer->socket, received, sizeof received, 0);
+  if (length > 0) {
+    peer->is_connected = true;
+    peer->bits = received[length - 1];
+    peer->heard_at = tick;
+  } else if (length == 0 || errno != EAGAIN || tick - peer->heard_at >= CLOSE) {
+    replace_socket(peer, -1);
+    return;
+  }
+  /* tcp(7), SIOCOUTQ: a byte stays in the send queue until the peer's kernel acknowledges it. */
+  int queued = 0;
+  ioctl(peer->socket, TIOCOUTQ, &queued);
+  peer->waited = queued > 0 && queued >= peer->queued ? peer->waited + 1 : 1;
+  peer->queued = queued + (send(peer->socket, &bits, 1, MSG_NOSIGNAL) == 1);
+}
+
+/* Returns IS_STOPPED, IS_BUSY or 0, from the state in proc_pid_stat(5). Exits when the server has ended. */
+static int check_server(int stat_file) {
+  static struct task task = {.name = "is-silent"};
+  static long stopped, working, busy_until;
+  char text[TEXT] = "";
+  char *name_end = pread(stat_file, text, TEXT - 1, 0) > 0 ? strrchr(text, ')') : NULL;
+  if (name_end == NULL || name_end[2] == 'Z') exit(0);
+  char state = name_end[2];
+  stopped = state == 'T' ? stopped + 1 : 0;
+  working = state == 'R' || state == 'D' ? working + 1 : working / 2;
+  if (finish(&task) != NULL) busy_until = tick + BUSY;
+  if (working >= WORKING) start(&task, WORKING, NULL);
+  return stopped >= STOPPED ? IS_STOPPED : tick < busy_until ? IS_BUSY : 0;
+}
+
+/* Starts the task `pause` while too few peers are reachable. Returns IS_ARMED or 0. */
+static int pause_if_isolated(void) {
+  static struct task task = {.name = "pause"};
+  /* A peer that is cut off relies on the last heartbeat. So the value of that time stays in force for a while. */
+  static int promised;
+  static long promised_until;
+  static bool was_armed;
+  int connected = 0, reachable = 0;
+  for (int i = 0; i < peer_count; i++) {
+    connected += peers[i].is_connected;
+    reachable += peers[i].is_connected && peers[i].waited < ISOLATED;
+  }
+  bool is_armed = needed > 0 && connected == peer_count;
+  if (is_armed) {
+    promised = needed;
+    promised_until = tick + CLOSE;
+  }
+  finish(&task);
+  if (tick < promised_until && reachable < promised && reachable < connected) start(&task, REPEAT, NULL);
+  if (is_armed != was_armed)
+    fprintf(stderr, "redis-ha: the guard is %s, and is connected to %d of %d peers\n", is_armed ? "armed" : "not armed",
+            connected, peer_count);
+  was_armed = is_armed;
+  return is_armed ? IS_ARMED : 0;
+}
+
+/* Returns the word for the task `report`. NULL: there is nothing to report. */
+static const char *state_of(const struct peer *peer) {
+  long quiet = tick - peer->heard_at;
+  long silent = quiet + 1 < peer->waited ? quiet + 1 : peer->waited;
+  /* A guard that stopped sending long before the network failed may not run, and then pauses nothing. */
+  bool pauses = (peer->bits & IS_ARMED) && quiet - silent < LATE;
+  if (pauses && silent >= LOST) return "lost";
+  if (peer->bits & IS_BUSY) return "busy";
+  if (pauses && (peer->bits & IS_STOPPED)) return "stopped";
+  return pauses && silent >= LATE ? "late" : NULL;
+}
+
+/* Passes `IP=STATE…` to the task `report`: after each change, after a failure, and regularly while it is not empty. */
+static void report_states(int server) {
+  static struct task task = {.name = "report"};
+  static char reported[TEXT];
+  static bool has_succeeded;
+  static long reported_since;
+  char text[TEXT] = "";
+  /* This pod's sentinel must wait too, or it would end a long script with SCRIPT KILL. */
+  int length = server == IS_BUSY ? snprintf(text, TEXT, "%s=busy ", own_ip) : 0;
+  for (int i = 0; i < peer_count; i++) {
+    const char *state = state_of(&peers[i]);
+    if (state != NULL) length += snprintf(text + length, TEXT - length, "%s=%s ", peers[i].ip, state);
+  }
+  if (finish(&task) != NULL) has_succeeded = true;
+  bool has_changed = strcmp(text, reported) != 0, is_empty = text[0] == '\0';
+  if (is_empty && has_succeeded && !has_changed) return;
+  if (has_changed) reported_since = tick;
+  /* Repeat soon: the short down-after must end before Sentinel applies it to the next master. */
+  long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_LEAST;
+  if (!start(&task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;
+  strcpy(reported, text);
+  has_succeeded = false;
+}
+
+int main(int count, char **words) {
+  if (count != 5) {
+    fputs("usage: guard SERVER_PID POD_IP PORT SCRIPT\n", stderr);
+    return 2;
+  }
+  own_ip = words[2];
+  port = words[3];
+  script = words[4];
+  char path[TEXT];
+  snprintf(path, sizeof path, "/proc/%s/stat", words[1]);
+  int stat_file = open(path, O_RDONLY | O_CLOEXEC), listener = open_socket(own_ip, true);
+  if (stat_file < 0 || listener < 0) {
+    fprintf(stderr, "redis-ha: the guard cannot read %s or listen on port %s: %s. A failover waits for down-after\n", path,
+            port, strerror(errno));
+    return 1;
+  }
+  for (int armed = 0;; tick++) {
+    int server = check_server(stat_file);
+    accept_peers(listener);
+    for (int i = 0; i < peer_count; i++) exchange(&peers[i], (char)(server | armed));
+    armed = pause_if_isolated();
+    report_states(server);
+    refresh_peers();
+    usleep(TICK_MS * 1000);
+  }
+}

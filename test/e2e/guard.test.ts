@@ -1,0 +1,91 @@
+/**
+ * The guard on real pods (docs/guard.md). The tests measure no time. They use settings with which Sentinel and Redis
+ * alone would give another result.
+ */
+import { expect } from "vitest";
+import { ANNOTATION, GUARD_PORT, masterName, SENTINEL_PORT } from "../../model/names.ts";
+import { underFault, verdict } from "./lib/fault.ts";
+import { filter, unfilter } from "./lib/firewall.ts";
+import { type Group, WHOLE_MS } from "./lib/group.ts";
+import { guardLines, LONG_SCRIPT, untilArmed } from "./lib/guard.ts";
+import { signal } from "./lib/k8s.ts";
+import { annotatedQuickstart } from "./lib/quickstart.ts";
+import { type Space, test } from "./lib/scenario.ts";
+import { waitUntil } from "./lib/wait.ts";
+
+const THREE = { replicas: 2, sentinels: 3 };
+const TEST_MS = 240_000;
+/** Longer than a test, so only the guard can cause a failover. */
+const NEVER_MS = 600_000;
+
+async function guardedGroup(space: Space, downAfterMs: number): Promise<Group> {
+  const group = space.group();
+  await space.apply({
+    yaml: annotatedQuickstart(ANNOTATION.guard, `enabled\n        ${ANNOTATION.downAfter}: ${downAfterMs}ms`),
+  });
+  await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(THREE));
+  await untilArmed(group);
+  return group;
+}
+
+async function untilDownAfter(group: Group, ms: number): Promise<void> {
+  await waitUntil(`down-after of ${ms} ms`, WHOLE_MS, async () => {
+    for (const { status } of await group.pods()) {
+      const sentinel = await group.at(status?.podIP ?? "", SENTINEL_PORT);
+      const reply = await group.client.command(sentinel, "SENTINEL", "MASTER", masterName(group.namespace, group.cluster));
+      expect(String(reply)).toContain(`down-after-milliseconds,${ms},`);
+    }
+  });
+}
+
+/** Drops the packets from and to the master that match `match`, while `during` runs. */
+async function withoutPackets(group: Group, match: string, during: () => Promise<unknown>): Promise<void> {
+  const { ip, pod } = await group.master();
+  const node = pod.spec?.nodeName ?? "";
+  await filter(group.k8s, node, [`ip saddr ${ip} ${match} drop`, `ip daddr ${ip} ${match} drop`]);
+  try {
+    await during();
+  } finally {
+    await unfilter(group.k8s, node);
+  }
+}
+
+async function untilReplaced(group: Group, name: string): Promise<void> {
+  await waitUntil("another master", 30_000, async () => expect((await group.master()).name).not.toBe(name));
+}
+
+async function untilPaused(group: Group, name: string): Promise<void> {
+  await waitUntil("the pause", 10_000, async () =>
+    expect((await guardLines(group, name)).join("\n")).toMatch(/pauses writes.*: OK/),
+  );
+}
+
+test("a master that is cut off or stopped is replaced before down-after", { timeout: TEST_MS }, async ({ k8s, space }) => {
+  const group = await guardedGroup(space, NEVER_MS);
+  await space.client.startWriters(await group.throughService());
+  await underFault(group, "cut off", THREE, async (name) => {
+    await withoutPackets(group, "", () => Promise.all([untilPaused(group, name), untilReplaced(group, name)]));
+  });
+  await untilDownAfter(group, NEVER_MS);
+  await untilArmed(group);
+  await underFault(group, "SIGSTOP", THREE, async (name) => {
+    await signal(k8s, space.namespace, name, "redis", "SIGSTOP");
+    await untilReplaced(group, name).finally(() => signal(k8s, space.namespace, name, "redis", "SIGCONT"));
+  });
+  await untilDownAfter(group, NEVER_MS);
+});
+
+test("a long script causes no failover, and a blocked guard port loses no write", { timeout: TEST_MS }, async ({ space }) => {
+  const group = await guardedGroup(space, 5000);
+  const { name, ip } = await group.master();
+  await space.client.startWriters(await group.throughService());
+  expect(await space.client.commands(await group.at(ip), [LONG_SCRIPT], 14_000)).toEqual([{ reply: 1 }]);
+  await untilDownAfter(group, 5000);
+  expect((await group.master()).name).toBe(name);
+
+  await withoutPackets(group, `tcp dport ${GUARD_PORT}`, async () => {
+    await untilPaused(group, name);
+    await space.client.calm(30_000);
+  });
+  expect((await verdict(group)).missing).toBe(0);
+});

@@ -1,0 +1,57 @@
+/** A model of docker/boot/guard-task. The functions have the names of its tasks. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { infoFields } from "../../../handlers/observe/replies.ts";
+import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
+import { GUARD } from "../../../model/timing.ts";
+import type { RedisServer } from "../servers/redis.ts";
+import type { SentinelServer } from "../servers/sentinel-commands.ts";
+import { askSentinels, call } from "./answers.ts";
+import type { Pod } from "./boot.ts";
+
+export type State = "lost" | "busy" | "stopped" | "late";
+
+const minReplicasOf = (server: RedisServer): number => Number(server.parameters.get("min-replicas-to-write") ?? 0);
+
+/** Reads the servers without commands, because every pod does this all the time. undefined: a server does not answer. */
+export function peers(server: RedisServer, sentinel: SentinelServer | undefined): { needed: number; ips: string[] } | undefined {
+  if (sentinel?.proc.alive !== true || sentinel.proc.frozen || server.proc.frozen) return undefined;
+  const ips = sentinel.master?.sentinels.map(({ ip }) => ip) ?? [];
+  const quorum = sentinel.master?.settings.quorum ?? 0;
+  const needed = minReplicasOf(server);
+  return { needed: quorum >= 2 && ips.length - quorum < needed ? needed : 0, ips };
+}
+
+export async function isSilent(pod: Pod): Promise<boolean> {
+  return (await call(pod, pod.ip, REDIS_PORT, [["PING"]])) === undefined;
+}
+
+export async function pause(pod: Pod, server: RedisServer): Promise<void> {
+  for (let rounds = 0; ; await sleep(GUARD.repeatMs)) {
+    const [info] = (await call(pod, pod.ip, REDIS_PORT, [["INFO", "replication"]])) ?? [];
+    if (info === undefined) continue;
+    if (infoFields(info).get("role") !== "master") return;
+    await call(pod, pod.ip, REDIS_PORT, [["CLIENT", "PAUSE", String(GUARD.pauseMs), "WRITE"]]);
+    if (rounds === 0) pod.log("the guard pauses writes");
+    const lags = [...String(info).matchAll(/state=online.*lag=(\d+)/g)].map(([, lag]) => Number(lag));
+    const fresh = lags.filter((lag) => lag <= 1 && rounds >= 3 + 5 * lag);
+    if (!server.followers.enough || fresh.length >= minReplicasOf(server)) return;
+    rounds += 1;
+  }
+}
+
+/** Returns whether the sentinel answered. */
+export async function report(pod: Pod, states: ReadonlyMap<string, State>): Promise<boolean> {
+  const [word] = await askSentinels(pod, [pod.ip]);
+  if (word === undefined) return false;
+  const { lost, busy } = GUARD.downAfterMs;
+  const state = states.get(word.ip);
+  const present = Number(word.fields.get("down-after-milliseconds"));
+  const usual = present === lost || present === busy ? pod.downAfterMs : present;
+  const wanted = state === undefined ? usual : { lost, stopped: lost, busy, late: usual }[state];
+  if (wanted === present && state !== "late") return true;
+  const replies = await call(pod, pod.ip, SENTINEL_PORT, [
+    ["SENTINEL", "SET", pod.group, "down-after-milliseconds", `${wanted}`],
+  ]);
+  if (wanted !== present) pod.log(`the guard sets down-after to ${wanted} ms`);
+  return replies?.[0] === "OK";
+}

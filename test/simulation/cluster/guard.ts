@@ -1,0 +1,157 @@
+/**
+ * A model of docker/guard.c. The methods have the names of its functions. The model computes from the cuts of the
+ * network which heartbeats arrive, so delays and lost packets do not affect it. test/e2e/guard.test.ts runs the real guard.
+ */
+import { GUARD } from "../../../model/timing.ts";
+import type { RedisServer } from "../servers/redis.ts";
+import type { SentinelServer } from "../servers/sentinel-commands.ts";
+import { type Site, UNACKNOWLEDGED_MS } from "../world/network.ts";
+import { Proc } from "../world/world.ts";
+import type { Pod } from "./boot.ts";
+import { isSilent, pause, peers, report, type State } from "./guard-task.ts";
+
+interface Heartbeat {
+  readonly isArmed: boolean;
+  readonly server: "stopped" | "busy" | undefined;
+}
+
+interface Connection {
+  readonly to: Guard;
+  heartbeat: Heartbeat;
+  /** the times since the last acknowledgement and since the last heartbeat */
+  waitedMs: number;
+  quietMs: number;
+}
+
+const REFRESH_MS = { least: 1000, most: 30_000 };
+/** The time that a script needs to start. */
+const START_MS = 10;
+
+const guards = new WeakMap<Site, Guard>();
+
+export class Guard {
+  readonly #pod: Pod;
+  readonly #server: RedisServer;
+  readonly #sentinel: () => SentinelServer | undefined;
+  readonly #connections = new Map<string, Connection>();
+  /** when each task was started; Infinity: it runs */
+  readonly #startedAt = { pause: 0, report: 0, isSilent: 0 };
+  #peers = { needed: 0, ips: [] as string[] };
+  #heartbeat: Heartbeat = { isArmed: false, server: undefined };
+  #promised = { needed: 0, until: 0 };
+  #reported = { text: "", hasSucceeded: false };
+  #now = 0;
+  #changedAt = 0;
+  #refreshedAt = 0;
+  #stoppedMs = 0;
+  #workingMs = 0;
+  #busyUntil = 0;
+
+  constructor(pod: Pod, server: RedisServer, sentinel: () => SentinelServer | undefined) {
+    this.#pod = pod;
+    this.#server = server;
+    this.#sentinel = sentinel;
+    guards.set(server.site, this);
+    const proc = new Proc(server.proc.world, `${server.name}/guard`, server.proc.host);
+    server.proc.onKill(() => proc.kill());
+    proc.every(
+      () => GUARD.tickMs,
+      () => this.#tick(),
+    );
+  }
+
+  #tick(): void {
+    this.#now += GUARD.tickMs;
+    for (const ip of this.#peers.ips) this.#exchange(ip);
+    this.#heartbeat = { server: this.#checkServer(), isArmed: this.#pauseIfIsolated() };
+    this.#reportStates();
+    this.#refreshPeers();
+  }
+
+  #start(task: "pause" | "report" | "isSilent", intervalMs: number, run: () => Promise<void>): void {
+    const now = this.#now;
+    if (now - this.#startedAt[task] < intervalMs) return;
+    this.#startedAt[task] = Number.POSITIVE_INFINITY;
+    const finish = (): void => {
+      this.#startedAt[task] = now;
+    };
+    this.#pod.proc.after(START_MS, () => void run().then(finish));
+  }
+
+  #refreshPeers(): void {
+    if (this.#now - this.#refreshedAt < Math.min(REFRESH_MS.most, REFRESH_MS.least + (this.#now - this.#changedAt) / 8)) return;
+    this.#refreshedAt = this.#now;
+    this.#peers = peers(this.#server, this.#sentinel()) ?? this.#peers;
+    for (const ip of this.#connections.keys()) if (!this.#peers.ips.includes(ip)) this.#connections.delete(ip);
+  }
+
+  #exchange(ip: string): void {
+    const { network, proc } = this.#pod;
+    const connection = this.#connections.get(ip);
+    const site = network.sites.get(ip);
+    const to = connection?.to ?? (site && guards.get(site));
+    if (to === undefined) return;
+    const other = to.#server.proc;
+    const hears = !other.silent && !network.blocked(other.host, proc.host);
+    const isOpen = hears && !network.blocked(proc.host, other.host);
+    const accepts = other.alive && to.#peers.ips.includes(this.#pod.ip);
+    if (connection === undefined) {
+      if (isOpen && accepts) this.#connections.set(ip, { to, heartbeat: to.#heartbeat, waitedMs: 0, quietMs: 0 });
+      return;
+    }
+    // After a cut, TCP repeats its packet at intervals that double.
+    const isRepeated = connection.waitedMs === 0 || Number.isInteger(Math.log2(connection.waitedMs / GUARD.tickMs));
+    connection.waitedMs = isOpen && isRepeated ? 0 : connection.waitedMs + GUARD.tickMs;
+    connection.quietMs = hears && connection.waitedMs <= UNACKNOWLEDGED_MS ? 0 : connection.quietMs + GUARD.tickMs;
+    if (connection.quietMs === 0 && accepts) connection.heartbeat = to.#heartbeat;
+    else if (connection.quietMs === 0 || connection.quietMs >= GUARD.closeMs) {
+      this.#connections.delete(ip);
+      this.#changedAt = this.#now;
+    }
+  }
+
+  #checkServer(): Heartbeat["server"] {
+    const { state } = this.#server.proc;
+    this.#stoppedMs = state === "stopped" ? this.#stoppedMs + GUARD.tickMs : 0;
+    this.#workingMs = state === "working" ? this.#workingMs + GUARD.tickMs : Math.floor(this.#workingMs / 2);
+    if (this.#workingMs >= GUARD.workingMs)
+      this.#start("isSilent", GUARD.workingMs, async () => {
+        if (await isSilent(this.#pod)) this.#busyUntil = this.#now + GUARD.busyMs;
+      });
+    if (this.#stoppedMs >= GUARD.stoppedMs) return "stopped";
+    return this.#now < this.#busyUntil ? "busy" : undefined;
+  }
+
+  #pauseIfIsolated(): boolean {
+    const { needed, ips } = this.#peers;
+    const connected = this.#connections.size;
+    let reachable = 0;
+    for (const { waitedMs } of this.#connections.values()) if (waitedMs < GUARD.isolatedMs) reachable += 1;
+    const isArmed = needed > 0 && connected === ips.length;
+    if (isArmed) this.#promised = { needed, until: this.#now + GUARD.closeMs };
+    if (this.#now < this.#promised.until && reachable < Math.min(this.#promised.needed, connected))
+      this.#start("pause", GUARD.repeatMs, () => pause(this.#pod, this.#server));
+    return isArmed;
+  }
+
+  #reportStates(): void {
+    const states: [string, State][] = this.#heartbeat.server === "busy" ? [[this.#pod.ip, "busy"]] : [];
+    for (const [ip, connection] of this.#connections) {
+      const state = stateOf(connection);
+      if (state !== undefined) states.push([ip, state]);
+    }
+    const text = states.join();
+    const hasChanged = text !== this.#reported.text;
+    if (text === "" && this.#reported.hasSucceeded && !hasChanged) return;
+    const repeatMs = text === "" ? GUARD.closeMs : GUARD.repeatMs;
+    this.#start("report", hasChanged ? 0 : repeatMs, async () => {
+      this.#reported = { text, hasSucceeded: await report(this.#pod, new Map(states)) };
+    });
+  }
+}
+
+function stateOf({ heartbeat: { isArmed, server }, quietMs }: Connection): State | undefined {
+  if (isArmed && quietMs >= GUARD.lostMs) return "lost";
+  if (server === "busy" || (isArmed && server === "stopped")) return server;
+  return isArmed && quietMs >= GUARD.lateMs ? "late" : undefined;
+}
