@@ -102,6 +102,9 @@ describe("no facts lead to a plan that", () => {
     always((plan, given, before) => {
       const known = before.master?.replid ?? given.masterService?.record?.replid ?? "";
       const of = (redis: RedisUp, history: string): boolean => [redis.replid, redis.replid2].includes(history);
+      // A server that is ahead of a replica of the lost master, in a history of that replica, has that replica's data.
+      const continues = (redis: RedisUp, other: RedisUp | undefined): boolean =>
+        other !== undefined && of(other, known) && of(other, redis.replid) && redis.offset > other.offset;
       for (const action of plan.actions) {
         if (action.kind !== "promote" || action.cause !== "failover") continue;
         const chosen = up(action.candidates[0]);
@@ -115,7 +118,7 @@ describe("no facts lead to a plan that", () => {
         // A master that was emptied empties its replicas. So the replica with the highest offset is right, even if it
         // is empty. If the history is unknown, this conclusion is not possible.
         if (known === "") expect(rivals).toEqual([]);
-        else expect(of(chosen, known)).toBe(true);
+        else expect(of(chosen, known) || action.candidates.some((one) => continues(chosen, up(one)))).toBe(true);
         for (const rival of rivals) if (of(rival, known)) expect(rival.offset).toBeLessThan(chosen.offset);
       }
     });
