@@ -14,7 +14,7 @@ RUN apt-get update && \
 COPY docker/install.c /src/install.c
 RUN musl-gcc -std=gnu11 -Wall -Wextra -Werror -Os -s -static -o /install /src/install.c
 COPY docker/boot /boot
-COPY docker/guard.c /src/guard.c
+COPY docker/guard.c docker/guard-tasks.h /src/
 RUN musl-gcc -std=gnu11 -Wall -Wextra -Werror -Os -s -static -o /boot/guard /src/guard.c
 # Set the modes here too: a checkout can lose them.
 RUN find /boot -type f -exec chmod 0755 '{}' +

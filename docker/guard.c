@@ -13,22 +13,24 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <spawn.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/wait.h>
+#include <sys/prctl.h>
 #include <unistd.h>
+
+#include "guard-tasks.h"
 
 enum { TICK_MS = 100 };
 /* All in ticks. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
 enum { REFRESH_LEAST = 10, REFRESH_MOST = 300 };
 /* The bits of a heartbeat. IS_ARMED: the sender pauses its server if it is cut off. */
-enum { IS_ARMED = 1, IS_STOPPED = 2, IS_BUSY = 4 };
-enum { MOST_PEERS = 16, TEXT = 1024 };
+enum { IS_ARMED = 1, IS_STOPPED = 2, IS_BUSY = 4, PORT_BITS = 0xf8 };
+enum { MOST_PEERS = 16 };
+_Static_assert((MOST_PEERS + 1) * (INET6_ADDRSTRLEN + sizeof "=stopped ") < TEXT, "the longest report must fit");
 
 struct peer {
   char ip[INET6_ADDRSTRLEN];
@@ -36,54 +38,17 @@ struct peer {
   bool is_connected; /* a heartbeat has arrived on this socket */
   int bits;          /* of its last heartbeat */
   int queued;        /* the heartbeats that it has not acknowledged */
-  int waited;        /* the ticks since it last acknowledged any heartbeat. A slow network only increases `queued` */
-  long heard_at; /* the tick of the last heartbeat, or of the last attempt to connect */
-};
-
-/* One run of SCRIPT at a time for each task. */
-struct task {
-  char *name;
-  pid_t pid;
-  int output;
-  long started_at;
+  int waited;        /* 1 + the ticks without any acknowledgement. A slow network only increases `queued` */
+  int ports;         /* the result of port_bits */
+  long heard_at;     /* the tick of the last heartbeat, or of the last attempt to connect */
 };
 
 static struct peer peers[MOST_PEERS];
 static int peer_count;
 /* How many peers a master must reach to take writes. 0: the guard never pauses. */
 static int needed;
-static long tick, changed_at;
-static char *own_ip, *port, *script;
-
-/* Starts a task, unless it runs or was started less than `interval` ticks ago. Returns whether it was started. */
-static bool start(struct task *task, long interval, char *argument) {
-  int ends[2];
-  if (task->pid != 0 || tick - task->started_at < interval || pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) return false;
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO);
-  if (posix_spawn(&task->pid, script, &files, NULL, (char *[]){script, task->name, argument, NULL}, environ) != 0) {
-    task->pid = 0;
-    close(ends[0]);
-  }
-  posix_spawn_file_actions_destroy(&files);
-  close(ends[1]);
-  task->output = ends[0];
-  task->started_at = tick;
-  return task->pid != 0;
-}
-
-/* Returns the output of a task that has just succeeded, or NULL. The next call overwrites the output. */
-static char *finish(struct task *task) {
-  static char output[TEXT];
-  int status = -1;
-  if (task->pid == 0 || waitpid(task->pid, &status, WNOHANG) == 0) return NULL;
-  ssize_t length = read(task->output, output, TEXT - 1);
-  output[length > 0 ? length : 0] = '\0';
-  close(task->output);
-  task->pid = 0;
-  return status == 0 ? output : NULL;
-}
+static long changed_at;
+static char *own_ip, *port;
 
 /* Returns a socket that listens at this address, or that connects to it. -1: failed. */
 static int open_socket(const char *ip, bool listens) {
@@ -97,6 +62,14 @@ static int open_socket(const char *ip, bool listens) {
   freeaddrinfo(to);
   if (!is_open) close(fd);
   return is_open ? fd : -1;
+}
+
+/* A hash of both ports of a connection. The two guards get different hashes if a proxy is between them. */
+static int port_bits(int fd) {
+  struct sockaddr_in6 own = {0}, other = {0}; /* IPv4 has the port at the same offset */
+  getsockname(fd, (struct sockaddr *)&own, &(socklen_t){sizeof own});
+  getpeername(fd, (struct sockaddr *)&other, &(socklen_t){sizeof other});
+  return (ntohs(own.sin6_port) + ntohs(other.sin6_port)) % 31 * 8;
 }
 
 static void replace_socket(struct peer *peer, int fd) {
@@ -115,11 +88,16 @@ static struct peer *find_peer(const char *ip) {
 }
 
 /* Reads `NEEDED IP…` from the task `peers`: often after a change, then more and more seldom. */
-static void refresh_peers(void) {
-  static struct task task = {.name = "peers"};
-  char *text = finish(&task);
+static void refresh_peers(int server) {
+  struct task *task = &tasks[PEERS];
+  /* If this task cannot reach the server, the task `pause` cannot either. A stopped server takes no writes anyway. */
+  if (task->has_ended && task->status != 0 && needed > 0 && server != IS_STOPPED) {
+    needed = 0;
+    changed_at = tick;
+  }
+  char *text = finish(task);
   long interval = REFRESH_LEAST + (tick - changed_at) / 8;
-  start(&task, interval < REFRESH_MOST ? interval : REFRESH_MOST, NULL);
+  start(task, interval < REFRESH_MOST ? interval : REFRESH_MOST, NULL);
   if (text == NULL) return;
   struct peer listed[MOST_PEERS];
   int count = 0;
@@ -156,12 +134,13 @@ static void accept_peers(int listener) {
 }
 
 /* Reads the heartbeats of a peer, checks its acknowledgements, and sends a heartbeat. */
-static void exchange(struct peer *peer, char bits) {
+static void exchange(struct peer *peer, int bits) {
   if (!peer->is_connected && tick - peer->heard_at >= CONNECT) replace_socket(peer, open_socket(peer->ip, false));
   if (peer->socket < 0) return;
-  char received[TEXT];
+  unsigned char received[TEXT], heartbeat = bits | peer->ports;
   ssize_t length = recv(peer->socket, received, sizeof received, 0);
   if (length > 0) {
+    if (!peer->is_connected) peer->ports = port_bits(peer->socket);
     peer->is_connected = true;
     peer->bits = received[length - 1];
     peer->heard_at = tick;
@@ -173,12 +152,12 @@ static void exchange(struct peer *peer, char bits) {
   int queued = 0;
   ioctl(peer->socket, TIOCOUTQ, &queued);
   peer->waited = queued > 0 && queued >= peer->queued ? peer->waited + 1 : 1;
-  peer->queued = queued + (send(peer->socket, &bits, 1, MSG_NOSIGNAL) == 1);
+  peer->queued = queued + (send(peer->socket, &heartbeat, 1, MSG_NOSIGNAL) == 1);
 }
 
 /* Returns IS_STOPPED, IS_BUSY or 0, from the state in proc_pid_stat(5). Exits when the server has ended. */
 static int check_server(int stat_file) {
-  static struct task task = {.name = "is-silent"};
+  struct task *task = &tasks[IS_SILENT];
   static long stopped, working, busy_until;
   char text[TEXT] = "";
   char *name_end = pread(stat_file, text, TEXT - 1, 0) > 0 ? strrchr(text, ')') : NULL;
@@ -186,52 +165,57 @@ static int check_server(int stat_file) {
   char state = name_end[2];
   stopped = state == 'T' ? stopped + 1 : 0;
   working = state == 'R' || state == 'D' ? working + 1 : working / 2;
-  if (finish(&task) != NULL) busy_until = tick + BUSY;
-  if (working >= WORKING) start(&task, WORKING, NULL);
+  if (finish(task) != NULL) busy_until = tick + BUSY;
+  if (working >= WORKING) start(task, WORKING, NULL);
   return stopped >= STOPPED ? IS_STOPPED : tick < busy_until ? IS_BUSY : 0;
 }
 
-/* Starts the task `pause` while too few peers are reachable. Returns IS_ARMED or 0. */
-static int pause_if_isolated(void) {
-  static struct task task = {.name = "pause"};
-  /* A peer that is cut off relies on the last heartbeat. So the value of that time stays in force for a while. */
+/* Starts the task `pause` while too few peers are reachable, or the server is stopped. Returns IS_ARMED or 0. */
+static int pause_if_isolated(int server) {
+  struct task *task = &tasks[PAUSE];
+  /* A peer that is cut off relies on the last IS_ARMED. So `needed` of that heartbeat applies for CLOSE more ticks. */
   static int promised;
   static long promised_until;
   static bool was_armed;
-  int connected = 0, reachable = 0;
+  int connected = 0, direct = 0, reachable = 0;
   for (int i = 0; i < peer_count; i++) {
     connected += peers[i].is_connected;
+    /* A proxy in this pod would acknowledge the heartbeats even if the pod is cut off. */
+    direct += peers[i].is_connected && (peers[i].bits & PORT_BITS) == peers[i].ports;
     reachable += peers[i].is_connected && peers[i].waited < ISOLATED;
   }
-  bool is_armed = needed > 0 && connected == peer_count;
+  bool is_armed = needed > 0 && direct == peer_count;
   if (is_armed) {
     promised = needed;
     promised_until = tick + CLOSE;
   }
-  finish(&task);
-  if (tick < promised_until && reachable < promised && reachable < connected) start(&task, REPEAT, NULL);
+  finish(task);
+  /* At least one peer must be silent. Peers that closed their connections have ended, for example in a scale-down. */
+  bool is_isolated = reachable < promised && reachable < connected;
+  if (tick < promised_until && (is_isolated || server == IS_STOPPED)) start(task, REPEAT, NULL);
   if (is_armed != was_armed)
     fprintf(stderr, "redis-ha: the guard is %s, and is connected to %d of %d peers\n", is_armed ? "armed" : "not armed",
-            connected, peer_count);
+            direct, peer_count);
   was_armed = is_armed;
   return is_armed ? IS_ARMED : 0;
 }
 
 /* Returns the word for the task `report`. NULL: there is nothing to report. */
 static const char *state_of(const struct peer *peer) {
-  long quiet = tick - peer->heard_at;
-  long silent = quiet + 1 < peer->waited ? quiet + 1 : peer->waited;
+  long quiet = 1 + tick - peer->heard_at; /* counts from 1, like `waited` */
+  long silent = quiet < peer->waited ? quiet : peer->waited;
   /* A guard that stopped sending long before the network failed may not run, and then pauses nothing. */
-  bool pauses = (peer->bits & IS_ARMED) && quiet - silent < LATE;
-  if (pauses && silent >= LOST) return "lost";
+  bool pauses = (peer->bits & IS_ARMED) && quiet - silent <= LATE;
+  /* Check this first: a busy server cannot take the command to pause. */
   if (peer->bits & IS_BUSY) return "busy";
+  if (pauses && silent >= LOST) return "lost";
   if (pauses && (peer->bits & IS_STOPPED)) return "stopped";
   return pauses && silent >= LATE ? "late" : NULL;
 }
 
 /* Passes `IP=STATE…` to the task `report`: after each change, after a failure, and regularly while it is not empty. */
 static void report_states(int server) {
-  static struct task task = {.name = "report"};
+  struct task *task = &tasks[REPORT];
   static char reported[TEXT];
   static bool has_succeeded;
   static long reported_since;
@@ -242,13 +226,13 @@ static void report_states(int server) {
     const char *state = state_of(&peers[i]);
     if (state != NULL) length += snprintf(text + length, TEXT - length, "%s=%s ", peers[i].ip, state);
   }
-  if (finish(&task) != NULL) has_succeeded = true;
+  if (finish(task) != NULL) has_succeeded = true;
   bool has_changed = strcmp(text, reported) != 0, is_empty = text[0] == '\0';
   if (is_empty && has_succeeded && !has_changed) return;
   if (has_changed) reported_since = tick;
   /* Repeat soon: the short down-after must end before Sentinel applies it to the next master. */
   long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_LEAST;
-  if (!start(&task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;
+  if (!start(task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;
   strcpy(reported, text);
   has_succeeded = false;
 }
@@ -269,13 +253,15 @@ int main(int count, char **words) {
             port, strerror(errno));
     return 1;
   }
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
   for (int armed = 0;; tick++) {
+    collect_children();
     int server = check_server(stat_file);
     accept_peers(listener);
-    for (int i = 0; i < peer_count; i++) exchange(&peers[i], (char)(server | armed));
-    armed = pause_if_isolated();
+    for (int i = 0; i < peer_count; i++) exchange(&peers[i], server | armed);
+    armed = pause_if_isolated(server);
     report_states(server);
-    refresh_peers();
+    refresh_peers(server);
     usleep(TICK_MS * 1000);
   }
 }

@@ -14,6 +14,8 @@ export interface Memory {
     | undefined;
   /** since when there is no confirmed master; undefined while there is one */
   readonly lostAt: number | undefined;
+  /** since when every round has had a confirmed master; absent: the last round had none */
+  readonly confirmedSince?: number | undefined;
   /**
    * Set only while there is no confirmed master. `since`: when a majority of the sentinels began to answer.
    * `missingSince`: when that majority stopped answering. Waits for missing data start at `since`, so they exclude the

@@ -84,7 +84,7 @@ export const FAILOVER = {
 } as const;
 
 /**
- * The guard in each pod (docs/guard.md, ADR 0093). docker/guard.c and docker/boot/guard-task have copies of these
+ * The guard in each pod (docs/guard.md, ADR 0093). docker/guard.c and the boot scripts have copies of these
  * limits. Times of silence count from the last heartbeat that was acknowledged.
  */
 export const GUARD = {
@@ -104,6 +104,8 @@ export const GUARD = {
   workingMs: 1000,
   /** A server counts as busy for this long after that PING. So the sentinels get a reply before down-after is restored. */
   busyMs: 3000,
+  /** The handlers end the long down-after when the master has answered for this long: the guard may have ended. */
+  restoreMs: 10_000,
   /** How often the guard renews a pause, and checks whether the sentinel names another master. */
   repeatMs: 200,
   /** The length of one CLIENT PAUSE. */

@@ -51,7 +51,7 @@ export function manifestOf(image: string, { smallDisk = false, durable = false, 
   }
   if (durable) spec.template.metadata.annotations[ANNOTATION.durability] = "replicated";
   if (smallDisk) spec.template.spec.volumes = [{ name: "data", emptyDir: { medium: "Memory", sizeLimit: "48Mi" } }];
-  return stringify(manifest);
+  return stringify(manifest, { version: "1.1" });
 }
 
 export class RedisHaStack implements Stack {

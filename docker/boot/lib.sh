@@ -180,6 +180,18 @@ ask_sentinels() {
   }
 }
 
+# The guard sets these values of down-after for a while (guard-task).
+HA_LOST_DOWN_AFTER_MS=501
+HA_BUSY_DOWN_AFTER_MS=30001
+
+# usual_down_after MS: prints MS, or the down-after of this pod if MS is a value of the guard.
+usual_down_after() {
+  case $1 in
+  "$HA_LOST_DOWN_AFTER_MS" | "$HA_BUSY_DOWN_AFTER_MS") echo "${REDIS_HA_DOWN_AFTER_MS:-5000}" ;;
+  *) echo "$1" ;;
+  esac
+}
+
 # True if a sentinel reports a failover of this group in progress.
 failover_is_on() {
   for address in $HA_LOCAL $(sentinel_addresses); do

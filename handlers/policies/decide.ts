@@ -12,10 +12,17 @@ import type { Context, Policy, Step } from "./policy.ts";
 function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory {
   const leadingSince = facts.leading ? (memory.leadingSince ?? facts.at) : undefined;
   if (found.kind !== "confirmed")
-    return { ...memory, leadingSince, lostAt: memory.lostAt ?? facts.at, majority: majorityNow(facts, memory) };
+    return {
+      ...memory,
+      leadingSince,
+      confirmedSince: undefined,
+      lostAt: memory.lostAt ?? facts.at,
+      majority: majorityNow(facts, memory),
+    };
   return {
     ...memory,
     leadingSince,
+    confirmedSince: memory.confirmedSince ?? facts.at,
     lostAt: undefined,
     majority: undefined,
     promotionsTried: 0,

@@ -3,7 +3,6 @@
  * The settings are the annotations of the newest Redis pod. act/sentinel-commands.ts sends the differences.
  */
 import type { Address, GroupFacts, MemberFact, Monitored, PeerSeen, PodFact, SentinelUp } from "../../model/facts.ts";
-import { hasGuard } from "../../model/guard.ts";
 import {
   livingMajority,
   monitoring,
@@ -107,11 +106,12 @@ function hasGap(taken: ReadonlySet<number>, size: number): boolean {
  * Updates the sentinels: MONITOR for those that watch nothing, a hello or MONITOR for those with another master, and
  * SET for those with other settings.
  */
-export const sentinels: Policy = ({ facts, found }): Step => {
+export const sentinels: Policy = ({ facts, found, memory }): Step => {
   if (found.kind === "none" || !facts.leading || sentinelElecting(facts)) return NOTHING;
   if (found.kind === "named") return { actions: newVoters(facts, found) };
   if (found.member.pod.orphan) return NOTHING;
   const wanted = wantedSettings(facts);
+  const answersForMs = facts.at - (memory.confirmedSince ?? facts.at);
   const actions: Action[] = [];
   for (const { member, sentinel } of sentinelsUp(facts)) {
     const master = sentinel.master;
@@ -129,7 +129,7 @@ export const sentinels: Policy = ({ facts, found }): Step => {
     } else {
       const settings = differing(
         master,
-        isExtendedByGuard(member.pod, master) ? { ...wanted, downAfterMs: master.downAfterMs } : wanted,
+        isExtendedByGuard(master, answersForMs) ? { ...wanted, downAfterMs: master.downAfterMs } : wanted,
       );
       const periods = {
         ...(differs(sentinel.pingPeriodMs, SENTINELS.pingMs) ? { pingPeriodMs: SENTINELS.pingMs } : {}),
@@ -174,11 +174,11 @@ function otherNames({ members }: GroupFacts, others: SentinelUp["others"] = []):
 }
 
 /**
- * Whether the pod's guard has extended down-after for a busy master. Only the guard may end that: the master can answer
- * redis-ha before it answers the sentinel, which would then report it as down.
+ * Whether a guard has extended down-after for a master that was busy a moment ago. That value must stay: the master can
+ * answer redis-ha before it answers the sentinel, which would then report it as down.
  */
-const isExtendedByGuard = (pod: PodFact, { downAfterMs }: Monitored): boolean =>
-  downAfterMs === GUARD.downAfterMs.busy && hasGuard(pod.settings) && !pod.containerEnded;
+const isExtendedByGuard = ({ downAfterMs }: Monitored, answersForMs: number): boolean =>
+  downAfterMs === GUARD.downAfterMs.busy && answersForMs < GUARD.restoreMs;
 
 /** Whether to set a period. Redis 6.2 does not report its periods, and they cannot be set there. */
 const differs = (has: number | undefined, wanted: number): boolean => has !== undefined && has !== wanted;

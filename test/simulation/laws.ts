@@ -59,6 +59,7 @@ export class Laws {
   readonly #onlyBusy: boolean;
   /** true: the only fault is a cut of the network, and the guards are armed by then */
   readonly #onlyCut: boolean;
+  #promotions = 0;
   /** since when the selector of the master Service has another program's label without a repair */
   #astraySince: number | undefined;
   /** for each candidate: the sentinels that voted for it, with the time of the vote */
@@ -116,6 +117,9 @@ export class Laws {
   /** Called when a server becomes a master, before the handlers announce it to the sentinels. */
   promoted(server: RedisServer, by: string, deafMs: number): void {
     if (this.#onlyBusy) this.#broken("KEPT", `${server.name} was promoted although the master was only busy`);
+    this.#promotions += 1;
+    if (this.#onlyCut && this.#promotions > 1)
+      this.#broken("KEPT", `${server.name} was promoted although the new master had no fault`);
     this.#fenced();
     // A stale replica is no candidate for a failover. Only `recover` can promote it, and may do so without votes.
     if (by !== "redis-ha" || deafMs > FAILOVER.staleReplicaMs || server.following.syncing) return;

@@ -1,14 +1,13 @@
 /** A master that is busy, but not lost. A run fails if the master is replaced, or if its guard pauses writes. */
-import { spawn } from "node:child_process";
 import { loadavg } from "node:os";
 import { limitWrites } from "../../../test/cluster/containers.ts";
 import { guardLines, LONG_SCRIPT, untilArmed } from "../../../test/e2e/lib/guard.ts";
 import { say, waitUntil } from "../../../test/e2e/lib/wait.ts";
 import type { Faults, MatrixFault, Scene } from "../fault.ts";
-import { masterPid, seconds } from "./steps.ts";
+import { masterPid, nameOf, seconds } from "./steps.ts";
 
 const REPLY_MS = 14_000;
-const LOAD = 20;
+const LOOPS = 7;
 /** Only the master gets these values, so that the machine needs their memory only once. */
 const FILL = "redis.set_repl(redis.REPL_NONE) return redis.call('setrange', KEYS[1], '250000000', 'x')";
 const LARGE_KEYS = Array.from({ length: 20 }, (_, at) => `large:${at}`);
@@ -49,15 +48,17 @@ function busy(what: string, act: (scene: Scene) => Promise<unknown>): MatrixFaul
   };
 }
 
+/** The loops run in the Redis containers. There they compete with the servers and guards, whatever the cgroups' weights. */
 function loaded(minutes: number): MatrixFault {
-  return busy(`${LOAD} processes use the CPU for ${minutes} min`, async ({ note }) => {
-    const loops = Array.from({ length: LOAD }, () => spawn("timeout", [`${minutes}m`, "sh", "-c", "while :; do :; done"]));
+  return busy(`${LOOPS} endless loops in each Redis container for ${minutes} min`, async ({ stack, note }) => {
+    const script = `for _ in $(seq ${LOOPS}); do timeout ${minutes}m sh -c 'while :; do :; done' >/dev/null 2>&1 & done`;
+    for (const pod of await stack.group.pods())
+      await stack.k8s.kubectl(["-n", stack.namespace, "exec", nameOf(pod), "-c", "redis", "--", "sh", "-c", script]);
     for (let minute = 1; minute <= minutes; minute += 1) {
       await seconds(60);
       say(`minute ${minute} of ${minutes}, load ${loadavg()[0]?.toFixed(0)}`);
     }
     note(`load ${loadavg()[0]?.toFixed(0)}`);
-    for (const loop of loops) loop.kill();
   });
 }
 

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
+import { GUARD } from "../../../model/timing.ts";
 import type { SentinelFile } from "../servers/sentinel.ts";
 import {
   type Asker,
@@ -25,6 +26,10 @@ export interface Pod extends Asker {
   sentinels(): string[];
   log(text: string): void;
 }
+
+/** lib.sh: `ms`, or the down-after of this pod if `ms` is a value of the guard. */
+export const usualDownAfter = (pod: Pod, ms: number): number =>
+  ms === GUARD.downAfterMs.lost || ms === GUARD.downAfterMs.busy ? pod.downAfterMs : ms;
 
 const isPlaceholder = (ip: string): boolean => ip === PLACEHOLDER.host;
 
@@ -203,7 +208,7 @@ export async function makeSentinelFile(
       ip: best.ip,
       port: REDIS_PORT,
       quorum: number("quorum"),
-      downAfter: number("down-after-milliseconds"),
+      downAfter: usualDownAfter(pod, number("down-after-milliseconds")),
       failoverTimeout: number("failover-timeout"),
       parallelSyncs: number("parallel-syncs"),
       configEpoch: best.epoch,

@@ -6,7 +6,7 @@ import { GUARD } from "../../../model/timing.ts";
 import type { RedisServer } from "../servers/redis.ts";
 import type { SentinelServer } from "../servers/sentinel-commands.ts";
 import { askSentinels, call } from "./answers.ts";
-import type { Pod } from "./boot.ts";
+import { type Pod, usualDownAfter } from "./boot.ts";
 
 export type State = "lost" | "busy" | "stopped" | "late";
 
@@ -46,7 +46,7 @@ export async function report(pod: Pod, states: ReadonlyMap<string, State>): Prom
   const { lost, busy } = GUARD.downAfterMs;
   const state = states.get(word.ip);
   const present = Number(word.fields.get("down-after-milliseconds"));
-  const usual = present === lost || present === busy ? pod.downAfterMs : present;
+  const usual = usualDownAfter(pod, present);
   const wanted = state === undefined ? usual : { lost, stopped: lost, busy, late: usual }[state];
   if (wanted === present && state !== "late") return true;
   const replies = await call(pod, pod.ip, SENTINEL_PORT, [

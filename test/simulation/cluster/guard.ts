@@ -81,7 +81,8 @@ export class Guard {
   #refreshPeers(): void {
     if (this.#now - this.#refreshedAt < Math.min(REFRESH_MS.most, REFRESH_MS.least + (this.#now - this.#changedAt) / 8)) return;
     this.#refreshedAt = this.#now;
-    this.#peers = peers(this.#server, this.#sentinel()) ?? this.#peers;
+    const needed = this.#stoppedMs > 0 ? this.#peers.needed : 0;
+    this.#peers = peers(this.#server, this.#sentinel()) ?? { ...this.#peers, needed };
     for (const ip of this.#connections.keys()) if (!this.#peers.ips.includes(ip)) this.#connections.delete(ip);
   }
 
@@ -129,7 +130,8 @@ export class Guard {
     for (const { waitedMs } of this.#connections.values()) if (waitedMs < GUARD.isolatedMs) reachable += 1;
     const isArmed = needed > 0 && connected === ips.length;
     if (isArmed) this.#promised = { needed, until: this.#now + GUARD.closeMs };
-    if (this.#now < this.#promised.until && reachable < Math.min(this.#promised.needed, connected))
+    const isIsolated = reachable < Math.min(this.#promised.needed, connected);
+    if (this.#now < this.#promised.until && (isIsolated || this.#stoppedMs >= GUARD.stoppedMs))
       this.#start("pause", GUARD.repeatMs, () => pause(this.#pod, this.#server));
     return isArmed;
   }
@@ -151,7 +153,8 @@ export class Guard {
 }
 
 function stateOf({ heartbeat: { isArmed, server }, quietMs }: Connection): State | undefined {
+  if (server === "busy") return server;
   if (isArmed && quietMs >= GUARD.lostMs) return "lost";
-  if (server === "busy" || (isArmed && server === "stopped")) return server;
+  if (isArmed && server === "stopped") return server;
   return isArmed && quietMs >= GUARD.lateMs ? "late" : undefined;
 }

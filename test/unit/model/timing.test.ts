@@ -175,10 +175,10 @@ describe("the boot scripts", () => {
     },
   );
 
-  test("guard-task has the limits of the guard", () => {
+  test("the scripts have the limits of the guard", () => {
     expect(read("guard-task", /^PAUSE_MS=(\d+)/)).toBe(GUARD.pauseMs);
-    expect(read("guard-task", /^LOST_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.lost);
-    expect(read("guard-task", /^BUSY_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.busy);
+    expect(read("lib.sh", /^HA_LOST_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.lost);
+    expect(read("lib.sh", /^HA_BUSY_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.busy);
   });
 
   test("watch.sh has the same default of down-after as the annotation", () => {
