@@ -40,7 +40,7 @@ settings follow the annotations:
       service: { selects: a, record: a epoch 7 }
       plan: [set at a downAfterMs=3000, set at b quorum=2]
 
-the guard's short down-after ends when a master answers, but its long down-after stays:
+the guard's short down-after ends when a master answers, and its long down-after 10 s later:
   about: after a long script the master can answer redis-ha before it answers the sentinels
   show: [set-sentinel]
   rounds:
@@ -48,6 +48,10 @@ the guard's short down-after ends when a master answers, but its long down-after
       sentinels: { a: a 7 down-after=30001, b: a 7 down-after=501, c: a 7 }
       service: { selects: a, record: a epoch 7 }
       plan: [set at b downAfterMs=5000]
+    - at: 10s
+      when: the guard of a has ended without restoring the value
+      sentinels: { b: a 7 }
+      plan: [set at a downAfterMs=5000]
 
 a sentinel with the default periods gets shorter ones:
   about: it loses them at every restart; a sentinel that has them stays unchanged, and so does one that does not report them (Redis 6.2)

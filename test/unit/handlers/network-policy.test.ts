@@ -41,16 +41,22 @@ const asMap = (policies: readonly NetworkPolicy[]) => new Map(policies.map((one)
 /**
  * The ports that `from` can reach if the group has the annotation `policy`, with the other policies of the namespace.
  */
-function reached(policy: string, others: readonly NetworkPolicy[], from: End): number[] {
+function reached(policy: string, others: readonly NetworkPolicy[], from: End, ports = ALL): number[] {
   const isolated = networkPolicyFacts(GROUP, PODS, asMap(others)).isolated();
   const spec = networkPolicySpec(settings(policy), "redis-ha-system", isolated);
   const all = [...others, other("cache-redis-ha", spec)] as Parameters<typeof blocking>[0];
-  return [1, 6379, 9121, 26379, 65_535].filter((port) => blocking(all, from, MEMBER, port).length === 0);
+  return ports.filter((port) => blocking(all, from, MEMBER, port).length === 0);
 }
 
 const ALL = [1, 6379, 9121, 26379, 65_535];
 const OURS = [6379, 26379];
 const OTHERS = [1, 9121, 65_535];
+
+test("in a namespace that denies all traffic, only members reach the guard", () => {
+  const deny = [other("deny", { podSelector: {}, policyTypes: ["Ingress"] })];
+  expect(reached("namespace", deny, MEMBER, [26378])).toEqual([26378]);
+  expect(reached("namespace", deny, CLIENT, [26378])).toEqual([]);
+});
 
 test("if no other policy selects the pods, only the ports of Redis and Sentinel are limited", () => {
   expect(reached("namespace", [], CLIENT)).toEqual(ALL);

@@ -75,6 +75,16 @@
   errors:
     - 'container "other": port 26379 is needed by the sentinel of this pod; use another port'
 
+- name: the guard's port is taken
+  pod:
+    metadata: { annotations: { redis-ha.io/cluster: cache } }
+    spec:
+      containers:
+        - { name: redis, image: redis }
+        - { name: other, image: redis, ports: [{ containerPort: 26378 }] }
+  errors:
+    - 'container "other": port 26378 is needed by the guard of this pod; use another port, or set redis-ha.io/guard to disabled'
+
 - name: our names are taken
   pod:
     metadata: { annotations: { redis-ha.io/cluster: cache } }

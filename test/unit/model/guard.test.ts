@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { hasGuard } from "../../../model/guard.ts";
+import { ANNOTATION, GUARD_PORT } from "../../../model/names.ts";
+import { parseSettings } from "../../../model/settings.ts";
+
+test.each([
+  [{}, true],
+  [{ [ANNOTATION.guard]: "disabled" }, false],
+  [{ [ANNOTATION.downAfter]: "5s" }, true],
+  [{ [ANNOTATION.downAfter]: "20s" }, false],
+  [{ [ANNOTATION.downAfter]: "20s", [ANNOTATION.guard]: "enabled" }, true],
+  [{ [ANNOTATION.sentinel]: "none", [ANNOTATION.guard]: "enabled" }, false],
+  [{ [ANNOTATION.port]: `${GUARD_PORT}` }, false],
+])("a pod with the annotations %j has a guard: %s", (annotations, expected) => {
+  const { settings } = parseSettings({ [ANNOTATION.cluster]: "cache", ...annotations });
+  expect(hasGuard(settings)).toBe(expected);
+});
