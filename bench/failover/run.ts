@@ -22,6 +22,8 @@ export interface Sample {
   readonly firstErrors: readonly string[];
   /** from the fault until the group was whole again, in ms */
   readonly wholeMs: number;
+  /** from the fault until another master was seen, in ms. The checks are 100 ms apart. Absent: not measured */
+  readonly seenMs?: number | undefined;
   readonly from: string;
   readonly to: string;
   /** the steps of the failover, in ms since the fault; the first is `begun` */
@@ -46,9 +48,10 @@ export async function sample(stack: Stack, name: string, fault: Fault, writers: 
   const victim = { stack, ...before };
   for (const { client } of stack.paths) await client.window(true);
   const faultAt = Date.now();
+  let seenMs: number | undefined;
   try {
     await fault.make(victim);
-    if (!mayStay(stack, fault)) await untilServedByAnother(stack, before);
+    if (!mayStay(stack, fault)) seenMs = (await untilServedByAnother(stack, before)) - faultAt;
   } finally {
     await fault.undo?.(victim);
   }
@@ -62,7 +65,7 @@ export async function sample(stack: Stack, name: string, fault: Fault, writers: 
   const samples: Sample[] = [];
   for (const { path, window } of seen) {
     const { acked, missing: lost } = await path.client.verify(path.where);
-    const common = { solution: path.solution, fault: name, wholeMs, from: before.pod, to: after.pod, steps };
+    const common = { solution: path.solution, fault: name, wholeMs, seenMs, from: before.pod, to: after.pod, steps };
     samples.push({ ...common, ...gapOf(window, faultAt), acked, lost });
   }
   return samples;
@@ -120,12 +123,15 @@ async function flush(stack: Stack): Promise<void> {
   }
 }
 
-async function untilServedByAnother(stack: Stack, before: MasterSeen): Promise<void> {
+/** Returns when the other master was first seen, in ms since 1970. */
+async function untilServedByAnother(stack: Stack, before: MasterSeen): Promise<number> {
   await waitUntil("another master", OTHER_MASTER_MS, async () => {
     const { pod } = await stack.master();
     if (pod === before.pod) throw new Error(`${before.pod} is still named as master`);
   });
+  const seenAt = Date.now();
   await untilServed(stack);
+  return seenAt;
 }
 
 async function untilServed(stack: Stack): Promise<void> {
