@@ -87,8 +87,8 @@ static struct peer *find_peer(const char *ip) {
   return NULL;
 }
 
-/* Reads `NEEDED IP…` from the task `peers`: often after a change, then more and more seldom. */
-static void refresh_peers(int server) {
+/* Reads `NEEDED IP…` from the task `peers`: often after a change, and seldom once the guard is armed. */
+static void refresh_peers(int server, bool is_armed) {
   struct task *task = &tasks[PEERS];
   /* If this task cannot reach the server, the task `pause` cannot either. A stopped server takes no writes anyway. */
   if (task->has_ended && task->status != 0 && needed > 0 && server != IS_STOPPED) {
@@ -96,7 +96,7 @@ static void refresh_peers(int server) {
     changed_at = tick;
   }
   char *text = finish(task);
-  long interval = REFRESH_LEAST + (tick - changed_at) / 8;
+  long interval = is_armed && tick - changed_at > CLOSE ? REFRESH_MOST : REFRESH_LEAST + (tick - changed_at) / 8;
   start(task, interval < REFRESH_MOST ? interval : REFRESH_MOST, NULL);
   if (text == NULL) return;
   struct peer listed[MOST_PEERS];
@@ -117,7 +117,7 @@ static void refresh_peers(int server) {
 }
 
 /* Accepts only peers. If two guards connect to each other at once, the connection from the lower address stays. */
-static void accept_peers(int listener) {
+static void accept_peers(int listener, bool is_armed) {
   for (int i = 0; i < MOST_PEERS; i++) {
     struct sockaddr_storage from;
     socklen_t size = sizeof from;
@@ -128,8 +128,8 @@ static void accept_peers(int listener) {
     struct peer *peer = find_peer(ip);
     if (peer != NULL && (peer->socket < 0 || strcmp(ip, own_ip) < 0)) replace_socket(peer, fd);
     else close(fd);
-    /* The address may belong to a new pod. A service mesh also hides addresses, so do not react to every attempt. */
-    if (peer == NULL && tick - changed_at > REFRESH_MOST) changed_at = tick;
+    /* The address may belong to a new pod. In a service mesh all addresses are unknown, and the guard is never armed. */
+    if (peer == NULL && (is_armed || tick - changed_at > REFRESH_MOST)) changed_at = tick;
   }
 }
 
@@ -257,11 +257,11 @@ int main(int count, char **words) {
   for (int armed = 0;; tick++) {
     collect_children();
     int server = check_server(stat_file);
-    accept_peers(listener);
+    accept_peers(listener, armed);
     for (int i = 0; i < peer_count; i++) exchange(&peers[i], server | armed);
     armed = pause_if_isolated(server);
     report_states(server);
-    refresh_peers(server);
+    refresh_peers(server, armed);
     usleep(TICK_MS * 1000);
   }
 }
