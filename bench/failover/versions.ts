@@ -15,9 +15,10 @@ import { buildCommit } from "../earlier.ts";
 export async function installCommit(k8s: K8s, cluster: string, commit: string): Promise<void> {
   say(`building and installing ${commit}`);
   const context = buildCommit(commit);
-  // Both versions use today's Dockerfile, which also copies an SBOM and licences.
+  // Both versions use today's Dockerfile, which also copies an SBOM and licences, and compiles the guard.
   await release();
   cpSync(DIST, join(context, "dist"), { recursive: true, force: false });
+  cpSync(join(ROOT, "docker"), join(context, "docker"), { recursive: true, force: false });
   cpSync(join(ROOT, ".dockerignore"), join(context, ".dockerignore"));
   let input = readFileSync(join(context, "manifests/install.yaml"), "utf8");
   for (const target of ["redis-ha", "redis-ha-boot"]) {
