@@ -29,7 +29,7 @@ async function live(
 ): Promise<void> {
   pod.startRedis([...words, ...AT_ONCE]);
   await pod.up();
-  await pod.call("replicaof", "no", "one");
+  expect(await pod.call("replicaof", "no", "one")).toEqual(["OK"]);
   for (const command of commands) {
     const reply = await pod.call(...command.split(" "));
     expect(reply[0], command).not.toMatch(/^(ERR|MISCONF|READONLY)/);

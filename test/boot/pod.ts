@@ -148,11 +148,13 @@ export class Pod {
     return role === "slave" ? `slave ${ip} ${port} ${state}` : (role ?? "");
   }
 
-  /** Waits until the server answers ROLE; returns its role. */
+  /** Waits until the server answers ROLE and has loaded its files; returns its role. */
   async up(): Promise<string> {
     return until(`a role of ${this.ip}`, async () => {
       if (this.redis.code !== undefined) throw new Error(`the server ended:\n${await this.redis.log()}`);
-      return (await this.role()) || undefined;
+      const role = await this.role();
+      // A server answers ROLE while it loads, but refuses REPLICAOF.
+      return role === "" || (await this.info("persistence")).loading === "1" ? undefined : role;
     });
   }
 
