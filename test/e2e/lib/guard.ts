@@ -15,10 +15,15 @@ export async function guardLines({ k8s, namespace }: Group, pod: string): Promis
   return stdout.split("\n").filter((line) => line.startsWith("redis-ha: the guard"));
 }
 
-/** Waits until the guard of the master is armed. */
+/**
+ * Waits until the guard of the master is armed and connected to all other pods. A new guard also logs "armed" while its
+ * sentinel lists only some of the pods.
+ */
 export async function untilArmed(group: Group): Promise<void> {
   await waitUntil("an armed guard", WHOLE_MS, async () => {
     const state = (await guardLines(group, (await group.master()).name)).findLast((line) => line.includes("armed"));
-    if (state?.includes("is armed") !== true) throw new Error(state ?? "the guard has logged nothing");
+    const peers = (await group.pods()).length - 1;
+    if (state?.includes(`is armed, and is connected to ${peers} of ${peers} peers`) !== true)
+      throw new Error(state ?? "the guard has logged nothing");
   });
 }
