@@ -46,8 +46,7 @@ export class Proc {
   readonly promises: boolean;
   alive = true;
   silent = false;
-  #frozen = false;
-  #frozenAs: "stopped" | "working" = "stopped";
+  #state: "stopped" | "working" | undefined;
   readonly #held: (() => void)[] = [];
   readonly #onKill: (() => void)[] = [];
 
@@ -59,7 +58,7 @@ export class Proc {
   }
 
   get frozen(): boolean {
-    return this.#frozen;
+    return this.#state !== undefined;
   }
 
   /** The time by its machine's clock, in ms since 1970. */
@@ -80,24 +79,23 @@ export class Proc {
 
   /** If the process is frozen, keeps `run` until it is thawed, and returns true. Otherwise returns false. */
   hold(run: () => void): boolean {
-    if (!this.#frozen) return false;
+    if (!this.frozen) return false;
     this.#held.push(run);
     return true;
   }
 
   /** The state that the kernel reports: stopped by a signal, or at work on a long command. undefined: not frozen. */
   get state(): "stopped" | "working" | undefined {
-    return this.#frozen ? this.#frozenAs : undefined;
+    return this.#state;
   }
 
   freeze(state: "stopped" | "working" = "stopped"): void {
-    this.#frozenAs = state;
-    this.#frozen = true;
+    this.#state = state;
   }
 
   thaw(): void {
-    if (!this.#frozen) return;
-    this.#frozen = false;
+    if (!this.frozen) return;
+    this.#state = undefined;
     for (const run of this.#held.splice(0)) this.world.schedule(0, run, this);
   }
 
@@ -110,7 +108,7 @@ export class Proc {
     if (!this.alive) return;
     this.alive = false;
     this.silent = silent;
-    this.#frozen = false;
+    this.#state = undefined;
     this.#held.length = 0;
     for (const run of this.#onKill.splice(0)) run();
   }
