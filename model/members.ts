@@ -187,8 +187,8 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * How long this process could have chosen a master while there was none, in ms: the time since a majority of the
- * sentinels began to answer (`Memory.majority`). 0: no majority has answered, or there is a master.
+ * How long this process could have chosen a master while there was none, in ms (`Memory.majority`). 0: too few servers
+ * have answered, or there is a master.
  */
 export const couldChooseForMs = (facts: GroupFacts, { majority: seen }: Memory): number => facts.at - (seen?.since ?? facts.at);
 

@@ -17,9 +17,9 @@ export interface Memory {
   /** since when every round has had a confirmed master; absent: the last round had none */
   readonly confirmedSince?: number | undefined;
   /**
-   * Set only while there is no confirmed master. `since`: when a majority of the sentinels began to answer.
-   * `missingSince`: when that majority stopped answering. Waits for missing data start at `since`, so they exclude the
-   * time in which this process could not reach the sentinels.
+   * Set only while there is no confirmed master. `since`: when a majority of the sentinels and at least one Redis began
+   * to answer. `missingSince`: when that ended. Waits for missing data start at `since`, so they exclude the time in
+   * which this process could not choose a master.
    */
   readonly majority: { readonly since: number; readonly missingSince: number | undefined } | undefined;
   /** when the group was first seen */

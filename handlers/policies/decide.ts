@@ -1,6 +1,6 @@
 /** decide(facts, memory) → plan: the ordered policies. No I/O, no clock, no randomness (law 3). */
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
-import { quorumReached, sameAddress } from "../../model/members.ts";
+import { quorumReached, redisUp, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Action, Notice, Plan } from "../../model/plan.ts";
 import { FAILOVER } from "../../model/timing.ts";
@@ -38,11 +38,11 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
 }
 
 /**
- * Returns since when a majority of the sentinels has answered. A short gap does not start the time again: a sentinel
- * may only have answered late.
+ * Returns since when a majority of the sentinels and at least one Redis have answered (ADR 0073). A short gap does not
+ * start the time again: a server may only have answered late.
  */
 function majorityNow(facts: GroupFacts, { majority }: Memory): Memory["majority"] {
-  if (!quorumReached(facts)) return majority && { ...majority, missingSince: majority.missingSince ?? facts.at };
+  if (!quorumReached(facts) || redisUp(facts).length === 0) return majority && { ...majority, missingSince: majority.missingSince ?? facts.at };
   const missingMs = facts.at - (majority?.missingSince ?? facts.at);
   const since = majority !== undefined && missingMs < FAILOVER.majorityGapMs ? majority.since : facts.at;
   return { since, missingSince: undefined };

@@ -294,3 +294,10 @@ test("a group with the state ok has a confirmed master, and a halted group promo
     if (plan.state === "halted") expect(plan.actions.some(({ kind }) => kind === "promote")).toBe(false);
   });
 });
+
+test("a wait for missing data does not begin while no Redis answers", () => {
+  always((plan, given, before) => {
+    if (before.majority === undefined && given.members.every((member) => up(member) === undefined))
+      expect(plan.memory.majority).toBeUndefined();
+  });
+});

@@ -526,3 +526,21 @@ the recorded history has no preference either if Sentinel replaced that master:
       sentinels: { d: a 7, e: b 8 }
       service: { selects: a, record: a epoch 7 volume=data-0 replid=history-1 }
       plan: ["promote e for recovery after none: votes 0 epoch 9 others d told d e"]
+
+the wait for other pods begins when the first server is back:
+  about: all containers restart after the same back-off, and the first one may have old data (found by simulation, seed 3220319)
+  rounds:
+    - redis: { a: refused, b: refused, c: refused }
+      pods: { a: container-ended, b: container-ended, c: container-ended }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 replid=history-2 }
+      plan: []
+    - at: 10s
+      redis: { c: replica none 1 keys=48 replid=history-8 aof=-60s }
+      pods: { c: restarts=2 }
+      plan: []
+      because: ["not up yet: a, b"]
+    - at: 10500ms
+      redis: { a: replica none 1 keys=71 replid=history-9 aof=-11s, b: replica none 1 keys=70 replid=history-7 aof=-11s }
+      pods: { a: restarts=2, b: restarts=2 }
+      plan: ["promote a for recovery after none: votes 0 epoch 8 others b c told a b c"]

@@ -284,11 +284,8 @@ export class Faults {
     });
   }
 
-  /** The redis still runs for a moment. From now on a promotion may miss its newest data. */
   #deleteByForce(pod: SimPod | undefined): void {
-    // redis-ha finds a plain Redis by its pod object. Without the object no hand-over is possible, so the loss of its
-    // writes is no error.
-    if (pod?.redis !== undefined) this.#network.troubles([pod.redis], pod.part.plain === true ? "frozen" : "slow");
+    if (pod?.redis !== undefined) this.#group.markDeletedByForce(pod.redis, pod);
     pod?.deleteByForce();
   }
 

@@ -144,6 +144,8 @@ export class SimGroup {
       started: (server, pod) => {
         this.servers.push(server);
         this.ledger.add(server);
+        // A boot script that was running can start its server after a forced deletion.
+        if (pod.object === undefined) this.markDeletedByForce(server, pod);
         // A roll-out deletes a plain Redis only after its adoption. Any other deletion can remove the only copy of the
         // data.
         const losesNothing = (): boolean => orderly.has(server) && planned && (pod.part.plain !== true || pod.replaced);
@@ -198,6 +200,13 @@ export class SimGroup {
     // In this model the webhook answers while a process of the handlers runs.
     const admitted = (): boolean => this.handlers.some(({ alive, proc }) => alive && proc?.frozen !== true);
     return new Membership({ world, api, workload, service: SERVICE, replicas: shape.replicas, admitted });
+  }
+
+  /** The pod is gone from the API, and its redis still runs for a moment. A promotion may miss its newest data. */
+  markDeletedByForce(server: RedisServer, { part }: SimPod): void {
+    // redis-ha finds a plain Redis by its pod object. Without the object no hand-over is possible, so the loss of its
+    // writes is no error.
+    this.ledger.trouble(server, part.plain === true ? "frozen" : "slow");
   }
 
   /** Writes another password into the Secret of the group. */

@@ -253,12 +253,15 @@ export class Ledger {
   }
 
   /**
-   * When this promotion replaced `server`. If `server` was promoted later, the promotion had been given up. It then
-   * counts from its first write.
+   * When this promotion replaced `server`. A promotion that was given up counts from its first write. It was given up if
+   * `server` was promoted later, or if the same replica was promoted again before that write.
    */
   #replacedAt(server: RedisServer, promotion: RecordedPromotion): number {
-    const isGivenUp = this.#promotions.some((one) => one.by === server && one.at > promotion.at);
-    return (isGivenUp ? this.#firstWrite(promotion)?.at : undefined) ?? promotion.at;
+    const firstWriteAt = this.#firstWrite(promotion)?.at;
+    if (firstWriteAt === undefined) return promotion.at;
+    const later = this.#promotions.filter(({ at }) => at > promotion.at);
+    const isGivenUp = later.some(({ by, at }) => by === server || (by === promotion.by && at <= firstWriteAt));
+    return isGivenUp ? firstWriteAt : promotion.at;
   }
 
   #firstWrite({ by, at }: RecordedPromotion): AcceptedWrite | undefined {
