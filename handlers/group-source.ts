@@ -46,7 +46,7 @@ export interface Watches {
   readonly proxies: ProxyWatch;
   readonly budgets: ObjectWatch<PodDisruptionBudget>;
   readonly policies: ObjectWatch<NetworkPolicy>;
-  /** knows whether all budgets and policies of a namespace had room */
+  /** Reports whether all PodDisruptionBudgets and NetworkPolicies of a namespace fit within the memory limit. */
   readonly others: MemoryBudget;
   /** undefined: only one namespace is watched */
   readonly nodes: ObjectWatch<Node> | undefined;
@@ -147,7 +147,8 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
     },
     proxiesFreeInMs: () => proxies.freeInMs(),
     masterServiceName: master,
-    // The admin port may ask before the first round. If the pods are gone by then, `master()` throws.
+    // The admin server can request the timelines before the first round has read the settings. If the group has no
+    // pods at that time, `master()` throws.
     timelines: () => {
       const found = lastSettings === undefined ? undefined : service(master());
       return found === undefined ? [] : readTimelines(found);

@@ -21,8 +21,8 @@ export interface Store<T> {
   /** Applies a complete list. Only while no stream is running. */
   replace(list: KubeList<T>): void;
   /**
-   * For a list beside a running stream. Call it before the request, and call the result with the answer. The newer
-   * version of each object wins.
+   * Merges a list into the store while the watch is running. Call this method before you send the list request. Then
+   * pass the response to the returned function. The store keeps the newer version of each object.
    */
   beginMerge(): (list: KubeList<T>) => void;
 }

@@ -1,7 +1,7 @@
 /**
- * Reads request bodies as plain JSON within a limit of memory. The announced sizes decide which bodies are read now.
- * The others stay with their senders, because their connections are not read. So many large reviews at once need
- * little more memory.
+ * Reads request bodies as plain JSON within a memory limit. The Content-Length of a request decides when the webhook
+ * reads its body. Until then, the webhook does not read from that connection. As a result, many concurrent large
+ * reviews need little extra memory.
  */
 
 import type { Server } from "node:https";
@@ -18,16 +18,16 @@ const LARGE_ROOM = 2 * 1024 * 1024;
 /** Room in bytes for all other bodies that are read at the same time: enough for hundreds of usual pods. */
 const USUAL_ROOM = 4 * 1024 * 1024;
 /**
- * The part of USUAL_ROOM for one caller, because any pod may announce a body and never send it. There are only a few
- * API servers, so each of them has enough room.
+ * The most bytes of USUAL_ROOM that one caller can use. Without this limit, any pod could fill USUAL_ROOM with bodies
+ * that it never sends. A cluster has only a few API servers, so each of them gets a full share.
  */
 const USUAL_SHARE = USUAL_ROOM / 8;
 /**
- * The room in bytes for the bodies of all open requests. Node reads up to `ahead` of a body that waits. By default an
- * API server works on at most 600 requests, and so many of 100,000 bytes have room.
+ * `room` limits the total bytes of the bodies of all open requests. It fits 600 bodies of 100,000 bytes: by default,
+ * an API server handles at most 600 requests at once. Node buffers up to `ahead` bytes of each body that waits.
  */
 const OPEN = { room: 60_000_000, ahead: 300_000 } as const;
-/** The answer for a usual pod has fewer characters. */
+/** A response with more characters counts against `OPEN.room`. The response for a typical pod is shorter. */
 const LONG_ANSWER = 16 * 1024;
 /** How long a slow body may delay others, in ms. An API server sends the largest body in a small part of this time. */
 const PATIENCE_MS = 1000;
@@ -60,7 +60,8 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
     return payload;
   });
 
-  // A caller may never read its answer. So free the parsed body now, and count a long answer with its encrypted copy.
+  // A caller might never read the response, so free the parsed body now. A long response counts twice against the
+  // memory limit, because TLS keeps an encrypted copy.
   app.addHook("onSend", async (request, reply, payload) => {
     request.body = undefined;
     if (typeof payload === "string" && payload.length > LONG_ANSWER && !request.socket.destroyed)

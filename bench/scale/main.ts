@@ -29,7 +29,7 @@ const { values } = parseArgs({
 });
 
 const CLUSTER = "scale";
-/** A group is read more often until it is calm. */
+/** How long to wait before measuring. The handlers poll a group more often until `ROUTINE.calmAfterMs` has passed. */
 const SETTLE_MS = ROUTINE.calmAfterMs + 10_000;
 const PAUSE_MS = 500;
 

@@ -1,11 +1,11 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154 # user_settings, priority, first and report come from server.sh
-# Makes the configuration of a redis: the user's file, standard input and options, read as the server reads them, then
-# the lines of redis-ha.
+# Builds the configuration of a Redis server. The script reads the user's file, standard input and options as the
+# server does. Then it appends the lines of redis-ha.
 
-# options_to_lines ARGUMENT…: turns command line options into configuration lines, by the rules of main() in redis 7:
-# `--name` begins a line if the line before has a value, everything else is a value. The caller has removed a lone `-`
-# (standard input).
+# options_to_lines ARGUMENT…: converts command line options to configuration lines, as main() in Redis 7 does.
+# `--name` starts a new line, unless the previous option still needs a value. Every other argument is a value.
+# The caller must first remove a lone `-` (standard input).
 options_to_lines() {
   complete=yes begun=no
   while [ $# -gt 0 ]; do
@@ -223,9 +223,9 @@ our_lines() {
   line "include $(quote "$first")"
 }
 
-# first_lines IP PORT: the role at the start. It is in an included file, because Sentinel sends CONFIG REWRITE in every
-# failover: that removes `replicaof` from a master's own file, but keeps the include. So a server that restarts itself
-# with that file (DEBUG RESTART) does not start as a master either.
+# first_lines IP PORT: prints the lines that start the server as a replica. They go into an included file.
+# In every failover, Sentinel sends CONFIG REWRITE, which removes `replicaof` from the new master's main file.
+# The include remains, so the server starts as a replica even after DEBUG RESTART.
 first_lines() {
   echo "replica-serve-stale-data no"
   # Sentinel cannot compare data, so it must not promote this server before the server has followed a master.

@@ -96,9 +96,9 @@ file_times() {
     END { printf "%s:%.0f", newest == "" ? 0 : newest, bytes }'
 }
 
-# snapshot_began SECONDS: prints when the snapshot $rdb began, in ms. SECONDS can be from the clock of a master on
-# another node, so the result is never later than the file's last change. The result is exact to the ms if this server
-# made the file and the file system records when a file was created.
+# snapshot_began SECONDS: prints the start time of the snapshot $rdb, in ms. SECONDS is the time that the file records.
+# That time can come from another node's clock, so the file's modification time caps the result. The result has ms
+# precision if this server created the file and the file system records creation times.
 snapshot_began() {
   changed=$(file_times "$rdb")
   changed=${changed%:*}
@@ -123,9 +123,9 @@ aof_files() {
   fi
 }
 
-# find_newest_data: sets `newest`: `aof`, `rdb`, `none`, or `damaged` (an incomplete append-only file, which the server
-# refuses). Sets `certain` to yes if the newest file is a snapshot with keys: the last commands of an append-only file
-# may delete all its keys. A file without data never wins over a file with data.
+# find_newest_data: sets `newest` to `aof`, `rdb`, `none`, or `damaged` (an incomplete AOF, which the server refuses).
+# It prefers a file with data to a file without data. It sets `certain` to yes only if it chooses a snapshot with keys.
+# An AOF does not prove that keys exist, because its last commands might delete them all.
 find_newest_data() {
   newest=none certain=no in_aof=nothing aof_changed=0
   while IFS= read -r name; do

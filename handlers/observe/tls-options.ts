@@ -29,8 +29,8 @@ export function tlsOptions(material: TlsMaterial, names: readonly [string, ...st
   };
   return {
     ...pem,
-    // Without this context Node reads all certificates again for each connection. A server must not ask for more
-    // handshakes on an open connection: each can take much CPU time.
+    // Without this context, Node parses all certificates again for each connection. The context also disables TLS
+    // renegotiation, because each handshake can use much CPU time.
     secureContext: createSecureContext({ ...pem, ciphers: CIPHERS, secureOptions: constants.SSL_OP_NO_RENEGOTIATION }),
     servername: names[0],
     checkServerIdentity: (_, certificate) => {

@@ -14,8 +14,8 @@ export class Reconciler {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
   /**
-   * by name of the object: the change that it needs, and when the need began or the last write started, in ms since
-   * 1970
+   * Maps the name of each object to its pending change. `since` is the start of the last write, in ms since 1970.
+   * Before the first write, `since` is the time at which the object first needed a change.
    */
   readonly #needs = new Map<string, { readonly change: Change; readonly since: number }>();
   readonly #notBefore = new Map<string, number>();

@@ -18,7 +18,7 @@ export interface HostileServers {
 /**
  * Resolves when the servers listen.
  * @param kind see KINDS in server.ts
- * @param net the addresses are in 127.`net`.0.0/16, in a part that depends on the process, for parallel runs
+ * @param net the second byte of the addresses. The third byte comes from the process ID, to separate parallel runs
  * @param count the number of pods, each with a redis and a sentinel
  */
 export async function startHostile(kind: string, seed: number, net: number, count: number): Promise<HostileServers> {

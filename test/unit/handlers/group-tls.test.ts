@@ -144,7 +144,7 @@ test("a key that does not match at the start: the CA is enough to check running 
   await expect.poll(() => reports).toEqual([WRONG_KEY]);
   expect(tls.optionsFor("cache-tls")).toMatchObject({ ca: authorities[0].cert });
   expect(tls.optionsFor("cache-tls")?.key).toBeUndefined();
-  // The next round requests the servers' certificates. Vitest reports an unhandled rejection.
+  // The next round requests the servers' certificates. If that causes an unhandled rejection, Vitest fails the run.
   pass(3000);
   tls.look(reachable, false);
   await new Promise((resolve) => setImmediate(resolve));
