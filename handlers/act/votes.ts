@@ -36,15 +36,15 @@ export async function winVotes(
     granted = votes(ballots);
     if (granted >= needed) return { won: true, epoch: thisEpoch };
     const answered = ballots.filter((ballot) => ballot !== undefined);
-    // In the first round, a vote for another candidate usually comes from an old election whose epoch was not known
-    // here. Once our epoch is higher than all reported epochs, such a vote shows a rival.
+    // In the first round, a vote for another candidate usually comes from an earlier election. After we have
+    // raised our epoch above all reported epochs, such a vote means that another election is running.
     const foreign = answered.some((ballot) => ballot.leader !== candidate && ballot.leader !== "*" && ballot.epoch >= thisEpoch);
     if (foreign && ahead) return { won: false, electing: true, granted, epoch: thisEpoch };
     // Ask again in the same epoch. A sentinel may have voted although its answer was late, and repeats its answer to
     // the same candidate at once.
     if (answered.length < needed) continue;
-    // Not enough votes: our epoch may be behind the sentinels' current one, which they do not report. An hour of failed
-    // elections may have raised it far, so the steps grow.
+    // Too few sentinels voted for us. Our epoch may be lower than their current epoch, which they do not report.
+    // Failed elections can raise their epoch a lot, so each round raises ours by a larger step.
     nextEpoch = Math.max(thisEpoch, ...answered.map((ballot) => ballot.epoch)) + 16 ** round;
     ahead = true;
   }

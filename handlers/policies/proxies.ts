@@ -4,13 +4,16 @@ import type { Memory } from "../../model/memory.ts";
 import { PROXIES } from "../../model/timing.ts";
 import type { Context } from "./policy.ts";
 
-/** Notes since when a hand-over is wanted. Another cause starts the time anew, such as an eviction after a cordon. */
+/**
+ * Returns the cause of the pending hand-over, and when it was first wanted. A new cause resets that time, for example
+ * an eviction after a cordon.
+ */
 export function wanted(memory: Pick<Memory, "handoverWanted">, cause: string, at: number): { cause: string; since: number } {
   return memory.handoverWanted?.cause === cause ? memory.handoverWanted : { cause, since: at };
 }
 
 /**
- * Whether a planned change of master may begin. It can wait, since the old master still serves.
+ * Whether a planned change of master may begin. A delay is safe, because the old master still serves clients.
  * @param leaving the old master's pod; undefined: the old master keeps running as long as it is needed
  * @param since when the change was first wanted, in ms since 1970
  */

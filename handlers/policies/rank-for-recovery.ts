@@ -8,9 +8,8 @@ export function isLastMaster({ member }: RedisMember, record: MasterRecord): boo
 }
 
 /**
- * Returns the master record to rank by. If a sentinel reports a later master, the result has no pod UID and no volume.
- * In that case Sentinel failed over, and redis-ha could not record the change. Clients of Sentinel may have written to
- * the later master.
+ * Returns the master record for the ranking. If a sentinel reports a later master, Sentinel failed over and redis-ha
+ * did not record it. That master may have newer writes, so the result omits the old master's pod UID and volume.
  */
 export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterRecord {
   const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
@@ -28,8 +27,8 @@ export function fileTime({ redis }: RedisMember): number {
 }
 
 /**
- * Whether A has all data of B and more: a higher offset under the same replication ID. The former ID of B counts too,
- * until B receives data under its new ID (replication.c, slaveTryPartialResynchronization).
+ * Whether `a` has a higher offset than `b` under the same replication ID. The former ID of `b` also matches, until `b`
+ * receives data under its new ID (replication.c, slaveTryPartialResynchronization).
  */
 export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean {
   const sharesFormerId = a.replid === b.replid2 && b.offset < (b.secondOffset ?? 0);

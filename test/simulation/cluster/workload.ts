@@ -10,7 +10,7 @@ export interface WorkloadOptions {
   readonly name: string;
   readonly part: Part;
   readonly replicas: number;
-  /** begins with one plain Redis instead */
+  /** If true, the workload starts with one plain Redis pod and ignores `replicas`. */
   readonly plain?: boolean;
   /** a StatefulSet: stable names, and volumes that belong to them */
   readonly stateful: boolean;
