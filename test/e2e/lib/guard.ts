@@ -16,8 +16,8 @@ export async function guardLines({ k8s, namespace }: Group, pod: string): Promis
 }
 
 /**
- * Waits until the guard of the master is armed and connected to all other pods. A new guard also logs "armed" while its
- * sentinel lists only some of the pods.
+ * Waits until the guard of the master is armed and connected to all other pods. In a group of more than three pods,
+ * a new guard can log "armed" before its sentinel lists all of them.
  */
 export async function untilArmed(group: Group): Promise<void> {
   await waitUntil("an armed guard", WHOLE_MS, async () => {

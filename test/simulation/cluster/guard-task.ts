@@ -18,7 +18,7 @@ export function peers(server: RedisServer, sentinel: SentinelServer | undefined)
   const ips = sentinel.master?.sentinels.map(({ ip }) => ip) ?? [];
   const quorum = sentinel.master?.settings.quorum ?? 0;
   const needed = minReplicasOf(server);
-  return { needed: quorum >= 2 && ips.length - quorum < needed ? needed : 0, ips };
+  return { needed: ips.length >= 2 && quorum >= 2 && ips.length - quorum < needed ? needed : 0, ips };
 }
 
 export async function isSilent(pod: Pod): Promise<boolean> {

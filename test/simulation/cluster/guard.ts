@@ -79,11 +79,17 @@ export class Guard {
   }
 
   #refreshPeers(): void {
-    if (this.#now - this.#refreshedAt < Math.min(REFRESH_MS.most, REFRESH_MS.least + (this.#now - this.#changedAt) / 8)) return;
+    const calmMs = this.#now - this.#changedAt;
+    const intervalMs = this.#heartbeat.isArmed && calmMs > GUARD.closeMs ? REFRESH_MS.most : REFRESH_MS.least + calmMs / 8;
+    if (this.#now - this.#refreshedAt < Math.min(REFRESH_MS.most, intervalMs)) return;
     this.#refreshedAt = this.#now;
-    const needed = this.#stoppedMs > 0 ? this.#peers.needed : 0;
-    this.#peers = peers(this.#server, this.#sentinel()) ?? { ...this.#peers, needed };
-    for (const ip of this.#connections.keys()) if (!this.#peers.ips.includes(ip)) this.#connections.delete(ip);
+    const before = this.#peers;
+    const read = peers(this.#server, this.#sentinel());
+    this.#peers = read ?? { ...before, needed: this.#stoppedMs > 0 ? before.needed : 0 };
+    const gone = [...this.#connections.keys()].filter((ip) => !this.#peers.ips.includes(ip));
+    for (const ip of gone) this.#connections.delete(ip);
+    const isNew = read?.ips.some((ip) => !before.ips.includes(ip)) ?? this.#peers.needed !== before.needed;
+    if (isNew || gone.length > 0) this.#changedAt = this.#now;
   }
 
   #exchange(ip: string): void {
@@ -98,6 +104,7 @@ export class Guard {
     const accepts = other.alive && to.#peers.ips.includes(this.#pod.ip);
     if (connection === undefined) {
       if (isOpen && accepts) this.#connections.set(ip, { to, heartbeat: to.#heartbeat, waitedMs: 0, quietMs: 0 });
+      else if (isOpen && to.#heartbeat.isArmed) to.#changedAt = to.#now; // accept_peers, for an unknown address
       return;
     }
     // After a cut, TCP repeats its packet at intervals that double.
