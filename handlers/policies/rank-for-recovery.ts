@@ -63,8 +63,7 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
     one.redis.role === "master" && ofHistory(one, record) ? 1 : 0,
     // the last master, if offsets cannot be compared: an AOF restart begins a new replication ID
     record !== undefined && isLastMaster(one, record) && !comparable(one, record) ? 1 : 0,
-    // the offset in the last master's history
-    ofHistory(one, record) ? one.redis.offset : 0,
+    offsetInHistory(one, record),
     // the offset, if the server has the replication ID of the last master's snapshot. A killed master may restart with
     // an older snapshot than a replica that shut down cleanly
     besideSnapshot(one) ? one.redis.offset : 0,
@@ -104,6 +103,10 @@ function comparable(one: RedisMember, record: MasterRecord): boolean {
 export function isFromBefore(one: RedisMember, record: MasterRecord): boolean {
   return (record.replid ?? "") !== "" && one.redis.report?.appendonly === false && !ofHistory(one, record);
 }
+
+/** The offset of a server in the last master's replication history; 0 if the server has another history. */
+export const offsetInHistory = (one: RedisMember, record: MasterRecord | undefined): number =>
+  ofHistory(one, record) ? one.redis.offset : 0;
 
 function ofHistory({ redis }: RedisMember, record: MasterRecord | undefined): boolean {
   const replid = record?.replid;

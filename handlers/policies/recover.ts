@@ -33,6 +33,7 @@ import {
   isLastMaster,
   missesItsFiles,
   missingFiles,
+  offsetInHistory,
   rankForRecovery,
   unlessReplaced,
   whyChosen,
@@ -102,7 +103,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
   const newest = unlessReplaced(facts, record);
   const last = lasts.find((one) => isLastMaster(one, newest) && one.redis.keys > 0 && !isFromBefore(one, record));
   const volumeAbsent = record.volume !== undefined && lasts.length === 0;
-  const best = lastCopy(facts, up) ?? rankForRecovery(up, newest)[0];
+  const best = rankForRecovery([...up, ...lastCopies(facts, up, newest)], newest)[0];
   if (best === undefined) return NOTHING;
   const service = facts.masterService?.name ?? "";
 
@@ -225,13 +226,13 @@ function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record
 }
 
 /**
- * The server to promote if only servers whose pods were deleted by force still have data. The others can then copy the
- * data, and `handover` moves the role to one of them.
+ * Servers whose pods were deleted by force, and that have data which no server of `up` has. If such a server is
+ * promoted, the others copy its data, and `handover` moves the role to one of them.
  */
-function lastCopy(facts: GroupFacts, up: readonly RedisMember[]): RedisMember | undefined {
-  if (up.some(({ redis }) => redis.keys > 0)) return undefined;
-  const orphans = redisUp(facts).filter(({ member, redis }) => member.pod.orphan && redis.keys > 0 && !redis.loading);
-  return rankForRecovery(orphans, undefined)[0];
+function lastCopies(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): RedisMember[] {
+  const hasMore = (orphan: RedisMember): boolean =>
+    up.every((one) => one.redis.keys === 0 || offsetInHistory(orphan, record) > offsetInHistory(one, record));
+  return redisUp(facts).filter((one) => one.member.pod.orphan && one.redis.keys > 0 && !one.redis.loading && hasMore(one));
 }
 
 /**

@@ -544,3 +544,26 @@ the wait for other pods begins when the first server is back:
       redis: { a: replica none 1 keys=71 replid=history-9 aof=-11s, b: replica none 1 keys=70 replid=history-7 aof=-11s }
       pods: { a: restarts=2, b: restarts=2 }
       plan: ["promote a for recovery after none: votes 0 epoch 8 others b c told a b c"]
+
+a server whose pod was deleted by force is promoted if only this server has the newest data:
+  about: the other servers were killed and restarted with old snapshots (found by simulation, seed 3244051)
+  rounds:
+    - redis:
+        a: replica c 7140 keys=64 replid=history-3 down=0s
+        b: replica none 990 keys=11 replid=history-1 rdb=-60s
+        c: replica none 630 keys=7 replid=history-1 rdb=-70s
+      pods: { a: orphan }
+      sentinels: { b: c 9, c: c 9 }
+      service: { selects: c, record: c epoch 9 replid=history-3 }
+      plan: ["promote a for recovery after none: votes 2 epoch 10 others b c told b c"]
+
+a server whose pod was deleted by force is not promoted if another server has the same data:
+  rounds:
+    - redis:
+        a: replica c 7140 keys=64 replid=history-3 down=0s
+        b: replica none 7140 keys=64 replid=history-3 rdb=-1s
+        c: replica none 630 keys=7 replid=history-1 rdb=-70s
+      pods: { a: orphan }
+      sentinels: { b: c 9, c: c 9 }
+      service: { selects: c, record: c epoch 9 replid=history-3 }
+      plan: ["promote b for recovery after none: votes 0 epoch 10 others a c told b c"]
