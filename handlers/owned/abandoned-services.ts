@@ -44,9 +44,18 @@ const MOST_PLAIN = 50;
 
 type Labels = Readonly<Record<string, string>>;
 
-/** The name of the Deployment to which a pod with this name belongs; undefined: it belongs to something else. */
+/** Kubernetes shortens `DEPLOYMENT-HASH-` so that the name of a pod, with five random characters, has this length. */
+const LONGEST_POD_NAME = 63;
+const WHOLE_NAME = /^(.+)-[a-z0-9]{5,10}-[a-z0-9]{5}$/;
+/** A hash has only these characters. With fewer than three, they could be part of the Deployment's name. */
+const SHORTENED_NAME = /^(.+)-[4-9bcdf]{3,10}-?[a-z0-9]{5}$/;
+
+/**
+ * The name of the Deployment to which a pod with this name belongs; undefined: it belongs to something else, or to a
+ * Deployment with a name of more than 54 characters.
+ */
 export function deploymentOf(pod: string): string | undefined {
-  return /^(.+)-[a-z0-9]{5,10}-[a-z0-9]{5}$/.exec(pod)?.[1];
+  return (pod.length === LONGEST_POD_NAME ? SHORTENED_NAME : WHOLE_NAME).exec(pod)?.[1];
 }
 
 /**

@@ -47,6 +47,21 @@ test("the name of a pod contains the name of its Deployment", () => {
   for (const other of ["store-0", "store-12", "cache", "my-store-0"]) expect(deploymentOf(other)).toBeUndefined();
 });
 
+/** A Deployment with a name of this length, and one of its pods, named as Kubernetes does it. */
+function named(length: number): { name: string; pod: string } {
+  const name = "-redis".padStart(length, "a");
+  return { name, pod: `${`${name}-7d4b9c6f85-`.slice(0, 58)}x2x5z` };
+}
+
+test.each([46, 47, 50, 54])("a Deployment name of %i characters is found in the shortened name of its pod", (length) => {
+  const { name, pod } = named(length);
+  expect(deploymentOf(pod)).toBe(name);
+});
+
+test.each([55, 57, 58, 63])("a Deployment name of %i characters is not mistaken for a shorter one", (length) => {
+  expect(deploymentOf(named(length).pod)).toBeUndefined();
+});
+
 describe("selectorBack", () => {
   test("a Service that was taken over gets its former selector", () => {
     expect(selectorBack(service(), deployment())).toEqual({ app: "legacy" });
