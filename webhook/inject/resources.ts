@@ -3,6 +3,7 @@
  * the pod. They are always set: a ResourceQuota may refuse a pod if one container has none.
  */
 import { asObject, at, field, type JsonObject, objects } from "../json.ts";
+import { thousandths } from "./quantity.ts";
 
 /** The least CPU limit with which the boot container and a sentinel work well, in thousandths of a CPU. */
 const LEAST_CPU_LIMIT = 100;
@@ -29,19 +30,13 @@ function adaptedTo(pod: JsonObject, configured: JsonObject): JsonObject {
   const [requests, limits] = [asObject(field(configured, "requests")), asObject(field(configured, "limits"))];
   if (requests === undefined) return configured;
   const { cpu } = requests;
-  const enough = millicores(cpu) >= LEAST_CPU_LIMIT ? { cpu } : { cpu: `${LEAST_CPU_LIMIT}m` };
+  const enough = thousandths(cpu) >= LEAST_CPU_LIMIT ? { cpu } : { cpu: `${LEAST_CPU_LIMIT}m` };
   if (isGuaranteed(pod)) {
     const both: JsonObject = { ...requests, ...enough, ...limits };
     return { ...configured, requests: both, limits: both };
   }
   const limited = containersOf(pod).every((container) => at(container, "resources", "limits", "cpu") !== undefined);
   return limited ? { ...configured, limits: { ...enough, ...limits } } : configured;
-}
-
-/** Reads a CPU quantity such as "250m" or "0.25". NaN: there is none. */
-function millicores(cpu: unknown): number {
-  const text = String(cpu);
-  return text.endsWith("m") ? Number(text.slice(0, -1)) : Number(text) * 1000;
 }
 
 const containersOf = (pod: JsonObject): JsonObject[] =>
@@ -52,6 +47,6 @@ const isGuaranteed = (pod: JsonObject): boolean =>
     ["cpu", "memory"].every((resource) => {
       const limit = at(container, "resources", "limits", resource);
       const request = at(container, "resources", "requests", resource) ?? limit;
-      return limit !== undefined && limit === request;
+      return thousandths(limit) > 0 && thousandths(limit) === thousandths(request);
     }),
   );

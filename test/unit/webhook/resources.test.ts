@@ -42,3 +42,17 @@ test("the annotation injected-resources sets requests and limits, and keeps the 
     limits: { ...wanted, memory },
   });
 });
+
+test.each<[string, JsonObject, JsonObject, boolean]>([
+  ["CPU in two units", { cpu: "2000m" }, { cpu: "2" }, true],
+  ["CPU as a number", { cpu: 0.1 }, { cpu: "100m" }, true],
+  ["memory in bytes", { memory: "1073741824" }, { memory: "1Gi" }, true],
+  ["memory as a fraction", { memory: "1536Mi" }, { memory: "1.5Gi" }, true],
+  ["memory with an exponent", { memory: "1e9" }, { memory: "1G" }, true],
+  ["a decimal and a binary unit", { memory: "1G" }, { memory: "1Gi" }, false],
+  ["zero, which counts as not set", { cpu: "0" }, { cpu: "0" }, false],
+])("quantities are compared by value: %s", (_case, requests, limits, isGuaranteed) => {
+  const resources = { requests: { ...all, ...requests }, limits: { ...all, ...limits } };
+  const injected = injectedResources({ spec: { containers: [{ resources }] } }, { requests: { cpu: "20m", memory } });
+  expect(injected.requests).toEqual({ cpu: isGuaranteed ? "100m" : "20m", memory });
+});
