@@ -47,6 +47,8 @@ const AGGREGATE_MS = 10 * 60_000;
 const MOST_WRITTEN = 5000;
 /** Longer messages are shortened to this size, the limit of the API events.k8s.io/v1. */
 const MESSAGE_BYTES = 1024;
+/** A message can quote a hostile server, and programs that show Events may print these characters unchanged. */
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** The pauses before each new try. */
 const AGAIN_MS = [250, 500, 1000, 2000, 4000, 8000];
@@ -198,7 +200,7 @@ function eventBody(waiting: Waiting, source: { component: string; instance: stri
     metadata: { namespace, name: waiting.name },
     involvedObject: { ...involved },
     reason,
-    message: shorten(message),
+    message: shorten(message.replaceAll(INVISIBLE, "?")),
     type,
     count: waiting.times,
     firstTimestamp: at,

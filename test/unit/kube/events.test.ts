@@ -190,6 +190,13 @@ describe("createEventRecorder", () => {
     expect(written()).toMatchObject([{ count: 2 }]);
   });
 
+  test("a message has no characters that move the cursor, reverse the text or begin a line", async () => {
+    const events = recorder();
+    events.record(event("a\u001b[2K\u202eü\nNormal\rb"));
+    await events.flush();
+    expect(written()[0]?.message).toBe("a?[2K?ü?Normal?b");
+  });
+
   test("a long message is cut between characters, within 1024 bytes", async () => {
     const events = recorder();
     events.record(event("ü".repeat(2000)));
