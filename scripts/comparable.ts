@@ -1,8 +1,10 @@
 /** Brings Kubernetes objects into one form, to compare the output of different tools. */
 import type { KubeObject } from "../kube/types.ts";
 
+const nameOf = ({ kind, metadata }: KubeObject): string => `${kind} ${metadata?.namespace ?? ""}/${metadata?.name}`;
+
 /**
- * Returns the objects by kind and name, with sorted keys and environment variables. White space in texts becomes single
+ * Returns the objects by kind, namespace and name, with sorted keys and environment variables. White space in texts becomes single
  * spaces, because kustomize changes line breaks.
  */
 export function comparable(objects: readonly KubeObject[]): Map<string, unknown> {
@@ -14,8 +16,6 @@ export function comparable(objects: readonly KubeObject[]): Map<string, unknown>
     return typeof value === "string" ? value.replaceAll(/\s+/g, " ").trim() : value;
   };
   return new Map(
-    objects
-      .map((object) => [`${object.kind} ${object.metadata?.name}`, JSON.parse(JSON.stringify(object, tidy)) as unknown] as const)
-      .toSorted(),
+    objects.map((object) => [nameOf(object), JSON.parse(JSON.stringify(object, tidy)) as unknown] as const).toSorted(),
   );
 }
