@@ -111,6 +111,9 @@ export const LABEL = {
 
 export const MANAGED_BY = "redis-ha";
 
+/** The label with which a namespace enforces a Pod Security standard, and the levels that forbid privileged pods. */
+export const POD_SECURITY = { label: "pod-security.kubernetes.io/enforce", levels: ["baseline", "restricted"] } as const;
+
 /** The default namespace of redis-ha. */
 export const SYSTEM_NAMESPACE = "redis-ha-system";
 /** The Deployments of redis-ha. */

@@ -4,7 +4,9 @@
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "../cli/install/namespace-rules.ts";
 import { SYSTEM_NAMESPACE } from "../model/names.ts";
+import { refusalYaml } from "./components.ts";
 import { baseFiles } from "./manifests.ts";
 
 export const CHART = join(import.meta.dirname, "..", "manifests", "chart");
@@ -91,6 +93,12 @@ subjects:
 {{- end }}
 `;
 
+/** The condition under which the chart has each rule for namespaces. */
+const IF_CHOSEN = '{{- if or .Values.onlyNamespaces (eq (toString .Values.allNamespaces) "false") }}';
+const IF_POD_SECURITY = "{{- if .Values.requirePodSecurity }}";
+
+const inRelease = (text: string): string => text.replaceAll(SYSTEM_NAMESPACE, "{{ .Release.Namespace }}");
+
 /** Replacements in each file of the base, besides the namespace. */
 const CHANGES: Readonly<Record<string, readonly Change[]>> = {
   "group-rights.yaml": [
@@ -99,6 +107,16 @@ const CHANGES: Readonly<Record<string, readonly Change[]>> = {
       '{{- if and (ne (toString .Values.allNamespaces) "false") (not .Values.onlyNamespaces) }}\n---\napiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\n',
     ],
     ["    namespace: {{ .Release.Namespace }}\n", `    namespace: {{ .Release.Namespace }}\n{{- end }}\n${CHOSEN_BINDINGS}`],
+  ],
+  "webhook.yaml": [
+    [
+      "    namespaceSelector:\n",
+      `      ${IF_CHOSEN}\n      - ${inRelease(JSON.stringify(CHOSEN_RULE.condition))}\n      {{- end }}\n    namespaceSelector:\n`,
+    ],
+    [
+      "          values: [disabled]\n",
+      `          values: [disabled]\n        ${IF_POD_SECURITY}\n        - ${JSON.stringify(POD_SECURITY_RULE.label)}\n        {{- end }}\n`,
+    ],
   ],
   "handlers.yaml": changesOfDeployment("--no-webhook"),
   "deployment.yaml": [
@@ -131,17 +149,21 @@ export function chartTemplates(): Template[] {
   const base = baseFiles()
     .filter(({ name }) => !LEFT_OUT.includes(name))
     .map(({ name, text }) => ({ name, text: HEAD + withValues(name, text) }));
-  return [...base, monitoring(), networkPolicy()];
+  return [...base, monitoring(), networkPolicy(), refusal(CHOSEN_RULE, IF_CHOSEN), refusal(POD_SECURITY_RULE, IF_POD_SECURITY)];
 }
 
 function withValues(name: string, text: string): string {
-  let done = text.replaceAll(SYSTEM_NAMESPACE, "{{ .Release.Namespace }}");
+  let done = inRelease(text);
   for (const [place, template] of CHANGES[name] ?? []) {
     if (!done.includes(place))
       throw new Error(`manifests/base/${name} no longer contains "${place.trim()}": change scripts/chart.ts`);
-    done = done.replace(place, () => template);
+    done = done.replaceAll(place, () => template);
   }
   return done;
+}
+
+function refusal(rule: NamespaceRule, condition: string): Template {
+  return { name: `${rule.name}-policy.yaml`, text: `${HEAD}${condition}\n${inRelease(refusalYaml(rule))}{{- end }}\n` };
 }
 
 /** Helm must not interpret the templates of Prometheus. */

@@ -1,11 +1,12 @@
 /**
- * `npm run manifests` writes manifests/install.yaml (the default installation as one file) and the templates of the
- * chart. Unit tests check that both are up to date.
+ * `npm run manifests` writes manifests/install.yaml (the default installation as one file), the kustomize components
+ * and the templates of the chart. Unit tests check that they are up to date.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { writeChart } from "./chart.ts";
+import { writeComponents } from "./components.ts";
 import { installObjects } from "./manifests.ts";
 
 const INSTALL_FILE = join(import.meta.dirname, "..", "manifests", "install.yaml");
@@ -15,3 +16,4 @@ const HEAD =
 const documents = installObjects().map((object) => stringify(object, { lineWidth: 0, blockQuote: "literal" }));
 writeFileSync(INSTALL_FILE, HEAD + documents.join("---\n"));
 writeChart();
+writeComponents();

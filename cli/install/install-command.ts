@@ -4,21 +4,23 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
-import type { Deployment, MutatingWebhookConfiguration } from "../../kube/types.ts";
+import type { Deployment, KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
 import { DEPLOYMENT, SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { onCluster, requireUsualPlace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { wholeNumber } from "../whole-number.ts";
-import { asYaml, CLUSTER_WIDE_BINDING, manifests, pathOf } from "./manifests.ts";
+import { asYaml, CLUSTER_WIDE_BINDING, manifests, objectsOf, pathOf } from "./manifests.ts";
 import { untilNotGoing } from "./namespace.ts";
+import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "./namespace-rules.ts";
 
 interface Flags extends TargetFlags {
   image?: string;
   bootImage?: string;
   onlyNamespaces?: string[];
   allNamespaces?: boolean;
+  requirePodSecurity?: boolean;
   dryRun?: boolean;
   timeout: number;
 }
@@ -37,6 +39,11 @@ export function installCommand(): Command {
       namespaces,
     )
     .addOption(new Option("--all-namespaces", "allow groups in all namespaces again").conflicts("onlyNamespaces"))
+    .option(
+      "--require-pod-security",
+      "allow groups only in namespaces that enforce the Pod Security standard baseline or restricted (default: as installed)",
+    )
+    .option("--no-require-pod-security", "allow groups in namespaces without Pod Security again")
     .option("--dry-run", "print the manifests: redis-ha install --dry-run | kubectl apply -f -")
     .option("--timeout <seconds>", "how long to wait until redis-ha is ready", wholeNumber, 120)
     .action((flags: Flags) =>
@@ -57,23 +64,35 @@ function namespaces(text: string): string[] {
   return names;
 }
 
-/** Whether redis-ha is installed without its cluster-wide binding. An upgrade must not widen its rights. */
-async function isLimited({ kube }: Target): Promise<boolean> {
-  const exists = (path: string): Promise<boolean> =>
-    kube.get(path).then(
-      () => true,
-      (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)),
-    );
-  return (
-    (await exists(pathOf({ ...CLUSTER_WIDE_BINDING, kind: "ClusterRole" }))) && !(await exists(pathOf(CLUSTER_WIDE_BINDING)))
+const exists = ({ kube }: Target, object: KubeObject): Promise<boolean> =>
+  kube.get(pathOf(object)).then(
+    () => true,
+    (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)),
   );
+
+/** Asks first, so that an installation without this object needs no right to delete it. */
+async function removeIfPresent(target: Target, object: KubeObject): Promise<void> {
+  if (await exists(target, object)) await target.kube.remove(pathOf(object));
+}
+
+/** Whether redis-ha is installed without its cluster-wide binding. An upgrade must not widen its rights. */
+async function isLimited(target: Target): Promise<boolean> {
+  return (
+    (await exists(target, { ...CLUSTER_WIDE_BINDING, kind: "ClusterRole" })) && !(await exists(target, CLUSTER_WIDE_BINDING))
+  );
+}
+
+/** Whether redis-ha is installed with this rule. An upgrade keeps it. */
+async function hasRule(target: Target, rule: NamespaceRule): Promise<boolean> {
+  return (await Promise.all(objectsOf(rule).map((object) => exists(target, object)))).includes(true);
 }
 
 async function install(target: Target, flags: Flags): Promise<void> {
   const timeoutS = flags.timeout;
   await untilNotGoing(target.kube, timeoutS * 1000);
   const onlyNamespaces = flags.onlyNamespaces ?? (flags.allNamespaces !== true && (await isLimited(target)) ? [] : undefined);
-  for (const object of manifests({ ...flags, onlyNamespaces })) {
+  const requirePodSecurity = flags.requirePodSecurity ?? (await hasRule(target, POD_SECURITY_RULE));
+  for (const object of manifests({ ...flags, onlyNamespaces, requirePodSecurity })) {
     await target.kube.request({
       method: "PATCH",
       path: pathOf(object),
@@ -86,10 +105,12 @@ async function install(target: Target, flags: Flags): Promise<void> {
   if (onlyNamespaces === undefined)
     print("  redis-ha can read Secrets in each namespace that gets a group; --only-namespaces limits that");
   else if (onlyNamespaces.length === 0) print("  redis-ha stays limited to the chosen namespaces; --all-namespaces changes that");
-  else
-    await target.kube.remove(pathOf(CLUSTER_WIDE_BINDING)).catch((error: unknown) => {
-      if (!isNotFound(error)) throw error;
-    });
+  if (requirePodSecurity) print("  groups need a namespace with Pod Security; redis-ha doctor -A lists those that lack it");
+  const unwanted = [
+    ...(onlyNamespaces === undefined ? objectsOf(CHOSEN_RULE) : [CLUSTER_WIDE_BINDING]),
+    ...(requirePodSecurity ? [] : objectsOf(POD_SECURITY_RULE)),
+  ];
+  for (const object of unwanted) await removeIfPresent(target, object);
   await progress("waiting until redis-ha answers", untilReady(target, timeoutS * 1000));
   print([
     `${colorsFor().green("installed")}: redis-ha ${VERSION}; all replicas are ready`,

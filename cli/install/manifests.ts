@@ -1,6 +1,7 @@
 /** The manifests of this version: manifests/install.yaml, which is part of the bundle. */
 import { parseAllDocuments, stringify } from "yaml";
-import type { KubeObject } from "../../kube/types.ts";
+import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
+import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE, refusalOf, withRule } from "./namespace-rules.ts";
 import { installYaml } from "./text.ts";
 
 export interface InstallWish {
@@ -8,8 +9,10 @@ export interface InstallWish {
   readonly image?: string | undefined;
   /** image of the injected init container */
   readonly bootImage?: string | undefined;
-  /** the namespaces in which the handlers may read Secrets and write; default: all */
+  /** the namespaces in which groups may run; default: all */
   readonly onlyNamespaces?: readonly string[] | undefined;
+  /** groups may run only in namespaces that enforce a Pod Security standard */
+  readonly requirePodSecurity?: boolean | undefined;
 }
 
 /** The binding that gives the handlers their rights on groups in all namespaces. */
@@ -39,7 +42,11 @@ export function manifests(wish: InstallWish = {}): KubeObject[] {
     const boot = container.env?.find(({ name }) => name === BOOT_IMAGE_VARIABLE);
     if (boot !== undefined && wish.bootImage !== undefined) boot.value = wish.bootImage;
   }
+  const [configuration, rules] = [webhookConfiguration(objects), rulesOf(wish)];
   return objects.flatMap((object) => {
+    // The policies come first, so that they refuse the pods that the webhook no longer gets.
+    if (object === configuration)
+      return [...rules.flatMap((rule) => refusalOf(configuration, rule)), rules.reduce(withRule, configuration)];
     if (wish.onlyNamespaces === undefined || pathOf(object) !== pathOf(CLUSTER_WIDE_BINDING)) return [object];
     return wish.onlyNamespaces.map((namespace) => ({
       ...object,
@@ -48,6 +55,21 @@ export function manifests(wish: InstallWish = {}): KubeObject[] {
     }));
   });
 }
+
+const rulesOf = ({ onlyNamespaces, requirePodSecurity }: InstallWish): NamespaceRule[] => [
+  ...(onlyNamespaces === undefined ? [] : [CHOSEN_RULE]),
+  ...(requirePodSecurity === true ? [POD_SECURITY_RULE] : []),
+];
+
+/** The webhook configuration among the objects of an installation. */
+export function webhookConfiguration(objects: readonly KubeObject[]): MutatingWebhookConfiguration {
+  const found = objects.find(({ kind }) => kind === "MutatingWebhookConfiguration");
+  if (found === undefined) throw new Error("the manifests have no webhook configuration");
+  return found as MutatingWebhookConfiguration;
+}
+
+/** The policy and the binding that an installation has only with this rule. */
+export const objectsOf = (rule: NamespaceRule): KubeObject[] => refusalOf(webhookConfiguration(manifests()), rule);
 
 export const asYaml = (objects: readonly KubeObject[]): string =>
   objects.map((object) => stringify(object, { lineWidth: 0 })).join("---\n");

@@ -11,8 +11,9 @@ import type { PrintedGroup } from "../status/printed.ts";
 import { readStatus } from "../status/read.ts";
 import { onCluster, requireUsualPlace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, confirm, print, progress } from "../terminal.ts";
-import { manifests, pathOf } from "./manifests.ts";
+import { manifests, objectsOf, pathOf } from "./manifests.ts";
 import { untilNotGoing } from "./namespace.ts";
+import { NAMESPACE_RULES } from "./namespace-rules.ts";
 
 interface Flags extends TargetFlags {
   yes?: boolean;
@@ -77,7 +78,7 @@ const LAST = "Namespace";
 
 async function remove(target: Target): Promise<void> {
   const rank = ({ kind = "" }: KubeObject): number => ORDER[kind] ?? 2;
-  const objects = manifests().sort((a, b) => rank(a) - rank(b));
+  const objects = [...manifests(), ...NAMESPACE_RULES.flatMap(objectsOf)].sort((a, b) => rank(a) - rank(b));
   const lastDeployment = objects.findLast(({ kind }) => kind === "Deployment");
   for (const object of objects) {
     if (object.kind === LAST && (await othersLiveThere(target))) {

@@ -19,11 +19,13 @@ bootImage:
   # Names of pull Secrets in the namespaces of the groups.
   pullSecrets: []
 
-# false: redis-ha can read Secrets and write only in the namespaces where you bind the ClusterRole redis-ha-groups
-# (docs/security.md).
+# false: redis-ha can read Secrets, write and inject pods only in the namespaces where you bind the ClusterRole
+# redis-ha-groups (docs/security.md).
 allNamespaces: true
 # Binds that role in these namespaces, and not cluster-wide. The namespaces must exist.
 onlyNamespaces: []
+# true: groups can run only in namespaces that enforce the Pod Security standard baseline or restricted.
+requirePodSecurity: false
 
 # trace, debug, info, warn or error. Empty means info.
 logLevel: ""

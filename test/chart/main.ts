@@ -96,6 +96,11 @@ await check("onlyNamespaces renders the objects of redis-ha install --only-names
   const wanted = manifests({ onlyNamespaces: ["shop"] }).filter(({ kind }) => kind !== "Namespace");
   equal([...comparable(await rendered("--set", "onlyNamespaces={shop}"))], [...comparable(wanted)], "chart and command");
 });
+await check("requirePodSecurity renders the objects of redis-ha install --require-pod-security", async () => {
+  const wanted = manifests({ onlyNamespaces: ["shop"], requirePodSecurity: true }).filter(({ kind }) => kind !== "Namespace");
+  const objects = await rendered("--set", "onlyNamespaces={shop},requirePodSecurity=true");
+  equal([...comparable(objects)], [...comparable(wanted)], "chart and command");
+});
 await check("wrong values are refused, and the message names them", async () => {
   await refused("replicas=0", /replicas/);
   await refused("imagePolicy=x", /imagePolicy/);

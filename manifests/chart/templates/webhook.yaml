@@ -34,6 +34,9 @@ webhooks:
       # The kubelet's mirror of a static pod, which already runs.
       - name: is-no-mirror-pod
         expression: "!has(object.metadata.annotations) || !('kubernetes.io/config.mirror' in object.metadata.annotations)"
+      {{- if or .Values.onlyNamespaces (eq (toString .Values.allNamespaces) "false") }}
+      - {"name":"is-a-chosen-namespace","expression":"authorizer.serviceAccount('{{ .Release.Namespace }}', 'redis-ha').group('').resource('pods').subresource('status').namespace(request.namespace).check('patch').allowed()"}
+      {{- end }}
     namespaceSelector:
       matchExpressions:
         - key: kubernetes.io/metadata.name
@@ -42,6 +45,9 @@ webhooks:
         - key: redis-ha.io/injection
           operator: NotIn
           values: [disabled]
+        {{- if .Values.requirePodSecurity }}
+        - {"key":"pod-security.kubernetes.io/enforce","operator":"In","values":["baseline","restricted"]}
+        {{- end }}
     failurePolicy: Fail
     matchPolicy: Equivalent
     # Call the webhook again if a later webhook changes the pod. A second injection changes nothing.
@@ -97,6 +103,9 @@ webhooks:
             !(has(object.metadata.annotations) && key in object.metadata.annotations))) ||
           (has(oldObject.metadata.labels) && oldObject.metadata.labels.exists(key, key.startsWith('redis-ha.io/') &&
             !(has(object.metadata.labels) && key in object.metadata.labels)))
+      {{- if or .Values.onlyNamespaces (eq (toString .Values.allNamespaces) "false") }}
+      - {"name":"is-a-chosen-namespace","expression":"authorizer.serviceAccount('{{ .Release.Namespace }}', 'redis-ha').group('').resource('pods').subresource('status').namespace(request.namespace).check('patch').allowed()"}
+      {{- end }}
     namespaceSelector:
       matchExpressions:
         - key: kubernetes.io/metadata.name
@@ -105,6 +114,9 @@ webhooks:
         - key: redis-ha.io/injection
           operator: NotIn
           values: [disabled]
+        {{- if .Values.requirePodSecurity }}
+        - {"key":"pod-security.kubernetes.io/enforce","operator":"In","values":["baseline","restricted"]}
+        {{- end }}
     failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded
@@ -143,6 +155,9 @@ webhooks:
           !object.spec.selector[?'redis-ha.io/cluster'].hasValue() ||
           !object.spec.selector[?'redis-ha.io/instance'].hasValue() ||
           !object.metadata.annotations['redis-ha.io/master'].contains('"instance":"' + object.spec.selector['redis-ha.io/instance'] + '"')
+      {{- if or .Values.onlyNamespaces (eq (toString .Values.allNamespaces) "false") }}
+      - {"name":"is-a-chosen-namespace","expression":"authorizer.serviceAccount('{{ .Release.Namespace }}', 'redis-ha').group('').resource('pods').subresource('status').namespace(request.namespace).check('patch').allowed()"}
+      {{- end }}
     namespaceSelector:
       matchExpressions:
         - key: kubernetes.io/metadata.name
@@ -151,6 +166,9 @@ webhooks:
         - key: redis-ha.io/injection
           operator: NotIn
           values: [disabled]
+        {{- if .Values.requirePodSecurity }}
+        - {"key":"pod-security.kubernetes.io/enforce","operator":"In","values":["baseline","restricted"]}
+        {{- end }}
     # While redis-ha is down, any program can change the selector. redis-ha restores it later.
     failurePolicy: Ignore
     matchPolicy: Equivalent

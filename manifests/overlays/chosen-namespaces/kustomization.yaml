@@ -1,10 +1,12 @@
-# redis-ha can read Secrets and write only in the namespaces that you choose (docs/security.md):
+# redis-ha can read Secrets, write and inject pods only in the namespaces that you choose (docs/security.md):
 # kubectl apply -k manifests/overlays/chosen-namespaces
 # kubectl -n NAMESPACE create rolebinding redis-ha --clusterrole=redis-ha-groups --serviceaccount=redis-ha-system:redis-ha
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - ../default
+components:
+  - ../../components/chosen-namespaces
 patches:
   - target: { kind: ClusterRoleBinding, name: redis-ha-groups }
     patch: |-

@@ -1,0 +1,99 @@
+/**
+ * Rules for the namespaces in which the API server calls the webhook (ADR 0094). Each rule has a policy that refuses
+ * groups in the other namespaces. `npm run manifests` makes the kustomize components and the chart from this file.
+ */
+import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
+import { HANDLERS_ACCOUNT, OWN_LABELS, POD_SECURITY, SYSTEM_NAMESPACE } from "../../model/names.ts";
+
+type Webhook = NonNullable<MutatingWebhookConfiguration["webhooks"]>[number];
+
+export interface NamespaceRule {
+  /** the folder in manifests/components; the policy is named `redis-ha-NAME` */
+  readonly name: string;
+  /** added to the namespaceSelector of each webhook */
+  readonly label?: { readonly key: string; readonly operator: "In"; readonly values: string[] };
+  /** added to the matchConditions of each webhook */
+  readonly condition?: { readonly name: string; readonly expression: string };
+  /** the text of a refusal, with the command that solves it; NAMESPACE stands for the namespace */
+  readonly message: string;
+}
+
+/** Pod Security checks a pod after all mutating webhooks, so it also limits what a captured webhook adds. */
+export const POD_SECURITY_RULE: NamespaceRule = {
+  name: "pod-security",
+  label: { key: POD_SECURITY.label, operator: "In", values: [...POD_SECURITY.levels] },
+  message:
+    "redis-ha runs groups only in namespaces that enforce the Pod Security standard baseline or restricted. " +
+    `An administrator can enforce it: kubectl label namespace NAMESPACE ${POD_SECURITY.label}=baseline --overwrite`,
+};
+
+/** A namespace is chosen if the handlers have their rights there. So one RoleBinding decides for both Deployments. */
+export const CHOSEN_RULE: NamespaceRule = {
+  name: "chosen-namespaces",
+  condition: {
+    name: "is-a-chosen-namespace",
+    expression:
+      `authorizer.serviceAccount('${SYSTEM_NAMESPACE}', '${HANDLERS_ACCOUNT}').group('').resource('pods')` +
+      ".subresource('status').namespace(request.namespace).check('patch').allowed()",
+  },
+  message:
+    "redis-ha runs groups only in chosen namespaces. An administrator can choose this one: " +
+    "kubectl -n NAMESPACE create rolebinding redis-ha --clusterrole=redis-ha-groups " +
+    `--serviceaccount=${SYSTEM_NAMESPACE}:${HANDLERS_ACCOUNT}`,
+};
+
+export const NAMESPACE_RULES: readonly NamespaceRule[] = [CHOSEN_RULE, POD_SECURITY_RULE];
+
+const API_VERSION = "admissionregistration.k8s.io/v1";
+
+/** The configuration with webhooks that the API server calls only in namespaces that meet the rule. */
+export function withRule(configuration: MutatingWebhookConfiguration, rule: NamespaceRule): MutatingWebhookConfiguration {
+  const webhooks = (configuration.webhooks ?? []).map((webhook) => ({
+    ...webhook,
+    matchConditions: plus(webhook.matchConditions, rule.condition),
+    namespaceSelector: { matchExpressions: plus(webhook.namespaceSelector?.matchExpressions, rule.label) },
+  }));
+  return { ...configuration, webhooks };
+}
+
+/** Copies `more`, because YAML would print a shared object as an alias. */
+const plus = <T>(list: readonly T[] | undefined, more: T | undefined): T[] =>
+  structuredClone([...(list ?? []), ...(more === undefined ? [] : [more])]);
+
+/**
+ * The policy and its binding. In a namespace that does not meet the rule, they refuse exactly the pods and workloads
+ * that the webhook would otherwise get.
+ * @param configuration the webhooks without any rule
+ */
+export function refusalOf(configuration: MutatingWebhookConfiguration, rule: NamespaceRule): KubeObject[] {
+  // Services are left out: the handlers restore a selector that the webhook has not kept.
+  const webhooks = (configuration.webhooks ?? []).filter(({ failurePolicy }) => failurePolicy === "Fail");
+  const name = `redis-ha-${rule.name}`;
+  const otherNamespaces = rule.label === undefined ? undefined : { ...rule.label, operator: "NotIn" };
+  const policy = {
+    failurePolicy: "Fail",
+    matchConstraints: {
+      namespaceSelector: { matchExpressions: plus(webhooks[0]?.namespaceSelector?.matchExpressions, otherNamespaces) },
+      resourceRules: webhooks.flatMap(({ rules = [] }) => structuredClone(rules)),
+    },
+    matchConditions: [{ name: "is-for-the-webhook", expression: webhooks.map(isSentTo).join(" || ") }],
+    validations: [
+      {
+        expression: rule.condition?.expression ?? "false",
+        reason: "Forbidden",
+        messageExpression: `'${rule.message.replace("NAMESPACE", "' + request.namespace + '")}'`,
+      },
+    ],
+  };
+  return [
+    { kind: "ValidatingAdmissionPolicy", spec: policy },
+    { kind: "ValidatingAdmissionPolicyBinding", spec: { policyName: name, validationActions: ["Deny"] } },
+  ].map(({ kind, spec }) => ({ apiVersion: API_VERSION, kind, metadata: { name, labels: { ...OWN_LABELS } }, spec }));
+}
+
+/** A CEL expression for the requests that the API server sends to this webhook. */
+function isSentTo({ rules = [], matchConditions = [] }: Webhook): string {
+  const resources = rules.flatMap((rule) => rule.resources ?? []).map((resource) => `'${resource}'`);
+  const conditions = matchConditions.map(({ expression }) => `(${expression.replaceAll(/\s+/g, " ")})`);
+  return [`request.resource.resource in [${resources.join(", ")}]`, ...conditions].join(" && ");
+}

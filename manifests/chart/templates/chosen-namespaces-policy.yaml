@@ -1,0 +1,63 @@
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- if or .Values.onlyNamespaces (eq (toString .Values.allNamespaces) "false") }}
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-chosen-namespaces
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values:
+            - kube-system
+            - kube-node-lease
+            - {{ .Release.Namespace }}
+        - key: redis-ha.io/injection
+          operator: NotIn
+          values:
+            - disabled
+    resourceRules:
+      - apiGroups:
+          - ""
+        apiVersions:
+          - v1
+        resources:
+          - pods
+        operations:
+          - CREATE
+        scope: Namespaced
+      - apiGroups:
+          - apps
+        apiVersions:
+          - v1
+        resources:
+          - deployments
+          - statefulsets
+        operations:
+          - CREATE
+          - UPDATE
+        scope: Namespaced
+  matchConditions:
+    - name: is-for-the-webhook
+      expression: request.resource.resource in ['pods'] && ((has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) || (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels))) && (!has(object.metadata.annotations) || !('kubernetes.io/config.mirror' in object.metadata.annotations)) || request.resource.resource in ['deployments', 'statefulsets'] && ((has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) || (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels)) || (has(object.spec.template.metadata) && ( (has(object.spec.template.metadata.annotations) && object.spec.template.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) || (has(object.spec.template.metadata.labels) && ('redis-ha.io/cluster' in object.spec.template.metadata.labels || 'redis-ha.io/role' in object.spec.template.metadata.labels)))) || (request.operation == 'UPDATE' && has(oldObject.spec.template.metadata) && has(oldObject.spec.template.metadata.annotations) && ('redis-ha.io/tls' in oldObject.spec.template.metadata.annotations || ('redis-ha.io/cluster' in oldObject.spec.template.metadata.annotations && oldObject.spec.?replicas.orValue(1) == 1 && object.spec.?replicas.orValue(1) <= 1)))) && (!has(object.metadata.deletionTimestamp)) && (request.operation == 'CREATE' || object.spec != oldObject.spec || (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/') && !(has(oldObject.metadata.annotations) && key in oldObject.metadata.annotations && oldObject.metadata.annotations[key] == object.metadata.annotations[key]))) || (has(object.metadata.labels) && object.metadata.labels.exists(key, key.startsWith('redis-ha.io/') && !(has(oldObject.metadata.labels) && key in oldObject.metadata.labels && oldObject.metadata.labels[key] == object.metadata.labels[key]))) || (has(oldObject.metadata.annotations) && oldObject.metadata.annotations.exists(key, key.startsWith('redis-ha.io/') && !(has(object.metadata.annotations) && key in object.metadata.annotations))) || (has(oldObject.metadata.labels) && oldObject.metadata.labels.exists(key, key.startsWith('redis-ha.io/') && !(has(object.metadata.labels) && key in object.metadata.labels))))
+  validations:
+    - expression: authorizer.serviceAccount('{{ .Release.Namespace }}', 'redis-ha').group('').resource('pods').subresource('status').namespace(request.namespace).check('patch').allowed()
+      reason: Forbidden
+      messageExpression: "'redis-ha runs groups only in chosen namespaces. An administrator can choose this one: kubectl -n ' + request.namespace + ' create rolebinding redis-ha --clusterrole=redis-ha-groups --serviceaccount={{ .Release.Namespace }}:redis-ha'"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-chosen-namespaces
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-chosen-namespaces
+  validationActions:
+    - Deny
+{{- end }}

@@ -1,0 +1,66 @@
+# Made by `npm run manifests` from cli/install/namespace-rules.ts.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-pod-security
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values:
+            - kube-system
+            - kube-node-lease
+            - redis-ha-system
+        - key: redis-ha.io/injection
+          operator: NotIn
+          values:
+            - disabled
+        - key: pod-security.kubernetes.io/enforce
+          operator: NotIn
+          values:
+            - baseline
+            - restricted
+    resourceRules:
+      - apiGroups:
+          - ""
+        apiVersions:
+          - v1
+        resources:
+          - pods
+        operations:
+          - CREATE
+        scope: Namespaced
+      - apiGroups:
+          - apps
+        apiVersions:
+          - v1
+        resources:
+          - deployments
+          - statefulsets
+        operations:
+          - CREATE
+          - UPDATE
+        scope: Namespaced
+  matchConditions:
+    - name: is-for-the-webhook
+      expression: request.resource.resource in ['pods'] && ((has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) || (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels))) && (!has(object.metadata.annotations) || !('kubernetes.io/config.mirror' in object.metadata.annotations)) || request.resource.resource in ['deployments', 'statefulsets'] && ((has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) || (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels)) || (has(object.spec.template.metadata) && ( (has(object.spec.template.metadata.annotations) && object.spec.template.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) || (has(object.spec.template.metadata.labels) && ('redis-ha.io/cluster' in object.spec.template.metadata.labels || 'redis-ha.io/role' in object.spec.template.metadata.labels)))) || (request.operation == 'UPDATE' && has(oldObject.spec.template.metadata) && has(oldObject.spec.template.metadata.annotations) && ('redis-ha.io/tls' in oldObject.spec.template.metadata.annotations || ('redis-ha.io/cluster' in oldObject.spec.template.metadata.annotations && oldObject.spec.?replicas.orValue(1) == 1 && object.spec.?replicas.orValue(1) <= 1)))) && (!has(object.metadata.deletionTimestamp)) && (request.operation == 'CREATE' || object.spec != oldObject.spec || (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/') && !(has(oldObject.metadata.annotations) && key in oldObject.metadata.annotations && oldObject.metadata.annotations[key] == object.metadata.annotations[key]))) || (has(object.metadata.labels) && object.metadata.labels.exists(key, key.startsWith('redis-ha.io/') && !(has(oldObject.metadata.labels) && key in oldObject.metadata.labels && oldObject.metadata.labels[key] == object.metadata.labels[key]))) || (has(oldObject.metadata.annotations) && oldObject.metadata.annotations.exists(key, key.startsWith('redis-ha.io/') && !(has(object.metadata.annotations) && key in object.metadata.annotations))) || (has(oldObject.metadata.labels) && oldObject.metadata.labels.exists(key, key.startsWith('redis-ha.io/') && !(has(object.metadata.labels) && key in object.metadata.labels))))
+  validations:
+    - expression: "false"
+      reason: Forbidden
+      messageExpression: "'redis-ha runs groups only in namespaces that enforce the Pod Security standard baseline or restricted. An administrator can enforce it: kubectl label namespace ' + request.namespace + ' pod-security.kubernetes.io/enforce=baseline --overwrite'"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-pod-security
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-pod-security
+  validationActions:
+    - Deny

@@ -1,0 +1,47 @@
+/** The rules for namespaces (ADR 0094). test/e2e/chosen-namespaces.test.ts tests them with a real API server. */
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parseAllDocuments } from "yaml";
+import { asYaml, manifests, objectsOf, pathOf, webhookConfiguration } from "../../../cli/install/manifests.ts";
+import { CHOSEN_RULE, NAMESPACE_RULES, POD_SECURITY_RULE } from "../../../cli/install/namespace-rules.ts";
+import { grantCommand } from "../../../handlers/group/missing-rights.ts";
+import { SYSTEM_NAMESPACE } from "../../../model/names.ts";
+import { COMPONENTS, componentFiles } from "../../../scripts/components.ts";
+
+const limited = manifests({ onlyNamespaces: ["shop"], requirePodSecurity: true });
+const parsed = (text: string): unknown[] => parseAllDocuments(text).map((one) => one.toJS());
+
+test("the components match the rules (after a change: npm run manifests)", () => {
+  const written = globSync("*/*", { cwd: COMPONENTS }).map(
+    (path) => [path, parsed(readFileSync(join(COMPONENTS, path), "utf8"))] as const,
+  );
+  expect(new Map(written)).toEqual(new Map([...componentFiles()].map(([path, text]) => [path, parsed(text)])));
+});
+
+test("the default installation has no rule", () => {
+  const text = JSON.stringify(manifests());
+  for (const word of ["redis-ha-pod-security", "redis-ha-chosen-namespaces", "authorizer"]) expect(text).not.toContain(word);
+});
+
+test("each webhook gets both rules", () => {
+  const { webhooks = [] } = webhookConfiguration(limited);
+  expect(webhooks).toHaveLength(3);
+  for (const { namespaceSelector, matchConditions } of webhooks) {
+    expect(namespaceSelector?.matchExpressions).toContainEqual(POD_SECURITY_RULE.label);
+    expect(matchConditions).toContainEqual(CHOSEN_RULE.condition);
+  }
+});
+
+test("the policies are applied before the webhooks are limited", () => {
+  const before = limited.slice(0, limited.indexOf(webhookConfiguration(limited))).map(pathOf);
+  expect(before).toEqual(expect.arrayContaining(NAMESPACE_RULES.flatMap(objectsOf).map(pathOf)));
+});
+
+test("the refusal and the Event RightsMissing have the same command", () => {
+  expect(CHOSEN_RULE.message).toContain(grantCommand("NAMESPACE", SYSTEM_NAMESPACE));
+});
+
+test("the printed manifests have no YAML aliases", () => {
+  expect(asYaml(limited)).not.toMatch(/ \*a\d+$/m);
+});
