@@ -6,6 +6,7 @@ import { exposure } from "./exposure-check.ts";
 import { bySeverity, type Check, type Facts, type Finding } from "./findings.ts";
 import { annotations, injection, passwords, selectors, states } from "./group-checks.ts";
 import { networks } from "./network-check.ts";
+import { podSecurity } from "./pod-security.ts";
 import { proxies } from "./proxy.ts";
 import { risks } from "./risks.ts";
 import { clientServices } from "./service-check.ts";
@@ -16,6 +17,7 @@ const CHECKS: readonly Check[] = [
   certificates,
   groupCertificates,
   permissions,
+  podSecurity,
   versions,
   dns,
   clocks,

@@ -72,6 +72,8 @@ export interface Facts {
   readonly webhook: MutatingWebhookConfiguration | typeof MISSING | undefined;
   readonly rights: readonly RightSeen[] | undefined;
   readonly systemLabels: Labels;
+  /** the labels of the namespaces that were read, by name */
+  readonly namespaceLabels: ReadonlyMap<string, Labels> | undefined;
   readonly policies: readonly NetworkPolicy[] | undefined;
   /** the pods that ask for redis-ha, in the namespaces that were read */
   readonly pods: readonly Pod[];

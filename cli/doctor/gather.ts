@@ -21,6 +21,7 @@ import type { Target } from "../target.ts";
 import { VERSION } from "../version.ts";
 import { type Facts, MISSING } from "./findings.ts";
 import type { NetworkPolicy } from "./network.ts";
+import { readNamespaceLabels } from "./pod-security.ts";
 import { readProxy } from "./proxy.ts";
 import { askRights } from "./rights.ts";
 import { readTlsSecrets } from "./tls-secrets.ts";
@@ -79,6 +80,7 @@ export async function gather(target: Target): Promise<Facts> {
     readiness,
     tlsSecrets,
     proxy,
+    namespaceLabels,
   ] = await Promise.all([
     found("the Deployment of the webhook", kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.webhook))),
     found("the Deployment of the handlers", kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.handlers))),
@@ -95,6 +97,7 @@ export async function gather(target: Target): Promise<Facts> {
     readyz(target, own ?? []),
     readTlsSecrets(target, all ?? [], try_),
     readProxy(kube),
+    try_("the labels of the namespaces", readNamespaceLabels(kube, namespace)),
   ]);
   return {
     version: VERSION,
@@ -112,6 +115,7 @@ export async function gather(target: Target): Promise<Facts> {
     webhook,
     rights,
     systemLabels: systemNamespace?.metadata?.labels ?? { "kubernetes.io/metadata.name": system },
+    namespaceLabels,
     policies: policies === undefined ? undefined : [...policies, ...(await systemPolicies(target, items))],
     pods: concerned,
     services: services ?? [],

@@ -9,7 +9,7 @@ import type { Finding, Level } from "../../cli/doctor/findings.ts";
 import { EXIT } from "../../cli/exit.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { MutatingWebhookConfiguration, PatchOperation, Pod, Service } from "../../kube/types.ts";
-import { ANNOTATION, LABEL, MARK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { ANNOTATION, LABEL, MARK, POD_SECURITY, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { type CommandLine, commandLine } from "./lib/cli.ts";
 import { WHOLE_MS } from "./lib/group.ts";
 import { scaleRedisHa } from "./lib/installation.ts";
@@ -157,6 +157,8 @@ test("doctor finds every problem and the command that fixes it; after the repair
   const cli = await commandLine(inject("cluster"));
   const group = space.group();
   const inside = ["-n", space.namespace];
+  // Doctor warns about a namespace without this label (chosen-namespaces.test.ts).
+  await k8s.kubectl(["label", "namespace", space.namespace, `${POD_SECURITY.label}=baseline`]);
   await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   const nothingToMend = async (): Promise<void> => {

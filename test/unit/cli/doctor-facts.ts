@@ -99,6 +99,7 @@ export const healthy = (): Facts => ({
   webhook: webhook(bundles.good),
   rights: [{ what: "patch services", allowed: true }],
   systemLabels: { "kubernetes.io/metadata.name": "redis-ha-system" },
+  namespaceLabels: new Map([["shop", { "pod-security.kubernetes.io/enforce": "baseline" }]]),
   policies: [],
   pods: ["a", "b", "c"].map((name) => redis(name)),
   services: [],
