@@ -1,36 +1,62 @@
 /**
- * Without the cluster-wide binding, groups work only where an administrator has granted the rights (docs/security.md).
+ * The settings for a cluster of many tenants (docs/security.md): groups work only where an administrator has granted
+ * the rights and enforces Pod Security. The webhook gets no object of another namespace.
  */
 import { join } from "node:path";
 import { expect, inject } from "vitest";
+import { parseAllDocuments } from "yaml";
+import { manifests } from "../../cli/install/manifests.ts";
 import { PATH } from "../../kube/paths.ts";
-import type { CoreEvent } from "../../kube/types.ts";
+import type { CoreEvent, KubeObject } from "../../kube/types.ts";
+import { ANNOTATION, POD_SECURITY } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { commandLine } from "./lib/cli.ts";
+import { comparable } from "../../scripts/comparable.ts";
+import { type CommandLine, commandLine } from "./lib/cli.ts";
 import { WHOLE_MS } from "./lib/group.ts";
-import { EXAMPLES } from "./lib/k8s.ts";
+import { EXAMPLES, type K8s, PROJECT, SYSTEM } from "./lib/k8s.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
+import { messageOf, waitUntil } from "./lib/wait.ts";
+import { createProbes, podWith, tryCreate, untilInjected, untilReached, untilRefused } from "./lib/webhook-reach.ts";
 
-test("with --only-namespaces a group elsewhere gets no master, until the command in the Event grants the rights", {
+const [CHOSEN, WITH_POD_SECURITY] = ["redis-ha-chosen-namespaces", "redis-ha-pod-security"];
+
+async function install(cli: CommandLine, ...flags: string[]): Promise<string> {
+  const { code, stdout, stderr } = await cli.run("install", ...flags);
+  expect(code, stderr).toBe(0);
+  return stdout;
+}
+
+/** Restores the default installation, and waits until it is in force for the next test. */
+async function restore(k8s: K8s, cli: CommandLine): Promise<void> {
+  await install(cli, "--all-namespaces", "--no-require-pod-security");
+  await inOtherNamespace(k8s, async (namespace) => await untilInjected(k8s, namespace));
+}
+
+/** Grants the handlers only the right by which the API server recognizes a chosen namespace. */
+async function grantInPart(k8s: K8s, namespace: string): Promise<void> {
+  await k8s.kubectl(["-n", namespace, "create", "role", "part", "--verb=patch", "--resource=pods/status"]);
+  await k8s.kubectl(["-n", namespace, "create", "rolebinding", "part", "--role=part", `--serviceaccount=${SYSTEM}:redis-ha`]);
+  await untilInjected(k8s, namespace);
+}
+
+test("with --only-namespaces a group without all rights gets no master, until the command in the Event grants them", {
   timeout: 240_000,
 }, async ({ k8s, space }) => {
   const cli = await commandLine(inject("cluster"));
-  const install = async (...flags: string[]): Promise<string> => {
-    const { code, stdout, stderr } = await cli.run("install", ...flags);
-    expect(code, stderr).toBe(0);
-    return stdout;
-  };
   const doctor = async (): Promise<string> => (await cli.run("doctor", "-n", space.namespace)).stdout;
   expect(await doctor()).toContain("can read Secrets in each namespace that gets a group");
   try {
-    await install(`--only-namespaces=${space.namespace}`);
-    expect(await install(), "an upgrade").toContain("stays limited");
+    await install(cli, `--only-namespaces=${space.namespace}`);
+    expect(await install(cli), "an upgrade").toContain("stays limited");
+    await untilInjected(k8s, space.namespace);
     await k8s.kubectl(["-n", space.namespace, "apply", "-f", join(EXAMPLES, "quickstart.yaml")]);
     await waitUntil("a whole group", WHOLE_MS, async () => await space.group().whole({ replicas: 2, sentinels: 3 }));
-    expect(await doctor()).not.toContain("rights:");
+    expect(await doctor()).toContain(`security: namespace ${space.namespace} has a group, but no label`);
+    await k8s.kubectl(["label", "namespace", space.namespace, `${POD_SECURITY.label}=baseline`]);
+    expect(await doctor()).not.toMatch(/rights:|security:/);
     await inOtherNamespace(k8s, async (namespace) => {
+      await grantInPart(k8s, namespace);
       await k8s.kubectl(["-n", namespace, "apply", "-f", join(EXAMPLES, "quickstart.yaml")]);
       const message = await waitUntil(`the Event ${REASON.RightsMissing}`, WHOLE_MS, async () => {
         const query = { fieldSelector: `reason=${REASON.RightsMissing}` };
@@ -54,6 +80,68 @@ test("with --only-namespaces a group elsewhere gets no master, until the command
       });
     });
   } finally {
-    await install("--all-namespaces");
+    await restore(k8s, cli);
   }
+});
+
+/** Checks that the account of the webhook can remove none of the rules, and can make no namespace meet them. */
+async function expectRulesProtected(k8s: K8s, namespace: string): Promise<void> {
+  const attempt = (...words: string[]): Promise<string> =>
+    k8s.kubectl([`--as=system:serviceaccount:${SYSTEM}:redis-ha-webhook`, ...words, "--dry-run=server"]).then(String, messageOf);
+  for (const path of ["/webhooks/0/matchConditions/2", "/webhooks/0/namespaceSelector/matchExpressions/2"]) {
+    const remove = JSON.stringify([{ op: "remove", path }]);
+    expect(await attempt("patch", "mutatingwebhookconfiguration", "redis-ha", "--type=json", "-p", remove)).toContain(
+      "can change only the caBundle",
+    );
+  }
+  for (const words of [
+    ["delete", "mutatingwebhookconfiguration", "redis-ha"],
+    ["delete", "validatingadmissionpolicy", CHOSEN],
+    ["delete", "validatingadmissionpolicybinding", WITH_POD_SECURITY],
+    ["label", "namespace", namespace, `${POD_SECURITY.label}=privileged`, "--overwrite"],
+    ["-n", namespace, "create", "rolebinding", "mine", "--clusterrole=redis-ha-groups", `--serviceaccount=${SYSTEM}:redis-ha`],
+  ])
+    expect(await attempt(...words), words.join(" ")).toContain("is forbidden");
+}
+
+test("the webhook gets only objects of chosen namespaces with Pod Security; elsewhere a group is refused with a command", async ({
+  k8s,
+}) => {
+  const cli = await commandLine(inject("cluster"));
+  const enforce = (namespace: string, level: string) =>
+    k8s.kubectl(["label", "namespace", namespace, `${POD_SECURITY.label}=${level}`, "--overwrite"]);
+  await inOtherNamespace(k8s, (chosen) =>
+    inOtherNamespace(k8s, async (other) => {
+      for (const namespace of [chosen, other]) await createProbes(k8s, namespace);
+      await untilReached(k8s, other);
+      await enforce(other, "baseline");
+      try {
+        await install(cli, `--only-namespaces=${chosen}`, "--require-pod-security");
+        expect(await install(cli), "an upgrade").toContain("groups need a namespace with Pod Security");
+
+        await k8s.kubectl(await untilRefused(k8s, chosen, WITH_POD_SECURITY));
+        await untilReached(k8s, chosen);
+        // Pod Security gets a pod after the webhook, so it refuses this container also if the webhook has added it.
+        const privileged = podWith({ [ANNOTATION.cluster]: "probe" }, { securityContext: { privileged: true } });
+        expect(await tryCreate(k8s, chosen, privileged)).toContain("violates PodSecurity");
+        await enforce(chosen, "privileged");
+        await untilRefused(k8s, chosen, WITH_POD_SECURITY);
+
+        const choose = await untilRefused(k8s, other, CHOSEN);
+        await expectRulesProtected(k8s, other);
+        await k8s.kubectl(choose);
+        await untilReached(k8s, other);
+      } finally {
+        await restore(k8s, cli);
+      }
+    }),
+  );
+});
+
+test.for([
+  ["chosen-namespaces", { onlyNamespaces: [] }],
+  ["pod-security", { requirePodSecurity: true }],
+] as const)("the overlay %s has the objects of redis-ha install", async ([overlay, wish], { k8s }) => {
+  const { stdout } = await k8s.kubectl(["kustomize", join(PROJECT, "manifests", "overlays", overlay)]);
+  expect(comparable(parseAllDocuments(stdout).map((one) => one.toJS() as KubeObject))).toEqual(comparable(manifests(wish)));
 });
