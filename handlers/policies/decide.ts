@@ -42,7 +42,8 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
  * start the time again: a server may only have answered late.
  */
 function majorityNow(facts: GroupFacts, { majority }: Memory): Memory["majority"] {
-  if (!quorumReached(facts) || redisUp(facts).length === 0) return majority && { ...majority, missingSince: majority.missingSince ?? facts.at };
+  if (!quorumReached(facts) || redisUp(facts).length === 0)
+    return majority && { ...majority, missingSince: majority.missingSince ?? facts.at };
   const missingMs = facts.at - (majority?.missingSince ?? facts.at);
   const since = majority !== undefined && missingMs < FAILOVER.majorityGapMs ? majority.since : facts.at;
   return { since, missingSince: undefined };

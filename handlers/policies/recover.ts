@@ -45,15 +45,17 @@ import { fitForFailover, inLine } from "./successor.ts";
 const REPORT_AFTER_MS = 5000;
 
 /**
- * How long to wait for a missing pod without a volume, in ms. If no other pod has keys, such a pod may still have data
- * (`mayHaveFiles`), and only `recovery-wait` limits the wait.
+ * How long to wait for a missing pod without a volume, in ms. If the pod may have data files (`mayHaveFiles`), only
+ * `recovery-wait` limits the wait.
  */
 const PENDING_PATIENCE_MS = 5000;
 
 /**
- * Whether the container of a missing pod ran before. Its files may still exist: an emptyDir lasts as long as the pod.
+ * Whether the server of a missing pod ran before. Its files may still exist: an emptyDir lasts as long as the pod. The
+ * kubelet can report a restart late, so an earlier answer at the pod's address counts too.
  */
-const mayHaveFiles = ({ pod }: MemberFact): boolean => pod.restarts > 0 || pod.containerEnded;
+const mayHaveFiles = ({ pod, redis }: MemberFact): boolean =>
+  pod.restarts > 0 || pod.containerEnded || (!pod.terminating && (redis?.state === "up" || redis?.last !== undefined));
 
 /**
  * Acts only if the group had a master once and has none now. `failover` decides instead if a replica followed the
@@ -133,7 +135,8 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
         stop: true,
       };
     }
-    const pending = missing.filter((one) => waitedMs < PENDING_PATIENCE_MS || (best.redis.keys === 0 && mayHaveFiles(one)));
+    const filesMatter = best.redis.keys === 0 || best.redis.saves;
+    const pending = missing.filter((one) => waitedMs < PENDING_PATIENCE_MS || (filesMatter && mayHaveFiles(one)));
     if (pending.length > 0) return waitFor(`not up yet: ${pending.map(({ pod }) => pod.name).join(", ")}`);
   }
   if (lacking !== undefined) {

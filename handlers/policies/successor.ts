@@ -53,7 +53,8 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
  */
 export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);
-  if (couldChooseForMs(facts, memory) >= FAILOVER.silentReplicaMs) return [];
+  const isEarly = couldChooseForMs(facts, memory) < FAILOVER.silentReplicaMs;
+  const answering = fitForFailover(facts, replid, memory.lostAt);
   return facts.members.filter((member) => {
     const { pod, redis } = member;
     if (
@@ -64,10 +65,13 @@ export function silentCandidates(facts: GroupFacts, replid: string, memory: Memo
       redis.last === undefined
     )
       return false;
+    const last = { member, redis: redis.last };
     // The state is `unknown` while a closed connection is opened again, for example after CLIENT KILL in a hand-over.
     const isRecent = redis.state === "unknown" || redis.forMs < lostFor + FAILOVER.silentReplicaMs;
+    // A server with more data gets the whole wait, even if it becomes silent late in the failover (ADR 0052).
+    const isAhead = redis.forMs < FAILOVER.silentReplicaMs && answering.every((other) => isAheadOf(last, other));
     const isFormerMaster = redis.last.role === "master" && member !== lost && !pod.orphan;
-    return isRecent && (isFormerMaster || isFit({ member, redis: redis.last }, replid, lostFor));
+    return ((isEarly && isRecent) || isAhead) && (isFormerMaster || isFit(last, replid, lostFor));
   });
 }
 

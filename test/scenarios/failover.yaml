@@ -148,6 +148,22 @@ the wait for a silent replica has a time limit:
       redis: { c: timeout followed=a for=1s }
       plan: ["promote b for failover after a: votes 2 epoch 8 others none told a b c"]
 
+the freshest replica is waited for again if it becomes silent during its promotion:
+  about: packets were lost, and the second try promoted a replica with less data (found by simulation, seed 3441432)
+  rounds:
+    - redis: { a: refused, b: replica a 990 down=0s, c: replica a 1000 down=0s }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: ["promote c b for failover after a: votes 2 epoch 8 others b told a b c"]
+    - at: 1200ms
+      when: the answer to REPLICAOF NO ONE is late
+      redis: { c: timeout followed=a for=200ms }
+      plan: []
+      says: [WaitingForReplica]
+    - at: 2s
+      redis: { c: timeout followed=a for=1s }
+      plan: ["promote b for failover after a: votes 2 epoch 8 others none told a b c"]
+
 the wait for a silent replica begins when a majority of the sentinels answers:
   about: redis-ha itself was cut off, so the replica could not answer before
   rounds:

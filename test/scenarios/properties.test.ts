@@ -157,6 +157,19 @@ describe("no facts lead to a plan that", () => {
     });
   });
 
+  test("recovers with data of another pod than the last master before recovery-wait, while a crashed container may have files", () => {
+    always((plan, given) => {
+      const record = given.masterService?.record;
+      const isLast = ({ pod }: MemberFact): boolean => pod.uid === record?.uid || (pod.volume ?? "") === record?.volume;
+      const waitedMs = given.at - (plan.memory.majority?.since ?? given.at);
+      if (waitedMs >= given.settings.recoveryWaitMs || given.members.some((one) => isLast(one) && up(one) !== undefined)) return;
+      const crashed = given.members.filter(({ pod }) => pod.hasRedis && pod.containerEnded && !pod.ended && !pod.orphan);
+      for (const action of plan.actions)
+        if (action.kind === "promote" && action.cause === "recovery" && up(action.candidates[0])?.saves === true)
+          expect(crashed.filter((one) => up(one) === undefined)).toEqual([]);
+    });
+  });
+
   test("recovers or bootstraps while a server is loading its data", () => {
     always((plan, given) => {
       const chooses = plan.actions.some(

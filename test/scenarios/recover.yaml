@@ -491,7 +491,7 @@ the group waits for a pod that has started and will soon answer:
   about: before this rule, another pod with less data was promoted in that moment (found by simulation, seed 700129)
   rounds:
     - redis: { a: refused, b: replica none 1 keys=52 replid=history-8 aof=-60s, c: unknown }
-      pods: { a: container-ended }
+      pods: { a: ended }
       sentinels: { a: a 7, b: a 7, c: unknown }
       service: { selects: a, record: a epoch 7 replid=history-2 }
       plan: []
@@ -567,3 +567,30 @@ a server whose pod was deleted by force is not promoted if another server has th
       sentinels: { b: c 9, c: c 9 }
       service: { selects: c, record: c epoch 9 replid=history-3 }
       plan: ["promote b for recovery after none: votes 0 epoch 10 others a c told b c"]
+
+the group waits for a crashed container, because its emptyDir may have newer files:
+  about: the kubelet restarts the containers after different back-offs (found by simulation, seed 3246410)
+  rounds:
+    - redis:
+        { a: refused, b: replica none 1 keys=52 replid=history-8 aof=-60s, c: replica none 1 keys=50 replid=history-9 aof=-70s }
+      pods: { a: container-ended }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 replid=history-2 }
+      plan: []
+    - at: 119s
+      plan: []
+      because: ["not up yet: a"]
+    - at: 120s
+      when: recovery-wait is over
+      plan: ["promote b for recovery after none: votes 0 epoch 8 others c told a b c"]
+
+the group waits for a pod whose former address belongs to another pod:
+  about: the node has restarted, and its kubelet has not reported the new address yet (found by simulation, seed 3246410)
+  rounds:
+    - redis: { b: replica none 1890 keys=21 rdb=-60s, c: replica none 0 keys=0 of-pod=uid-x }
+      sentinels: { b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 replid=history-2 }
+      plan: []
+    - at: 10s
+      plan: []
+      because: ["not up yet: c"]
