@@ -169,8 +169,9 @@ export class Laws {
   #lifted(handler: string, ip: string): void {
     const { running, master } = this.#group;
     const server = running.find(({ site }) => site.ip === ip);
-    if (server?.paused !== true || !server.isMaster || master?.redis === server || master?.redis?.isMaster !== true) return;
-    this.#broken("PAUSE", `${handler} lifts the pause of ${server.name}, which is still a master beside ${master.name}`);
+    const other = running.find((one) => one === master?.redis && one !== server && one.isMaster);
+    if (server?.paused !== true || !server.isMaster || other === undefined) return;
+    this.#broken("PAUSE", `${handler} lifts the pause of ${server.name}, which is still a master beside ${other.name}`);
   }
 
   /** After a failed hand-over the old master must take writes again, as the notice says. */
