@@ -251,8 +251,8 @@ export interface GroupFacts {
   /** only read where they matter (handlers/group/outsiders.ts) */
   readonly outsiders: readonly OutsiderFact[];
   /**
-   * the list was not read in this round, or the API server did not answer: an empty list does not mean that there are
-   * none
+   * If true, `outsiders` may be incomplete: the list was not read in this round, the API server did not answer, or a
+   * plain pod is still starting.
    */
   readonly outsidersUnread?: boolean;
   /** the labels by which the workload selects its pods, for a Service that must select plain pods again */

@@ -37,7 +37,7 @@ export class Outsiders {
     try {
       const found = matters && redis.length > 0 ? await source.outsiders() : { pods: [], selector: undefined };
       const outsiders = await this.#links.readOutsiders(found.pods);
-      return { outsiders, outsiderSelector: found.selector, outsidersUnread: !matters };
+      return { outsiders, outsiderSelector: found.selector, outsidersUnread: !matters || found.isOneStarting === true };
     } catch (error) {
       const why = messageOf(error);
       if (this.#lastProblem !== why)

@@ -10,12 +10,12 @@ import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
 import type { Reporter } from "../../report/report.ts";
 import type { CpuBudget } from "../observe/cpu-budget.ts";
-import type { OutsiderPod } from "../observe/group-links.ts";
 import type { ReplyMemory } from "../observe/reply-memory.ts";
 import type { BudgetFacts } from "../owned/disruption-budget.ts";
 import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
 import type { Endpoints } from "../watch/endpoints-view.ts";
 import type { Rival } from "../watch/rivals.ts";
+import type { PlainPods } from "../watch/workloads.ts";
 import type { Schedule } from "./schedule.ts";
 
 /** What the group's loop reads from the watches. */
@@ -37,7 +37,7 @@ export interface GroupSource {
   /** takes the API server's answer about the master Service; `masterService` returns no older version after that */
   learnService(service: Service): void;
   /** plain pods of the same workloads, and the labels by which those workloads select their pods */
-  outsiders(): Promise<{ pods: OutsiderPod[]; selector: Readonly<Record<string, string>> | undefined }>;
+  outsiders(): Promise<PlainPods>;
   settings(): GroupSettings;
   leading(): boolean;
   /** how many times this process has become the leader */

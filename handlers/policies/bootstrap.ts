@@ -31,6 +31,8 @@ export const bootstrap: Policy = (context): Step => {
   const dataSomewhere = up.some(({ redis }) => redis.keys > 0);
   const unread = dataSomewhere ? undefined : up.find(missesItsFiles);
   if (unread !== undefined) return waiting(missingFiles(unread.member.pod.name));
+  if (!dataSomewhere && facts.outsidersUnread === true)
+    return waiting("no pod of the group has data. redis-ha checks whether a pod that runs without redis-ha has data");
   // The claimed pod is empty, and a pod with data came up since: choose again.
   const overData = claimed?.redis.keys === 0 && dataSomewhere;
   if (claimed !== undefined && !overData) return promoteFirst(context, claimed);

@@ -19,6 +19,18 @@ const MOST = { workloads: 5000, uid: 64, selector: 8192 } as const;
 /** A tenant can make each pod a megabyte large. The pause leaves time for other groups. */
 const PAGE = { size: 10, pauseMs: 100 } as const;
 
+/** How long after its creation a Pending plain pod is expected to start, in ms. It may never get a node or an image. */
+const STARTS_WITHIN_MS = 30_000;
+
+/** The pods of a group's workloads that run without redis-ha. */
+export interface PlainPods {
+  readonly pods: readonly OutsiderPod[];
+  /** the labels by which the Deployment selects its pods */
+  readonly selector: Labels | undefined;
+  /** true: another plain pod is starting, and the Service may send clients to it at any moment */
+  readonly isOneStarting?: boolean;
+}
+
 interface Owner {
   readonly ref: ObjectRef;
   /** the labels by which the Deployment selects its pods; absent: it selects them only by expressions */
@@ -62,10 +74,7 @@ export class WorkloadRefs {
    * Running plain pods of the same Deployments, and those that `service` selected before redis-ha took it over. Rejects
    * if the API server does not answer: an empty list would mean that there are none.
    */
-  async outsiders(
-    pods: readonly Pod[],
-    service: Service | undefined,
-  ): Promise<{ pods: OutsiderPod[]; selector: Labels | undefined }> {
+  async outsiders(pods: readonly Pod[], service: Service | undefined): Promise<PlainPods> {
     const namespace = pods[0]?.metadata?.namespace;
     if (namespace === undefined) return { pods: [], selector: undefined };
     const selectors: Labels[] = [];
@@ -78,10 +87,14 @@ export class WorkloadRefs {
     // An empty selector would select every pod of the namespace.
     if (original !== undefined && Object.keys(original).length > 0) selectors.push(original);
     const found = new Map<string, OutsiderPod>();
-    for (const selector of selectors)
-      for (const outsider of await this.#inTurn(namespace, () => this.#plainPods(namespace, selector)))
-        found.set(outsider.uid, outsider);
-    return { pods: [...found.values()], selector: own };
+    let isOneStarting = false;
+    const add = (pod: Pod): void => {
+      const outsider = outsiderOf(pod);
+      if (outsider !== undefined) found.set(outsider.uid, outsider);
+      isOneStarting ||= isStartingPlain(pod);
+    };
+    for (const selector of selectors) await this.#inTurn(namespace, () => this.#eachPod(namespace, selector, add));
+    return { pods: [...found.values()], selector: own, isOneStarting };
   }
 
   /** Reads the pods of a namespace for one group after the other: a tenant can have many groups without a master. */
@@ -96,14 +109,12 @@ export class WorkloadRefs {
     }
   }
 
-  async #plainPods(namespace: string, selector: Labels): Promise<OutsiderPod[]> {
-    const found: OutsiderPod[] = [];
+  async #eachPod(namespace: string, selector: Labels, visit: (pod: Pod) => void): Promise<void> {
     const options = { query: { labelSelector: asText(selector) } };
     for await (const { items, metadata } of pagesOf<Pod>(this.#kube, PATH.pods(namespace), PAGE.size, options)) {
-      found.push(...items.flatMap((pod) => outsiderOf(pod) ?? []));
+      for (const pod of items) visit(pod);
       if (metadata?.continue) await sleep(PAGE.pauseMs);
     }
-    return found;
   }
 
   #deployment(uid: string, namespace: string, name: string): Promise<Owner | undefined> {
@@ -163,6 +174,12 @@ const asText = (selector: Labels): string =>
     .map(([key, value]) => `${key}=${value}`)
     .sort()
     .join(",");
+
+function isStartingPlain({ metadata = {}, status }: Pod): boolean {
+  const { labels = {}, deletionTimestamp, creationTimestamp = 0 } = metadata;
+  if (labels[LABEL.instance] !== undefined || deletionTimestamp !== undefined || status?.phase !== "Pending") return false;
+  return Date.now() - new Date(creationTimestamp).getTime() < STARTS_WITHIN_MS;
+}
 
 /** A running plain pod, with the address where its Redis is expected; undefined: the pod is not a running plain pod. */
 export function outsiderOf(pod: Pod): OutsiderPod | undefined {

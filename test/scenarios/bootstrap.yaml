@@ -228,3 +228,17 @@ an empty master without a record is not claimed if another pod has data:
       sentinels: { a: idle, b: idle }
       service: {}
       plan: [claim b]
+
+a new group does not start empty while a plain pod of its workload is starting:
+  about: the Service sent clients to that pod a moment later, and their writes were lost (found by simulation, seed 3600645)
+  rounds:
+    - redis: { a: replica none 0 keys=0 }
+      sentinels: { a: idle }
+      service: {}
+      outsideUnread: true
+      plan: []
+      says: [WaitingForPods]
+    - at: 2s
+      when: the plain pod was deleted
+      outsideUnread: false
+      plan: ["claim a"]

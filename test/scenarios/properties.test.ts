@@ -170,6 +170,14 @@ describe("no facts lead to a plan that", () => {
     });
   });
 
+  test("bootstraps with an empty server while a plain pod may be unknown", () => {
+    always((plan, given) => {
+      if (given.outsidersUnread !== true) return;
+      for (const action of plan.actions)
+        if (action.kind === "promote" && action.cause === "bootstrap") expect(up(action.candidates[0])?.keys).toBeGreaterThan(0);
+    });
+  });
+
   test("recovers or bootstraps while a server is loading its data", () => {
     always((plan, given) => {
       const chooses = plan.actions.some(

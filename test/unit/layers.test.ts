@@ -69,5 +69,10 @@ test("handlers read the machine's clock only to compare it with times of objects
     (file) => file.startsWith("handlers/") && /Date\.now\b/.test(readFileSync(join(ROOT, file), "utf8")),
   );
   // The clock can jump. Durations and time limits use steadyNow (model/clock.ts).
-  expect(readers.sort()).toEqual(["handlers/act/keep-timeline.ts", "handlers/group.ts", "handlers/group/tls.ts"]);
+  expect(readers.sort()).toEqual([
+    "handlers/act/keep-timeline.ts",
+    "handlers/group.ts",
+    "handlers/group/tls.ts",
+    "handlers/watch/workloads.ts",
+  ]);
 });

@@ -3,9 +3,10 @@ import { expect, test } from "vitest";
 import { WorkloadRefs } from "../../../handlers/watch/workloads.ts";
 import type { Kube } from "../../../kube/client.ts";
 import type { Pod } from "../../../kube/types.ts";
+import { LABEL } from "../../../model/names.ts";
 
 /** An API server with one Deployment and its ReplicaSet. */
-function newRefs(labels: Record<string, string> = { app: "cache" }) {
+function newRefs(labels: Record<string, string> = { app: "cache" }, items: readonly Pod[] = []) {
   const asked: string[] = [];
   const owner = { apiVersion: "apps/v1", kind: "Deployment", name: "cache", uid: "d1", controller: true };
   const get = async (path: string): Promise<unknown> => {
@@ -14,7 +15,7 @@ function newRefs(labels: Record<string, string> = { app: "cache" }) {
       ? { metadata: { ownerReferences: [owner] } }
       : { spec: { selector: { matchLabels: labels } } };
   };
-  return { refs: new WorkloadRefs({ get } as unknown as Kube), asked };
+  return { refs: new WorkloadRefs({ get, list: async () => ({ items }) } as unknown as Kube), asked };
 }
 
 const podOf = (uid: string): Pod => ({
@@ -54,6 +55,19 @@ test("of thousands of owners only the newest are kept", async () => {
 test("a selector of many kilobytes counts as unknown, not as none", async () => {
   const { refs } = newRefs(Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`label-${at}`, "x"])));
   await expect(refs.outsiders([podOf("r1")], undefined)).rejects.toThrow("too long");
+});
+
+test.for([
+  ["a new Pending plain pod counts as starting", { ageMs: 1000 }, true],
+  ["an old Pending plain pod does not", { ageMs: 60_000 }, false],
+  ["a Pending pod of the group does not", { ageMs: 1000, labels: { [LABEL.instance]: "a" } }, false],
+] as const)("%s", async ([, { ageMs, ...metadata }, isOneStarting]) => {
+  const pod = {
+    metadata: { ...metadata, creationTimestamp: new Date(Date.now() - ageMs).toISOString() },
+    status: { phase: "Pending" },
+  };
+  const { refs } = newRefs(undefined, [pod]);
+  expect(await refs.outsiders([podOf("r1")], undefined)).toMatchObject({ pods: [], isOneStarting });
 });
 
 test("a pod with the owner UID of another namespace does not get that namespace's Deployment", async () => {
