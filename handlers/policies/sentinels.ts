@@ -144,8 +144,8 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
 };
 
 /**
- * Gives new sentinels the lost master to watch, since an election needs a majority. Only if the sentinels' answer is at
- * least as new as the record: otherwise one sentinel with an old file would win a majority for an old master.
+ * Makes new and outdated sentinels watch the lost master, since an election needs a majority. Only if the sentinels'
+ * answer is at least as new as the record: otherwise one sentinel with an old file would win a majority for an old master.
  */
 function newVoters(
   facts: GroupFacts,
@@ -154,7 +154,12 @@ function newVoters(
   const record = facts.masterService?.record;
   if (record === undefined || isClaim(record) || epoch < record.epoch) return [];
   if (!monitoring(facts).some(({ master }) => sameAddress(master.address, named))) return [];
-  return watchAll(facts, named);
+  // After an outage the sentinels have dead addresses of their peers, and cannot send each other the newer epoch.
+  const outdated = monitoring(facts).filter(
+    ({ master }) => master.configEpoch < epoch && master.sentinels.length > 0 && !sameAddress(master.address, named),
+  );
+  const hellos = outdated.map(({ member }): Action => ({ kind: "hello", member, master: named, epoch }));
+  return [...watchAll(facts, named), ...(facts.settings.promotion === "sentinel" ? [] : hellos)];
 }
 
 /** Makes all sentinels that watch nothing watch the master at this address. */

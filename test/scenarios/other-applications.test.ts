@@ -110,12 +110,13 @@ describe("no facts lead to an action", () => {
         const allowed = ["copy", "adopt", "release"].includes(action.kind) ? [...own, ...plain] : own;
         for (const address of ledTo(action)) {
           if (allowed.some((one) => same(one, address))) continue;
-          // An election needs a majority that monitors the lost master. So new sentinels get the address that the old
-          // ones monitor, even if another server has it now.
+          // An election needs a majority that monitors the lost master. So new and outdated sentinels get the address
+          // that the others monitor, even if another server has it now.
           const watched = given.members.some(
             ({ sentinel }) => sentinel?.state === "up" && sentinel.master !== undefined && same(sentinel.master.address, address),
           );
-          const likeTheOthers = action.kind === "monitor" && !action.replace && found.kind === "named" && watched;
+          const isNewVoter = action.kind === "hello" || (action.kind === "monitor" && !action.replace);
+          const likeTheOthers = isNewVoter && found.kind === "named" && same(found.address, address) && watched;
           expect(likeTheOthers, `${action.kind} ${address.ip}`).toBe(true);
         }
       }

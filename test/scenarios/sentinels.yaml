@@ -304,3 +304,11 @@ the quorum stays while the sentinels of deleted pods still vote:
       pods: { b: null, c: null }
       sentinels: { b: null, c: null }
       plan: [set at a quorum=1]
+
+outdated sentinels get the address of the lost master, so that they can report it as down:
+  about: without them the group had no master for 60 s, until a replica noticed the loss (found by simulation, seed 3701656)
+  rounds:
+    - redis: { a: timeout, b: replica a 1000, c: replica a 1000 }
+      sentinels: { a: a 8, b: d 7, c: d 7 }
+      service: { selects: a, record: a epoch 8 }
+      plan: ["hello to b: a epoch 8", "hello to c: a epoch 8"]
