@@ -67,8 +67,10 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   }
   // The newest password first.
   const byAge = [wanted, ...others];
-  // A server that does not answer may accept only the password in use so far.
-  const inUse = (complete ? byAge.find(acceptedByAll) : undefined) ?? facts.inUse;
+  // A server that does not answer may accept only the password in use so far. That password stays, unless every server
+  // that answers refuses it: the sentinels would then lose a healthy master.
+  const isRefusedByAll = logins.length > 0 && logins.every(({ accepts }) => !accepts.includes(facts.inUse));
+  const inUse = (complete || isRefusedByAll ? byAge.find(acceptedByAll) : undefined) ?? facts.inUse;
   const behind = complete && acceptedByAll(inUse) ? asDefault.filter(({ uses }) => uses !== inUse) : [];
   // A container that started with a newer password cannot log in to a server that does not accept it yet. Sentinels
   // without a login would elect another master.

@@ -85,6 +85,12 @@ describe("the next steps", () => {
     expect(planPassword({ ...facts, logins: [login("a", both)] }).inUse).toBe("new");
   });
 
+  test("if only silent servers may accept the former password, the others keep the new one", () => {
+    const logins = [login("a", { startedWith: "new", accepts: ["new"], uses: "new" })];
+    expect(planPassword({ ...facts, logins, complete: false })).toMatchObject({ inUse: "new", steps: [] });
+    expect(planPassword({ ...facts, logins: [], complete: false }).inUse).toBe("old");
+  });
+
   test("if the user's own rules do not accept the new password, the former one stays in use", () => {
     const logins = [login("a", { userDecides: true }), login("b", { startedWith: "new", accepts: ["new", "old"], uses: "new" })];
     const plan = planPassword({ ...facts, logins });
