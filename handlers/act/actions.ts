@@ -45,6 +45,8 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   handover: { run: handover, phase: "first", changesRoles: true, retry: "handover" },
   fence: { run: fence, phase: "first", changesRoles: true, retry: "next-round" },
   pause: { run: pause, phase: "first", changesRoles: false, retry: "next-round" },
+  // Not `parallel`: it would run after a hand-over of the same plan, and end the pause of that hand-over.
+  unpause: { run: unpause, phase: "first", changesRoles: false, retry: "next-round" },
   copy: { run: copy, phase: "first", changesRoles: false, retry: "next-round" },
   adopt: { run: adopt, phase: "first", changesRoles: true, retry: "handover" },
   release: { run: release, phase: "first", changesRoles: true, retry: "handover" },
@@ -58,7 +60,6 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   "set-sentinel": { run: setSentinel, phase: "parallel", changesRoles: false, retry: "next-round" },
   forget: { run: forget, phase: "parallel", changesRoles: false, retry: "next-round" },
   "restart-sentinel": { run: restartSentinel, phase: "parallel", changesRoles: false, retry: "next-round" },
-  unpause: { run: unpause, phase: "parallel", changesRoles: false, retry: "next-round" },
   cut: { run: cut, phase: "parallel", changesRoles: false, retry: "next-round" },
 
   "give-slot": { run: giveSlot, phase: "background", changesRoles: false, retry: "next-round" },

@@ -1,6 +1,7 @@
 /** Rules that every plan must follow, whatever the facts are. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { ACTIONS } from "../../handlers/act/actions.ts";
 import { decide } from "../../handlers/policies/decide.ts";
 import { findMaster } from "../../handlers/policies/find-master.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
@@ -278,6 +279,16 @@ describe("no facts lead to a plan that", () => {
         const followed = up(action.member)?.master;
         expect(followed && memberAt(given, followed)?.redis?.state).not.toBe("timeout");
       }
+    });
+  });
+
+  test("changes a server after a change of master, by the facts from before that change", () => {
+    always(({ actions }) => {
+      const first = actions.filter(({ kind }) => ACTIONS[kind].phase === "first");
+      const inOrder = [...first, ...actions.filter(({ kind }) => ACTIONS[kind].phase === "parallel")].map(({ kind }) => kind);
+      const change = inOrder.findIndex((kind) => ["promote", "handover", "adopt", "release"].includes(kind));
+      // `cut` asks the server for its role again.
+      if (change >= 0) expect(inOrder.slice(change + 1).filter((kind) => kind !== "cut")).toEqual([]);
     });
   });
 
