@@ -60,7 +60,7 @@ export async function byVotes(
     return { done: false, why: `no sentinel accepted the new master ${master.name}`, changed: [master, ...others] };
   }
   const record = { pod: successor.pod, epoch, reason: REASON.HandedOver };
-  return { done: true, master, isFinal: true, record, following };
+  return { done: true, master, isFinal: true, isUnconfirmed: agreed < action.votes, record, following };
 }
 
 /**

@@ -58,6 +58,8 @@ export interface Promoted {
   readonly master: Server;
   /** Sentinels or clients may use the new master already, so there is no way back. */
   readonly isFinal: boolean;
+  /** true: fewer than a majority of the sentinels have confirmed the new master */
+  readonly isUnconfirmed?: boolean;
   /** what the Service is to record; undefined: the Service has moved already */
   readonly record?: Pick<RouteAction, "pod" | "epoch" | "reason">;
   /** resolves when REPLICAOF was tried on the other replicas */
@@ -121,6 +123,9 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   if (!promoted.isFinal && demotion.end !== "replica")
     return await goBack(context, plan, since, { why: `${old.name} could not be demoted`, changed: [master], toldToFollow: true });
   const demoted = isDemoted(demotion);
+  // The policies follow the sentinels, which may still name the old master. They would then demote the new master, so
+  // the Service must not send writes there.
+  if (!demoted && promoted.isUnconfirmed === true) return { done: false, result: refused(undecided(old, master)) };
   if (demoted) watch.mark("demoted");
   // The patch of the Service may take half a minute, so repeat the demotion meanwhile.
   const late = demoted ? undefined : demote(context, old.link, master.address, TRANSFER.demoteMs.late);
@@ -155,6 +160,9 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
  */
 const firstPause = ({ facts }: ActContext): readonly string[] =>
   pauseFor(Math.min(TRANSFER.promoteWithinMs, facts.settings.downAfterMs));
+
+const undecided = (old: Server, master: Server): string =>
+  `${old.name} could not be demoted, and no majority of the sentinels has confirmed ${master.name}. Writes stay paused, and the Service will follow the sentinels`;
 
 const succeeds = async (call: Promise<unknown>): Promise<boolean> =>
   await call.then(

@@ -198,6 +198,14 @@ test("hand-over: if the sentinels accepted the new master but do not answer, the
   expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, PAUSE, `a: ${DEMOTED}`, "Service patched", "a: CLIENT UNPAUSE"]);
 });
 
+test("hand-over: without a demotion and without an answer of the sentinels, the Service stays and writes stay paused", async () => {
+  const made = setup();
+  made.sentinel.failure = "silent";
+  made.old.failure = failing(Number.POSITIVE_INFINITY);
+  expect(await made.run()).toMatchObject({ outcome: "refused", why: expect.stringContaining("a could not be demoted") });
+  expect(new Set(callsToOld(made.calls))).toEqual(new Set([FIRST_PAUSE, PAUSE]));
+});
+
 test("hand-over: if no sentinel accepts the new master, the old master continues", async () => {
   const made = setup();
   made.sentinel.failure = "deaf";
