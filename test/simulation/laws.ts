@@ -68,6 +68,8 @@ export class Laws {
   readonly #lastPaused = new Map<string, string>();
   readonly #pauses = new Map<string, number>();
   readonly #pausedSince = new Map<RedisServer, number>();
+  /** the end of the pause that each server had at its last promotion */
+  readonly #pauseAtPromotion = new Map<RedisServer, number>();
 
   constructor(group: SimGroup, plan: Plan) {
     this.#group = group;
@@ -118,6 +120,7 @@ export class Laws {
   promoted(server: RedisServer, by: string, deafMs: number): void {
     if (this.#onlyBusy) this.#broken("KEPT", `${server.name} was promoted although the master was only busy`);
     this.#promotions += 1;
+    this.#pauseAtPromotion.set(server, server.pausedUntil);
     if (this.#onlyCut && this.#promotions > 1)
       this.#broken("KEPT", `${server.name} was promoted although the new master had no fault`);
     this.#fenced();
@@ -169,9 +172,10 @@ export class Laws {
   #lifted(handler: string, ip: string): void {
     const { running, master } = this.#group;
     const server = running.find(({ site }) => site.ip === ip);
-    const other = running.find((one) => one === master?.redis && one !== server && one.isMaster);
-    if (server?.paused !== true || !server.isMaster || other === undefined) return;
-    this.#broken("PAUSE", `${handler} lifts the pause of ${server.name}, which is still a master beside ${other.name}`);
+    if (server?.paused !== true || !server.isMaster || master?.redis === server || master?.redis?.isMaster !== true) return;
+    // The server was demoted, and was promoted again during the same pause.
+    if (this.#pauseAtPromotion.get(server) === server.pausedUntil) return;
+    this.#broken("PAUSE", `${handler} lifts the pause of ${server.name}, which is still a master beside ${master.name}`);
   }
 
   /** After a failed hand-over the old master must take writes again, as the notice says. */
