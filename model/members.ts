@@ -126,9 +126,13 @@ export function majority(facts: GroupFacts): number {
   return Math.floor(voters(facts) / 2) + 1;
 }
 
-/** More than half of the sentinels whose pods exist. Unlike `majority`, this does not count dead peers. */
+/**
+ * More than half of the sentinels whose pods exist. Unlike `majority`, this does not count dead peers. It does not count
+ * a sentinel that has ended in a terminating pod either, because the kubelet does not restart that container.
+ */
 export function livingMajority(facts: GroupFacts): number {
-  return Math.floor(sentinelMembers(facts).length / 2) + 1;
+  const living = sentinelMembers(facts).filter(({ pod, sentinel }) => !(pod.terminating && sentinel?.state === "refused"));
+  return Math.floor(living.length / 2) + 1;
 }
 
 /**

@@ -122,3 +122,12 @@ a master is paused as soon as Sentinel has promoted one of its replicas:
       hint: b
       plan: [pause a]
       says: [MasterPaused]
+
+a sentinel that has ended in a terminating pod does not prevent the demotion of a second master:
+  about: the second master missed all later writes, and replaced the first when its pod ended (found by simulation, seed 3903726)
+  rounds:
+    - redis: { a: master 1200, b: master 1000 replid=history-2 replid2=history-1 }
+      pods: { a: terminating }
+      sentinels: { a: refused, b: idle }
+      service: { selects: a, record: a epoch 7 }
+      plan: [fence b below a]

@@ -62,6 +62,11 @@ const up = (member: MemberFact | undefined): RedisUp | undefined => {
 };
 const silent = (member: MemberFact): boolean =>
   member.redis === undefined ? member.pod.ip !== undefined : !["up", "refused"].includes(member.redis.state);
+/** The members whose sentinel runs, or may run later. The kubelet restarts no container of a terminating pod. */
+const livingSentinels = ({ members }: GroupFacts): MemberFact[] =>
+  members.filter(
+    ({ pod, sentinel }) => pod.hasSentinel && !pod.ended && !pod.orphan && !(pod.terminating && sentinel?.state === "refused"),
+  );
 
 describe("no facts lead to a plan that", () => {
   test("promotes more than one server, or replaces a confirmed master without a hand-over or a release", () => {
@@ -253,7 +258,7 @@ describe("no facts lead to a plan that", () => {
   test("fences the confirmed master, or demotes a master by the answers of a minority of the sentinels", () => {
     always((plan, given) => {
       const found = findMaster(given);
-      const sentinels = given.members.filter(({ pod }) => pod.hasSentinel && !pod.ended && !pod.orphan);
+      const sentinels = livingSentinels(given);
       // A sentinel in TILT without a master counts like the others without one.
       const answering = given.members.filter(
         ({ sentinel }) => sentinel?.state === "up" && (!sentinel.tilt || sentinel.master === undefined),
@@ -269,7 +274,7 @@ describe("no facts lead to a plan that", () => {
 
   test("takes a replica from a silent server, unless a majority of the sentinels reaches the confirmed master", () => {
     always((plan, given) => {
-      const sentinels = given.members.filter(({ pod }) => pod.hasSentinel && !pod.ended && !pod.orphan);
+      const sentinels = livingSentinels(given);
       const reaching = given.members.filter(
         ({ sentinel }) => sentinel?.state === "up" && sentinel.master?.flags.includes("s_down") !== true,
       );
