@@ -20,6 +20,10 @@ const LEFT_OUT = ["namespace.yaml"];
 
 type Change = readonly [place: string, template: string];
 
+/** Quoted, because a line break in a value could otherwise add fields to the pod. */
+const imageOf = (key: string): string =>
+  `{{ print .Values.${key}.repository ":" (.Values.${key}.tag | default .Chart.AppVersion) | quote }}`;
+
 /** @param flag switches off the part of redis-ha that runs in the other Deployment: --no-webhook or --no-handlers */
 function changesOfDeployment(flag: string): Change[] {
   return [
@@ -27,7 +31,7 @@ function changesOfDeployment(flag: string): Change[] {
     [
       `          image: redis-ha\n          imagePullPolicy: IfNotPresent\n          args: [serve, ${flag}]\n`,
       [
-        "          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}",
+        `          image: ${imageOf("image")}`,
         "          imagePullPolicy: {{ .Values.image.pullPolicy }}",
         "          args:",
         "            - serve",
@@ -56,7 +60,7 @@ function changesOfDeployment(flag: string): Change[] {
         "      {{- with .Values.image.pullSecrets }}",
         "      imagePullSecrets:",
         "        {{- range . }}",
-        "        - name: {{ . }}",
+        "        - name: {{ . | quote }}",
         "        {{- end }}",
         "      {{- end }}",
         "      {{- with .Values.nodeSelector }}",
@@ -124,7 +128,7 @@ const CHANGES: Readonly<Record<string, readonly Change[]>> = {
     [
       "              value: redis-ha-boot\n",
       [
-        "              value: {{ .Values.bootImage.repository }}:{{ .Values.bootImage.tag | default .Chart.AppVersion }}",
+        `              value: ${imageOf("bootImage")}`,
         "            {{- with .Values.bootImage.pullPolicy }}",
         "            - name: REDIS_HA_BOOT_IMAGE_PULL_POLICY",
         "              value: {{ . }}",

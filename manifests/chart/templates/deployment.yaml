@@ -36,7 +36,7 @@ spec:
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:
         {{- range . }}
-        - name: {{ . }}
+        - name: {{ . | quote }}
         {{- end }}
       {{- end }}
       {{- with .Values.nodeSelector }}
@@ -53,7 +53,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+          image: {{ print .Values.image.repository ":" (.Values.image.tag | default .Chart.AppVersion) | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - serve
@@ -64,7 +64,7 @@ spec:
           env:
             # This variable is first because kustomize moves it there. So all ways of installing create the same pods.
             - name: REDIS_HA_BOOT_IMAGE
-              value: {{ .Values.bootImage.repository }}:{{ .Values.bootImage.tag | default .Chart.AppVersion }}
+              value: {{ print .Values.bootImage.repository ":" (.Values.bootImage.tag | default .Chart.AppVersion) | quote }}
             {{- with .Values.bootImage.pullPolicy }}
             - name: REDIS_HA_BOOT_IMAGE_PULL_POLICY
               value: {{ . }}

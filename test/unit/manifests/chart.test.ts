@@ -34,3 +34,9 @@ test("every value is in the schema, and every value that a template uses exists"
   const used = chartTemplates().flatMap(({ text }) => [...text.matchAll(/\.Values\.([\w.]+)/g)].map(([, path]) => path ?? ""));
   expect(used.filter((path) => at(values, ...path.split(".")) === undefined)).toEqual([]);
 });
+
+test("the images are quoted, so that a value cannot add fields to a pod", () => {
+  const lines = chartTemplates().flatMap(({ text }) => text.split("\n").filter((line) => /mage\.(repository|tag)/.test(line)));
+  expect(lines).toHaveLength(3);
+  for (const line of lines) expect(line).toMatch(/: \{\{ [^{}]+ \| quote \}\}$/);
+});
