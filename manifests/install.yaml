@@ -957,6 +957,7 @@ spec:
           - secrets
         operations:
           - CREATE
+          - UPDATE
       - apiGroups:
           - admissionregistration.k8s.io
         apiVersions:
@@ -968,12 +969,40 @@ spec:
   matchConditions:
     - name: is-an-account-of-redis-ha
       expression: request.userInfo.username in ['system:serviceaccount:redis-ha-system:redis-ha', 'system:serviceaccount:redis-ha-system:redis-ha-webhook']
+  variables:
+    - name: labels
+      expression: object.metadata.?labels.orValue({})
+    - name: annotations
+      expression: object.metadata.?annotations.orValue({})
+    - name: oldLabels
+      expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
+    - name: oldAnnotations
+      expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
+    - name: changedLabels
+      expression: variables.labels.filter(key, !(key in variables.oldLabels) || variables.labels[key] != variables.oldLabels[key]) + variables.oldLabels.filter(key, !(key in variables.labels))
+    - name: changedAnnotations
+      expression: variables.annotations.filter(key, !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) + variables.oldAnnotations.filter(key, !(key in variables.annotations))
+    - name: allowedKeys
+      expression: "namespaceObject == null || !has(namespaceObject.metadata.annotations) || !('redis-ha.io/allowed-keys' in namespaceObject.metadata.annotations) ? [] : namespaceObject.metadata.annotations['redis-ha.io/allowed-keys'].split(',').map(key, key.trim())"
+    - name: isSecretOfWebhook
+      expression: request.resource.resource == 'secrets' && request.userInfo.username.endsWith(':redis-ha-webhook')
+    - name: foreignKeys
+      expression: (variables.changedLabels.filter(key, key != 'app.kubernetes.io/managed-by' || variables.labels[?key].orValue('') != 'redis-ha') + variables.changedAnnotations).filter(key, !(key in variables.allowedKeys))
   validations:
     - expression: request.resource.resource != 'secrets' || object.?type.orValue('Opaque') in ['Opaque', 'kubernetes.io/tls']
       reason: Forbidden
       message: The ServiceAccounts of redis-ha can create only Secrets of the types Opaque and kubernetes.io/tls.
+    - expression: "!variables.isSecretOfWebhook || object.metadata.name == 'redis-ha-webhook-tls'"
+      reason: Forbidden
+      message: The webhook of redis-ha can write only the Secret of its certificates.
+    - expression: "!variables.isSecretOfWebhook || variables.foreignKeys.size() == 0"
+      reason: Forbidden
+      messageExpression: "'The webhook of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') + '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'"
+    - expression: "!variables.isSecretOfWebhook || object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) && object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))"
+      reason: Forbidden
+      message: The webhook of redis-ha cannot change owners or finalizers.
     - expression: |-
-        request.resource.resource != 'mutatingwebhookconfigurations' || (object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences && object.metadata.?finalizers == oldObject.metadata.?finalizers && object.webhooks.size() == oldObject.webhooks.size() && object.webhooks.all(now, oldObject.webhooks.exists(before,
+        request.resource.resource != 'mutatingwebhookconfigurations' || (object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences && object.metadata.?finalizers == oldObject.metadata.?finalizers && variables.changedLabels.size() == 0 && variables.changedAnnotations.size() == 0 && object.webhooks.size() == oldObject.webhooks.size() && object.webhooks.all(now, oldObject.webhooks.exists(before,
           now.name == before.name &&
           now.?failurePolicy == before.?failurePolicy &&
           now.?matchPolicy == before.?matchPolicy &&
@@ -1099,6 +1128,27 @@ spec:
   matchConditions:
     - name: is-the-account-of-the-handlers
       expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha'
+  variables:
+    - name: labels
+      expression: object.metadata.?labels.orValue({})
+    - name: annotations
+      expression: object.metadata.?annotations.orValue({})
+    - name: oldLabels
+      expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
+    - name: oldAnnotations
+      expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
+    - name: changedLabels
+      expression: variables.labels.filter(key, !(key in variables.oldLabels) || variables.labels[key] != variables.oldLabels[key]) + variables.oldLabels.filter(key, !(key in variables.labels))
+    - name: changedAnnotations
+      expression: variables.annotations.filter(key, !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) + variables.oldAnnotations.filter(key, !(key in variables.annotations))
+    - name: allowedKeys
+      expression: "namespaceObject == null || !has(namespaceObject.metadata.annotations) || !('redis-ha.io/allowed-keys' in namespaceObject.metadata.annotations) ? [] : namespaceObject.metadata.annotations['redis-ha.io/allowed-keys'].split(',').map(key, key.trim())"
+    - name: ownLabels
+      expression: "request.resource.resource == 'pods' ? ['redis-ha.io/role'] : oldObject == null && variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ? ['redis-ha.io/cluster', 'app.kubernetes.io/managed-by'] : request.resource.resource == 'services' ? ['redis-ha.io/cluster'] : []"
+    - name: ownAnnotations
+      expression: "request.resource.resource == 'pods' ? ['redis-ha.io/sentinel-slot', 'controller.kubernetes.io/pod-deletion-cost'] : request.resource.resource == 'services' ? ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted', 'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready', 'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []"
+    - name: foreignKeys
+      expression: (variables.changedLabels.filter(key, !(key in variables.ownLabels)) + variables.changedAnnotations.filter(key, !(key in variables.ownAnnotations) && !(key == 'cloud.google.com/neg' && variables.annotations[?key].orValue('') == '{"ingress":true}'))) .filter(key, !(key in variables.allowedKeys))
   validations:
     - expression: "request.resource.resource != 'services' || !(request.namespace == 'default' && request.name == 'kubernetes') && object.spec.?externalIPs.orValue([]) == (oldObject == null ? [] : oldObject.spec.?externalIPs.orValue([]))"
       reason: Forbidden
@@ -1124,6 +1174,15 @@ spec:
     - expression: request.resource.resource != 'rolebindings' || object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'redis-ha-secrets' && object.subjects.all(one, one.kind == 'ServiceAccount' && request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
       reason: Forbidden
       message: The handlers of redis-ha can bind only the role redis-ha-secrets, and only to their own account.
+    - expression: request.resource.resource != 'services' || oldObject != null || object.spec.type == 'ClusterIP' && 'redis-ha.io/cluster' in object.spec.?selector.orValue({})
+      reason: Forbidden
+      message: A new Service of redis-ha must have the type ClusterIP and select pods of a group.
+    - expression: variables.foreignKeys.size() == 0
+      reason: Forbidden
+      messageExpression: "'The handlers of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') + '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'"
+    - expression: "object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) && (oldObject != null ? object.metadata.?ownerReferences.orValue([]) == oldObject.metadata.?ownerReferences.orValue([]) : object.metadata.?ownerReferences.orValue([]).all(owner, owner.apiVersion == 'v1' && owner.kind == 'Service' && request.resource.resource in ['networkpolicies', 'poddisruptionbudgets']))"
+      reason: Forbidden
+      message: The handlers of redis-ha cannot change owners or finalizers.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -6,8 +6,10 @@ import { expect } from "vitest";
 import { givenBack } from "../../handlers/act/give-back.ts";
 import { networkPolicySpec } from "../../handlers/owned/network-policy.ts";
 import { secretsBinding } from "../../handlers/owned/secret-rights.ts";
+import { serviceSpecs } from "../../handlers/owned/service-specs.ts";
 import { PATH } from "../../kube/paths.ts";
 import { createTransport } from "../../kube/transport.ts";
+import { LABEL, MANAGED_BY, MARK, REQUEST } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
 import { accessOf, type K8s, SYSTEM } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
@@ -55,22 +57,15 @@ async function as(account: string, k8s: K8s, args: readonly string[], input?: st
 }
 
 /**
- * The answer when the handlers' account labels a pod. Not with kubectl, which would first read the pod's status: the
- * account has no right to do that.
+ * The answer to a dry run of a merge patch by the handlers' account. Not with kubectl, which would first read the
+ * object: the account has no right to do that for most kinds.
  */
-async function labelledByHandlers(k8s: K8s, namespace: string, pod: string): Promise<string> {
+async function patchedByHandlers(k8s: K8s, path: string, patch: object): Promise<string> {
   const transport = createTransport(async () => accessOf(k8s.where), "test");
   try {
     const headers = { "impersonate-user": ACCOUNT, "content-type": "application/merge-patch+json" };
-    const path = `${PATH.pods(namespace, pod)}/status?dryRun=All`;
-    const answer = await transport.send({
-      method: "PATCH",
-      path,
-      headers,
-      body: '{"metadata":{"labels":{"a":"b"}}}',
-      timeoutMs: 5000,
-    });
-    return answer.body;
+    const body = JSON.stringify(patch);
+    return (await transport.send({ method: "PATCH", path: `${path}?dryRun=All`, headers, body, timeoutMs: 5000 })).body;
   } finally {
     transport.close();
   }
@@ -99,7 +94,9 @@ test("the ServiceAccounts of redis-ha can change only what redis-ha changes", as
   const create = ["-n", namespace, "create", "-f", "-"];
   await waitUntil("the policy to be in force", 30_000, async () => {
     const refused = "only Secrets of the types Opaque and kubernetes.io/tls";
-    expect(await as(ACCOUNT, k8s, create, TOKEN)).toContain(refused);
+    // Two policies refuse this token, and the API server reports either one.
+    expect(await as(ACCOUNT, k8s, create, TOKEN)).toContain("ValidatingAdmissionPolicy");
+    expect(await as(ACCOUNT, k8s, create, `${PASSWORD}type: helm.sh/release.v1`)).toContain(refused);
     expect(await as(WEBHOOK, k8s, ["-n", SYSTEM, "create", "-f", "-"], TOKEN)).toContain(refused);
   });
   expect(await as(ACCOUNT, k8s, create, PASSWORD)).toContain("secret/cache-redis-ha created");
@@ -115,7 +112,9 @@ test("the ServiceAccounts of redis-ha can change only what redis-ha changes", as
   );
   const plain = OTHER_POD.replace("priorityClassName: redis-ha, ", "");
   await k8s.kubectl(create, { input: plain });
-  expect(await labelledByHandlers(k8s, namespace, "other")).toContain("can change only pods of groups");
+  expect(await patchedByHandlers(k8s, PATH.pods(namespace, "other", "status"), { metadata: { labels: { a: "b" } } })).toContain(
+    "can change only pods of groups",
+  );
   expect(await as(WEBHOOK, k8s, create, PASSWORD)).toContain("forbidden");
 
   const everything = [{ apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], operations: ["*"], scope: "*" }];
@@ -182,4 +181,118 @@ test("the handlers cannot redirect or isolate other applications", async ({ k8s,
   const { settings } = parseSettings(consent.metadata.annotations);
   for (const networkPolicy of ["none", "namespace"] as const)
     expect(await create(networkPolicySpec({ ...settings, networkPolicy }, SYSTEM, false))).toContain("created (server dry run)");
+});
+
+const OWN = { [LABEL.managedBy]: MANAGED_BY };
+const OWNER = { apiVersion: "v1", kind: "Namespace", name: "gone", uid: "gone" };
+/** Metadata by which other programs select an object, or by which Kubernetes deletes or keeps it. */
+const FOREIGN = [
+  { labels: { ...OWN, owner: "helm" } },
+  { annotations: { "external-dns.alpha.kubernetes.io/hostname": "shop.example.org" } },
+  { finalizers: ["example.org/keep"] },
+  { ownerReferences: [OWNER] },
+];
+const NOT_ITS_METADATA = /cannot (write these labels or annotations|change owners or finalizers)/;
+
+test("the webhook can write only its own Secret, and no metadata of other programs", async ({ k8s }) => {
+  const name = "redis-ha-webhook-tls";
+  const create = (metadata: object): Promise<string> =>
+    as(WEBHOOK, k8s, ["-n", SYSTEM, "create", "-f", "-"], JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata }));
+  const patch = (target: readonly string[], body: object): Promise<string> =>
+    as(WEBHOOK, k8s, ["-n", SYSTEM, "patch", ...target, "--type=merge", "-p", JSON.stringify(body)]);
+  for (const metadata of [{ name: "sh.helm.release.v1.redis-ha.v9" }, { generateName: name }])
+    expect(await create(metadata)).toContain("can write only the Secret of its certificates");
+  // The API server checks the policies before it finds the existing Secret.
+  expect(await create({ name, labels: OWN })).toContain("already exists");
+  for (const metadata of [...FOREIGN, { labels: { [LABEL.managedBy]: "Helm" } }]) {
+    expect(await create({ name, ...metadata })).toMatch(NOT_ITS_METADATA);
+    expect(await patch(["secret", name], { metadata })).toMatch(NOT_ITS_METADATA);
+    expect(await patch(WEBHOOKS, { metadata })).toContain("can change only the caBundle");
+  }
+
+  const annotate = (word: string) => k8s.kubectl(["-n", SYSTEM, "annotate", "secret", name, word, "--overwrite"]);
+  await annotate("example.org/backup=yes");
+  try {
+    expect(await patch(["secret", name], { stringData: { more: "a" } }), "keys of others stay").toContain(`${name} patched`);
+    expect(await patch(["secret", name], { metadata: { annotations: null } })).toMatch(NOT_ITS_METADATA);
+  } finally {
+    await annotate("example.org/backup-");
+  }
+});
+
+test("the handlers can write only their own labels and annotations, on each kind", async ({ k8s, space: { namespace } }) => {
+  const name = "probe-redis-ha";
+  const selector = { matchLabels: { [LABEL.cluster]: "probe" } };
+  const service = { apiVersion: "v1", kind: "Service", spec: serviceSpecs("probe", 6379).master.spec };
+  const policy = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", spec: { podSelector: selector } };
+  const budget = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", spec: { selector } };
+  const create = (object: object, more: object = {}): Promise<string> =>
+    as(
+      ACCOUNT,
+      k8s,
+      ["-n", namespace, "create", "-f", "-"],
+      JSON.stringify({ ...object, metadata: { name, labels: OWN, ...more } }),
+    );
+  await k8s.kubectl(["-n", namespace, "create", "-f", "-"], { input: OTHER_POD.replace("priorityClassName: redis-ha, ", "") });
+  await k8s.kubectl(["-n", namespace, "label", "pod", "other", `${LABEL.instance}=i`, "team=a"]);
+
+  for (const object of [{ apiVersion: "v1", kind: "Secret" }, service, policy, budget, secretsBinding(SYSTEM)]) {
+    await waitUntil(`a ${object.kind} to be allowed`, 30_000, async () =>
+      expect(await create(object)).toContain("created (server"),
+    );
+    for (const more of FOREIGN) expect(await create(object, more), object.kind).toMatch(NOT_ITS_METADATA);
+  }
+  expect(await create(service, { labels: { [LABEL.managedBy]: "Helm" } })).toMatch(NOT_ITS_METADATA);
+  const ownerReferences = [{ ...OWNER, kind: "Service" }];
+  for (const object of [policy, budget]) expect(await create(object, { ownerReferences })).toContain("created (server");
+  const ofGke = (value: string) => create(service, { annotations: { "cloud.google.com/neg": value } });
+  expect(await ofGke('{"ingress":true}')).toContain("created (server");
+  expect(await ofGke('{"exposed_ports":{"6379":{}}}')).toMatch(NOT_ITS_METADATA);
+
+  const metadata = { name, labels: { ...OWN, team: "a" } };
+  for (const object of [service, policy, budget])
+    await k8s.kubectl(["-n", namespace, "create", "-f", "-"], { input: JSON.stringify({ ...object, metadata }) });
+  const patch = (path: string, changed: object): Promise<string> => patchedByHandlers(k8s, path, { metadata: changed });
+  const [ofPod, ofService] = [PATH.pods(namespace, "other", "status"), PATH.services(namespace, name)];
+  // The API server ignores the owners in a change of pods/status.
+  const changes = [...FOREIGN, { labels: { team: "b" } }, { labels: { team: null } }];
+  for (const path of [ofPod, ofService, PATH.networkPolicies(namespace, name), PATH.podDisruptionBudgets(namespace, name)])
+    for (const changed of changes.filter((one) => path !== ofPod || !("ownerReferences" in one)))
+      expect(await patch(path, changed), path).toMatch(NOT_ITS_METADATA);
+  expect(await patch(ofPod, { labels: { [LABEL.cluster]: "probe" } })).toMatch(NOT_ITS_METADATA);
+
+  const ones = (...keys: string[]) => Object.fromEntries(keys.map((key) => [key, "1"]));
+  const onPod = ones(MARK.sentinelSlot, "controller.kubernetes.io/pod-deletion-cost");
+  expect(await patch(ofPod, { labels: ones(LABEL.role), annotations: onPod })).toContain('"kind":"Pod"');
+  const onService = ones(...Object.values(MARK), ...Object.values(REQUEST));
+  expect(await patch(ofService, { labels: ones(LABEL.cluster), annotations: onService })).toContain(
+    '"kind":"Service","apiVersion"',
+  );
+
+  await k8s.kubectl(["annotate", "namespace", namespace, "redis-ha.io/allowed-keys=cost-center, example.org/team"]);
+  const allowed = { labels: { ...OWN, "cost-center": "a" }, annotations: { "example.org/team": "a" } };
+  await waitUntil("the keys of the namespace to be allowed", 30_000, async () =>
+    expect(await create({ apiVersion: "v1", kind: "Secret" }, allowed)).toContain("created (server"),
+  );
+});
+
+test("a new Service of the handlers leads only to pods of groups, inside the cluster", async ({ k8s, space: { namespace } }) => {
+  const create = (spec: object): Promise<string> =>
+    as(
+      ACCOUNT,
+      k8s,
+      ["-n", namespace, "create", "-f", "-"],
+      JSON.stringify({ apiVersion: "v1", kind: "Service", metadata: { name: "new" }, spec }),
+    );
+  const specs = serviceSpecs("probe", 6379);
+  for (const { spec } of Object.values(specs)) expect(await create(spec)).toContain("created (server dry run)");
+  for (const changed of [
+    { selector: { app: "database" } },
+    { selector: undefined },
+    { type: "LoadBalancer" },
+    { type: "ExternalName", externalName: "example.org" },
+  ])
+    expect(await create({ ...specs.master.spec, ...changed })).toContain(
+      "must have the type ClusterIP and select pods of a group",
+    );
 });

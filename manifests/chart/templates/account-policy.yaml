@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
 # Limits what the ServiceAccounts of redis-ha can do with two of their rights, in case another person gets a token
-# (docs/security.md). RBAC cannot limit the type of a Secret, or the fields of a webhook configuration.
+# (docs/security.md). RBAC cannot limit the type or name of a new Secret, or the fields of a webhook configuration.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -14,7 +14,7 @@ spec:
       - apiGroups: [""]
         apiVersions: [v1]
         resources: [secrets]
-        operations: [CREATE]
+        operations: [CREATE, UPDATE]
       - apiGroups: [admissionregistration.k8s.io]
         apiVersions: [v1]
         resources: [mutatingwebhookconfigurations]
@@ -24,16 +24,62 @@ spec:
       expression: >-
         request.userInfo.username in
         ['system:serviceaccount:{{ .Release.Namespace }}:redis-ha', 'system:serviceaccount:{{ .Release.Namespace }}:redis-ha-webhook']
+  variables:
+    - name: labels
+      expression: object.metadata.?labels.orValue({})
+    - name: annotations
+      expression: object.metadata.?annotations.orValue({})
+    - name: oldLabels
+      expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
+    - name: oldAnnotations
+      expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
+    - name: changedLabels
+      expression: >-
+        variables.labels.filter(key, !(key in variables.oldLabels) || variables.labels[key] != variables.oldLabels[key]) +
+        variables.oldLabels.filter(key, !(key in variables.labels))
+    - name: changedAnnotations
+      expression: >-
+        variables.annotations.filter(key,
+        !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) +
+        variables.oldAnnotations.filter(key, !(key in variables.annotations))
+    # A policy sees an object after all mutating webhooks. An administrator lists the keys that those webhooks add.
+    - name: allowedKeys
+      expression: >-
+        namespaceObject == null || !has(namespaceObject.metadata.annotations) ||
+        !('redis-ha.io/allowed-keys' in namespaceObject.metadata.annotations) ? [] :
+        namespaceObject.metadata.annotations['redis-ha.io/allowed-keys'].split(',').map(key, key.trim())
+    - name: isSecretOfWebhook
+      expression: request.resource.resource == 'secrets' && request.userInfo.username.endsWith(':redis-ha-webhook')
+    - name: foreignKeys
+      expression: >-
+        (variables.changedLabels.filter(key, key != 'app.kubernetes.io/managed-by' || variables.labels[?key].orValue('') != 'redis-ha') +
+        variables.changedAnnotations).filter(key, !(key in variables.allowedKeys))
   validations:
     # Kubernetes writes the token of any ServiceAccount into a Secret of the type service-account-token.
     - expression: "request.resource.resource != 'secrets' || object.?type.orValue('Opaque') in ['Opaque', 'kubernetes.io/tls']"
       reason: Forbidden
       message: The ServiceAccounts of redis-ha can create only Secrets of the types Opaque and kubernetes.io/tls.
+    # Other programs trust Secrets by name or label. For example, Helm applies a release record with the rights of its user.
+    - expression: "!variables.isSecretOfWebhook || object.metadata.name == 'redis-ha-webhook-tls'"
+      reason: Forbidden
+      message: The webhook of redis-ha can write only the Secret of its certificates.
+    - expression: "!variables.isSecretOfWebhook || variables.foreignKeys.size() == 0"
+      reason: Forbidden
+      messageExpression: >-
+        'The webhook of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') +
+        '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'
+    - expression: >-
+        !variables.isSecretOfWebhook ||
+        object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) &&
+        object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
+      reason: Forbidden
+      message: The webhook of redis-ha cannot change owners or finalizers.
     # Otherwise all new pods and Secrets of the cluster could be sent to another server.
     - expression: >-
         request.resource.resource != 'mutatingwebhookconfigurations' ||
         (object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences &&
         object.metadata.?finalizers == oldObject.metadata.?finalizers &&
+        variables.changedLabels.size() == 0 && variables.changedAnnotations.size() == 0 &&
         object.webhooks.size() == oldObject.webhooks.size() && object.webhooks.all(now, oldObject.webhooks.exists(before,
           now.name == before.name &&
           now.?failurePolicy == before.?failurePolicy &&

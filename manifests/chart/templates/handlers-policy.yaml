@@ -65,6 +65,51 @@ spec:
   matchConditions:
     - name: is-the-account-of-the-handlers
       expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:redis-ha'
+  variables:
+    - name: labels
+      expression: object.metadata.?labels.orValue({})
+    - name: annotations
+      expression: object.metadata.?annotations.orValue({})
+    - name: oldLabels
+      expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
+    - name: oldAnnotations
+      expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
+    - name: changedLabels
+      expression: >-
+        variables.labels.filter(key, !(key in variables.oldLabels) || variables.labels[key] != variables.oldLabels[key]) +
+        variables.oldLabels.filter(key, !(key in variables.labels))
+    - name: changedAnnotations
+      expression: >-
+        variables.annotations.filter(key,
+        !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) +
+        variables.oldAnnotations.filter(key, !(key in variables.annotations))
+    # A policy sees an object after all mutating webhooks. An administrator lists the keys that those webhooks add.
+    - name: allowedKeys
+      expression: >-
+        namespaceObject == null || !has(namespaceObject.metadata.annotations) ||
+        !('redis-ha.io/allowed-keys' in namespaceObject.metadata.annotations) ? [] :
+        namespaceObject.metadata.annotations['redis-ha.io/allowed-keys'].split(',').map(key, key.trim())
+    - name: ownLabels
+      expression: >-
+        request.resource.resource == 'pods' ? ['redis-ha.io/role'] :
+        oldObject == null && variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ?
+        ['redis-ha.io/cluster', 'app.kubernetes.io/managed-by'] :
+        request.resource.resource == 'services' ? ['redis-ha.io/cluster'] : []
+    # For Services: MARK and REQUEST in model/names.ts. The handlers remove all of them when they give a Service back.
+    - name: ownAnnotations
+      expression: >-
+        request.resource.resource == 'pods' ? ['redis-ha.io/sentinel-slot', 'controller.kubernetes.io/pod-deletion-cost'] :
+        request.resource.resource == 'services' ?
+        ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted',
+        'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready',
+        'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []
+    # GKE adds cloud.google.com/neg to new Services. With this value it has no effect without an Ingress.
+    - name: foreignKeys
+      expression: >-
+        (variables.changedLabels.filter(key, !(key in variables.ownLabels)) +
+        variables.changedAnnotations.filter(key, !(key in variables.ownAnnotations) &&
+        !(key == 'cloud.google.com/neg' && variables.annotations[?key].orValue('') == '{"ingress":true}')))
+        .filter(key, !(key in variables.allowedKeys))
   validations:
     - expression: >-
         request.resource.resource != 'services' || !(request.namespace == 'default' && request.name == 'kubernetes') &&
@@ -111,6 +156,26 @@ spec:
         request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
       reason: Forbidden
       message: The handlers of redis-ha can bind only the role redis-ha-secrets, and only to their own account.
+    # `expose` changes the type later.
+    - expression: >-
+        request.resource.resource != 'services' || oldObject != null ||
+        object.spec.type == 'ClusterIP' && 'redis-ha.io/cluster' in object.spec.?selector.orValue({})
+      reason: Forbidden
+      message: A new Service of redis-ha must have the type ClusterIP and select pods of a group.
+    # Other programs select objects by label or annotation, and act with their own rights: Helm, Argo CD, external-dns.
+    - expression: variables.foreignKeys.size() == 0
+      reason: Forbidden
+      messageExpression: >-
+        'The handlers of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') +
+        '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'
+    # The master Service owns the NetworkPolicy and the budgets of its group.
+    - expression: >-
+        object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) &&
+        (oldObject != null ? object.metadata.?ownerReferences.orValue([]) == oldObject.metadata.?ownerReferences.orValue([]) :
+        object.metadata.?ownerReferences.orValue([]).all(owner, owner.apiVersion == 'v1' && owner.kind == 'Service' &&
+        request.resource.resource in ['networkpolicies', 'poddisruptionbudgets']))
+      reason: Forbidden
+      message: The handlers of redis-ha cannot change owners or finalizers.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
