@@ -3,7 +3,7 @@
  * groups in the other namespaces. `npm run manifests` makes the kustomize components and the chart from this file.
  */
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
-import { HANDLERS_ACCOUNT, OWN_LABELS, POD_SECURITY, SYSTEM_NAMESPACE } from "../../model/names.ts";
+import { HANDLERS_ACCOUNT, LABEL, OWN_LABELS, POD_SECURITY, SYSTEM_NAMESPACE } from "../../model/names.ts";
 
 type Webhook = NonNullable<MutatingWebhookConfiguration["webhooks"]>[number];
 
@@ -60,9 +60,29 @@ export function withRule(configuration: MutatingWebhookConfiguration, rule: Name
 const plus = <T>(list: readonly T[] | undefined, more: T | undefined): T[] =>
   structuredClone([...(list ?? []), ...(more === undefined ? [] : [more])]);
 
+/** The requests that can set labels on pods and Services. */
+const LABELLING = {
+  apiGroups: [""],
+  apiVersions: ["v1"],
+  resources: ["pods", "pods/status", "services", "services/status"],
+  operations: ["CREATE", "UPDATE"],
+  scope: "Namespaced",
+};
+
 /**
- * The policy and its binding. In a namespace that does not meet the rule, they refuse exactly the pods and workloads
- * that the webhook would otherwise get.
+ * A CEL expression for requests that set a label by which the handlers watch pods and Services. The handlers are
+ * exempt: they keep the Services of a group that ran before the rule.
+ */
+const SETS_WATCHED_LABEL = [
+  "request.resource.resource in ['pods', 'services']",
+  `request.userInfo.username != 'system:serviceaccount:${SYSTEM_NAMESPACE}:${HANDLERS_ACCOUNT}'`,
+  `['${LABEL.instance}', '${LABEL.cluster}'].exists(key, object.metadata.?labels[?key].hasValue() && ` +
+    "(oldObject == null || object.metadata.?labels[?key] != oldObject.metadata.?labels[?key]))",
+].join(" && ");
+
+/**
+ * The policy and its binding. In a namespace that does not meet the rule, they refuse the pods and workloads that the
+ * webhook would otherwise get, and the labels by which a user could make a group without the webhook.
  * @param configuration the webhooks without any rule
  */
 export function refusalOf(configuration: MutatingWebhookConfiguration, rule: NamespaceRule): KubeObject[] {
@@ -74,9 +94,9 @@ export function refusalOf(configuration: MutatingWebhookConfiguration, rule: Nam
     failurePolicy: "Fail",
     matchConstraints: {
       namespaceSelector: { matchExpressions: plus(webhooks[0]?.namespaceSelector?.matchExpressions, otherNamespaces) },
-      resourceRules: webhooks.flatMap(({ rules = [] }) => structuredClone(rules)),
+      resourceRules: structuredClone([...webhooks.flatMap(({ rules = [] }) => rules), LABELLING]),
     },
-    matchConditions: [{ name: "is-for-the-webhook", expression: webhooks.map(isSentTo).join(" || ") }],
+    matchConditions: [{ name: "is-for-redis-ha", expression: [...webhooks.map(isSentTo), SETS_WATCHED_LABEL].join(" || ") }],
     validations: [
       {
         expression: rule.condition?.expression ?? "false",
@@ -93,7 +113,15 @@ export function refusalOf(configuration: MutatingWebhookConfiguration, rule: Nam
 
 /** A CEL expression for the requests that the API server sends to this webhook. */
 function isSentTo({ rules = [], matchConditions = [] }: Webhook): string {
-  const resources = rules.flatMap((rule) => rule.resources ?? []).map((resource) => `'${resource}'`);
+  const listOf = (field: "resources" | "operations"): string =>
+    `[${rules
+      .flatMap((rule) => rule[field] ?? [])
+      .map((word) => `'${word}'`)
+      .join(", ")}]`;
   const conditions = matchConditions.map(({ expression }) => `(${expression.replaceAll(/\s+/g, " ")})`);
-  return [`request.resource.resource in [${resources.join(", ")}]`, ...conditions].join(" && ");
+  return [
+    `request.resource.resource in ${listOf("resources")}`,
+    `request.operation in ${listOf("operations")}`,
+    ...conditions,
+  ].join(" && ");
 }

@@ -8,7 +8,7 @@ import { parseAllDocuments } from "yaml";
 import { manifests } from "../../cli/install/manifests.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { CoreEvent, KubeObject } from "../../kube/types.ts";
-import { ANNOTATION, POD_SECURITY } from "../../model/names.ts";
+import { ANNOTATION, LABEL, POD_SECURITY } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { comparable } from "../../scripts/comparable.ts";
 import { type CommandLine, commandLine } from "./lib/cli.ts";
@@ -104,6 +104,29 @@ async function expectRulesProtected(k8s: K8s, namespace: string): Promise<void> 
     expect(await attempt(...words), words.join(" ")).toContain("is forbidden");
 }
 
+/** Creates a plain pod, and a pod that has the label of injected pods. No node runs them. */
+async function createPods(k8s: K8s, namespace: string): Promise<void> {
+  const spec = { ...podWith({}).spec, nodeSelector: { none: "none" } };
+  for (const metadata of [{ name: "plain" }, { name: "earlier", labels: { [LABEL.instance]: "a" } }])
+    await k8s.kube.create(PATH.pods(namespace), { metadata, spec });
+}
+
+/** Checks that no pod or Service can get a label by which the handlers watch, and that older objects can change. */
+async function expectLabelsRefused(k8s: K8s, namespace: string, policy: string): Promise<void> {
+  const refused = `ValidatingAdmissionPolicy '${policy}'`;
+  const label = (...words: string[]): Promise<string> =>
+    k8s.kubectl(["-n", namespace, "label", ...words, "--overwrite", "--dry-run=server"]).then(({ stdout }) => stdout, messageOf);
+  const pod = { ...podWith({}), metadata: { name: "new", labels: { [LABEL.instance]: "a" } } };
+  const metadata = { name: "new", labels: { [LABEL.cluster]: "a" } };
+  for (const object of [pod, { apiVersion: "v1", kind: "Service", metadata, spec: { clusterIP: "None" } }])
+    expect(await tryCreate(k8s, namespace, object)).toContain(refused);
+  expect(await label("pod", "plain", `${LABEL.instance}=a`)).toContain(refused);
+  expect(await label("pod", "earlier", `${LABEL.cluster}=a`)).toContain(refused);
+  expect(await label("service", "probe", `${LABEL.cluster}=another`)).toContain(refused);
+  expect(await label("pod", "earlier", "team=a")).toContain("pod/earlier labeled");
+  expect(await label("service", "probe", `${LABEL.cluster}-`)).toContain("service/probe unlabeled");
+}
+
 test("the webhook gets only objects of chosen namespaces with Pod Security; elsewhere a group is refused with a command", async ({
   k8s,
 }) => {
@@ -114,6 +137,7 @@ test("the webhook gets only objects of chosen namespaces with Pod Security; else
     inOtherNamespace(k8s, async (other) => {
       for (const namespace of [chosen, other]) await createProbes(k8s, namespace);
       await untilReached(k8s, other);
+      for (const namespace of [chosen, other]) await createPods(k8s, namespace);
       await enforce(other, "baseline");
       try {
         await install(cli, `--only-namespaces=${chosen}`, "--require-pod-security");
@@ -126,9 +150,11 @@ test("the webhook gets only objects of chosen namespaces with Pod Security; else
         expect(await tryCreate(k8s, chosen, privileged)).toContain("violates PodSecurity");
         await enforce(chosen, "privileged");
         await untilRefused(k8s, chosen, WITH_POD_SECURITY);
+        await expectLabelsRefused(k8s, chosen, WITH_POD_SECURITY);
 
         const choose = await untilRefused(k8s, other, CHOSEN);
         await expectRulesProtected(k8s, other);
+        await expectLabelsRefused(k8s, other, CHOSEN);
         await k8s.kubectl(choose);
         await untilReached(k8s, other);
       } finally {
