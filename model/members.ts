@@ -126,18 +126,18 @@ export function majority(facts: GroupFacts): number {
   return Math.floor(voters(facts) / 2) + 1;
 }
 
-/**
- * More than half of the sentinels whose pods exist. Unlike `majority`, this does not count dead peers. It does not count
- * a sentinel that has ended in a terminating pod either, because the kubelet does not restart that container.
- */
+/** Sentinels that run, or may run later. The kubelet does not restart a sentinel that has ended in a terminating pod. */
+export const livingSentinels = (facts: GroupFacts): MemberFact[] =>
+  sentinelMembers(facts).filter(({ pod, sentinel }) => !(pod.terminating && sentinel?.state === "refused"));
+
+/** More than half of the living sentinels. Unlike `majority`, this does not count dead peers. */
 export function livingMajority(facts: GroupFacts): number {
-  const living = sentinelMembers(facts).filter(({ pod, sentinel }) => !(pod.terminating && sentinel?.state === "refused"));
-  return Math.floor(living.length / 2) + 1;
+  return Math.floor(livingSentinels(facts).length / 2) + 1;
 }
 
 /**
- * Whether so many sentinels answer that no election can have been won without one of them. A demotion needs this.
- * Always true in a group without sentinels, where the master record decides.
+ * Whether so many sentinels answer that the living ones cannot have won an election without one of them. A demotion
+ * needs this. Always true in a group without sentinels, where the master record decides.
  */
 export function quorumReached(facts: GroupFacts): boolean {
   return sentinelMembers(facts).length === 0 || sentinelsUp(facts).length >= livingMajority(facts);

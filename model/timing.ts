@@ -56,6 +56,8 @@ export const FAILOVER = {
    * 0052). TCP repeats lost packets after 0.2, 0.4 and 0.8 s.
    */
   silentReplicaMs: 1000,
+  /** The longest wait for silent replicas in one failover. A slow replica becomes silent again in each round. */
+  silentReplicasInAllMs: 3000,
   /** Waits for missing data start again after this time without a majority of the sentinels (ADR 0073). */
   majorityGapMs: 3000,
   /** A replica that lost its link this long before the master was lost is stale: another one may have fresher data. */

@@ -162,7 +162,7 @@ const firstPause = ({ facts }: ActContext): readonly string[] =>
   pauseFor(Math.min(TRANSFER.promoteWithinMs, facts.settings.downAfterMs));
 
 const undecided = (old: Server, master: Server): string =>
-  `${old.name} could not be demoted, and no majority of the sentinels has confirmed ${master.name}. Writes stay paused, and the Service will follow the sentinels`;
+  `${old.name} could not be demoted, and no majority of the sentinels has confirmed ${master.name}. Writes stay paused for up to ${TRANSFER.pauseMs} ms, and the Service will follow the sentinels`;
 
 const succeeds = async (call: Promise<unknown>): Promise<boolean> =>
   await call.then(

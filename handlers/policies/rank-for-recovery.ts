@@ -105,8 +105,12 @@ export function isFromBefore(one: RedisMember, record: MasterRecord): boolean {
 }
 
 /** The offset of a server in the last master's replication history; 0 if the server has another history. */
-export const offsetInHistory = (one: RedisMember, record: MasterRecord | undefined): number =>
+const offsetInHistory = (one: RedisMember, record: MasterRecord | undefined): number =>
   ofHistory(one, record) ? one.redis.offset : 0;
+
+/** Whether the offsets prove that `a` has more of the last master's writes than `b`. */
+export const isFurther = (a: RedisMember, b: RedisMember, record: MasterRecord): boolean =>
+  comparable(b, record) && offsetInHistory(a, record) > offsetInHistory(b, record);
 
 function ofHistory({ redis }: RedisMember, record: MasterRecord | undefined): boolean {
   const replid = record?.replid;

@@ -8,6 +8,7 @@ import {
   electors,
   highestEpoch,
   livingMajority,
+  livingSentinels,
   lostForMs,
   majority,
   monitoring,
@@ -17,7 +18,6 @@ import {
   redisMembers,
   redisUp,
   sentinelElecting,
-  sentinelMembers,
   sentinelsUp,
   silentSentinels,
 } from "../../model/members.ts";
@@ -30,10 +30,10 @@ import { toChoose } from "./promote-on-request.ts";
 import {
   fileTime,
   isFromBefore,
+  isFurther,
   isLastMaster,
   missesItsFiles,
   missingFiles,
-  offsetInHistory,
   rankForRecovery,
   unlessReplaced,
   whyChosen,
@@ -55,7 +55,7 @@ const PENDING_PATIENCE_MS = 5000;
  * kubelet can report a restart late, so an earlier answer at the pod's address counts too.
  */
 const mayHaveFiles = ({ pod, redis }: MemberFact): boolean =>
-  pod.restarts > 0 || pod.containerEnded || (!pod.terminating && (redis?.state === "up" || redis?.last !== undefined));
+  !pod.terminating && (pod.restarts > 0 || pod.containerEnded || redis?.state === "up" || redis?.last !== undefined);
 
 /**
  * Acts only if the group had a master once and has none now. `failover` decides instead if a replica followed the
@@ -80,7 +80,7 @@ export const recover: Policy = (context): Step => {
   if (up.length === 0) return waitFor("no redis of the group answers");
   if (!quorumReached(facts))
     return waitFor(
-      `fewer than ${livingMajority(facts)} of ${sentinelMembers(facts).length} sentinels answer. redis-ha chooses a master when ${livingMajority(facts)} answer`,
+      `fewer than ${livingMajority(facts)} of ${livingSentinels(facts).length} sentinels answer. redis-ha chooses a master when ${livingMajority(facts)} answer`,
     );
   return choose(context, up, record);
 };
@@ -135,7 +135,8 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
         stop: true,
       };
     }
-    const filesMatter = best.redis.keys === 0 || best.redis.saves;
+    // A terminating pod with keys may end during a long wait, and its data with it.
+    const filesMatter = best.redis.keys === 0 || (best.redis.saves && !best.member.pod.terminating);
     const pending = missing.filter((one) => waitedMs < PENDING_PATIENCE_MS || (filesMatter && mayHaveFiles(one)));
     if (pending.length > 0) return waitFor(`not up yet: ${pending.map(({ pod }) => pod.name).join(", ")}`);
   }
@@ -233,8 +234,7 @@ function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record
  * promoted, the others copy its data, and `handover` moves the role to one of them.
  */
 function lastCopies(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): RedisMember[] {
-  const hasMore = (orphan: RedisMember): boolean =>
-    up.every((one) => one.redis.keys === 0 || offsetInHistory(orphan, record) > offsetInHistory(one, record));
+  const hasMore = (orphan: RedisMember): boolean => up.every((one) => one.redis.keys === 0 || isFurther(orphan, one, record));
   return redisUp(facts).filter((one) => one.member.pod.orphan && one.redis.keys > 0 && !one.redis.loading && hasMore(one));
 }
 

@@ -53,7 +53,9 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
  */
 export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);
-  const isEarly = couldChooseForMs(facts, memory) < FAILOVER.silentReplicaMs;
+  const waitedMs = couldChooseForMs(facts, memory);
+  if (waitedMs >= FAILOVER.silentReplicasInAllMs) return [];
+  const isEarly = waitedMs < FAILOVER.silentReplicaMs;
   const answering = fitForFailover(facts, replid, memory.lostAt);
   return facts.members.filter((member) => {
     const { pod, redis } = member;

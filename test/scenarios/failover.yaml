@@ -164,6 +164,18 @@ the freshest replica is waited for again if it becomes silent during its promoti
       redis: { c: timeout followed=a for=1s }
       plan: ["promote b for failover after a: votes 2 epoch 8 others none told a b c"]
 
+a slow replica with more data cannot delay the failover for ever:
+  about: it answers each command late, so its silence begins again in each round
+  rounds:
+    - redis: { a: refused, b: replica a 990 down=0s, c: timeout followed=a for=5ms }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 2900ms
+      plan: []
+    - at: 3s
+      plan: ["promote b for failover after a: votes 2 epoch 8 others none told a b c"]
+
 the wait for a silent replica begins when a majority of the sentinels answers:
   about: redis-ha itself was cut off, so the replica could not answer before
   rounds:

@@ -169,9 +169,11 @@ describe("no facts lead to a plan that", () => {
       const isLast = ({ pod }: MemberFact): boolean => pod.uid === record?.uid || (pod.volume ?? "") === record?.volume;
       const waitedMs = given.at - (plan.memory.majority?.since ?? given.at);
       if (waitedMs >= given.settings.recoveryWaitMs || given.members.some((one) => isLast(one) && up(one) !== undefined)) return;
-      const crashed = given.members.filter(({ pod }) => pod.hasRedis && pod.containerEnded && !pod.ended && !pod.orphan);
+      const staying = given.members.filter(({ pod }) => pod.hasRedis && !pod.terminating && !pod.ended && !pod.orphan);
+      const crashed = staying.filter(({ pod }) => pod.containerEnded);
+      const saves = (one: MemberFact | undefined): boolean => one?.pod.terminating === false && up(one)?.saves === true;
       for (const action of plan.actions)
-        if (action.kind === "promote" && action.cause === "recovery" && up(action.candidates[0])?.saves === true)
+        if (action.kind === "promote" && action.cause === "recovery" && saves(action.candidates[0]))
           expect(crashed.filter((one) => up(one) === undefined)).toEqual([]);
     });
   });

@@ -594,3 +594,22 @@ the group waits for a pod whose former address belongs to another pod:
     - at: 10s
       plan: []
       because: ["not up yet: c"]
+
+a server whose pod was deleted by force is not preferred to an append-only file:
+  about: the file has no offset, so it may have newer data
+  rounds:
+    - redis: { a: replica c 700 keys=7 replid=history-3 down=60s, b: replica none 1 keys=64 replid=history-9 aof=-1s }
+      pods: { a: orphan }
+      sentinels: { b: c 9 }
+      service: { selects: c, record: c epoch 9 replid=history-3 }
+      plan: ["promote b for recovery after none: votes 0 epoch 10 others a told b"]
+
+the group does not wait long for a crashed container while the only copy of the data is ending:
+  rounds:
+    - redis: { a: refused, b: replica none 4000 keys=90, c: replica none 0 keys=0 }
+      pods: { a: container-ended, b: orphan terminating }
+      sentinels: { a: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 5s
+      plan: ["promote b for recovery after none: votes 0 epoch 8 others c told a c"]
