@@ -7,7 +7,7 @@ import type { ActContext } from "./context.ts";
 import { agrees } from "./hello.ts";
 import { rivalElected } from "./rival.ts";
 
-/** How often to check a running election. */
+/** How often to check a running election, and how old the answer of a sentinel may be, in ms. */
 const LOOK_MS = 100;
 
 /**
@@ -43,6 +43,10 @@ async function stateOf(
   sentinels: readonly MemberFact[],
 ): Promise<"stays" | "undecided" | "replaced"> {
   if (await rivalElected(context, sentinels)) return "undecided";
-  const answers = await Promise.all(sentinels.map((member) => agrees(context, member, old, 0)));
+  const askedAt = performance.now();
+  const ask = (members: readonly MemberFact[]) => Promise.all(members.map((member) => agrees(context, member, old, 0)));
+  const answers = await ask(sentinels);
+  // Another server may have been promoted during the wait for a slow sentinel. So ask the ones that answered again.
+  if (performance.now() - askedAt > LOOK_MS) answers.push(...(await ask(sentinels.filter((_, at) => answers[at] === true))));
   return answers.includes(false) ? "replaced" : "stays";
 }

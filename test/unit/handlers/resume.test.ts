@@ -1,0 +1,36 @@
+/** When the pause of an old master ends after a hand-over that failed. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, test } from "vitest";
+import type { ActContext } from "../../../handlers/act/context.ts";
+import { resume } from "../../../handlers/act/resume.ts";
+import { LinkError } from "../../../handlers/observe/calls.ts";
+import type { Link } from "../../../handlers/observe/link.ts";
+import { expand } from "../../scenarios/expand.ts";
+
+const { members } = expand({
+  redis: { a: "master 500", b: "replica a 500" },
+  sentinels: { a: "a 7", b: "a 7" },
+  service: { selects: "a", record: "a epoch 7" },
+});
+const OLD = { ip: "10.0.0.1", port: 6379 };
+
+test.for([
+  ["the pause ends if the other sentinel still names the old master", OLD.ip, ["CLIENT UNPAUSE"]],
+  ["the pause stays if another server was promoted meanwhile", "10.0.0.2", []],
+] as const)("after the wait for a silent sentinel, %s", async ([, namedLater, wanted]) => {
+  let named: string = OLD.ip;
+  const answering = { call: async () => [], all: async () => [["ip", named, "port", "6379", "config-epoch", "7"]] };
+  const silent = {
+    call: async () => [],
+    all: async () => {
+      await sleep(150);
+      named = namedLater;
+      return [new LinkError("no answer")];
+    },
+  };
+  const links = { masterName: "cache", sentinelLink: (uid: string) => (uid === "uid-a" ? silent : answering) };
+  const sent: string[] = [];
+  const link = { call: async (command: readonly string[]) => sent.push(command.join(" ")) } as unknown as Link;
+  await resume({ links, leading: () => true } as unknown as ActContext, { link, address: OLD }, members);
+  expect(sent).toEqual(wanted);
+});
