@@ -119,7 +119,8 @@ export const GUARD = {
 /**
  * A planned change of master: hand-over, adoption and release. Writes to the old master are paused until it is demoted
  * (ADR 0005, ADR 0068). A hand-over also uses `PROXIES.waitMs` before the pause, `FAILOVER.voteMs` and
- * `FAILOVER.agreeMs` for the election, and `ROUTING` for the Service.
+ * `FAILOVER.agreeMs` for the election, and `ROUTING` for the Service. If every step reaches its limit, one try takes
+ * about 45 s, of which `ROUTING.patchMs` is 31 s.
  */
 export const TRANSFER = {
   /**
