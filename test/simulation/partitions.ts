@@ -61,10 +61,24 @@ export class Partitions {
 
   /** Marks `host` as cut off if most sentinels run on `others`, which it no longer reaches. */
   #partlySevered(host: Host, others: readonly Host[]): () => void {
-    const { sentinelPods, nodes } = this.#group;
-    const reached = nodes.filter((node) => node === host || !others.includes(node));
-    const lost = sentinelPods.filter((pod) => !reached.includes(pod.host));
-    return lost.length * 2 > this.#group.sentinels ? this.severed([host], reached) : () => undefined;
+    const reached = this.#group.nodes.filter((node) => node === host || !others.includes(node));
+    return this.#losesMajority(host, others) ? this.severed([host], reached) : () => undefined;
+  }
+
+  #losesMajority(host: Host, others: readonly Host[]): boolean {
+    const { sentinelPods, sentinels } = this.#group;
+    return sentinelPods.filter((pod) => pod.host !== host && others.includes(pod.host)).length * 2 > sentinels;
+  }
+
+  /** Marks the nodes that lose most sentinels only by a new cut together with the cuts that still last. */
+  #severedByBoth(pairs: readonly Pair[]): (() => void)[] {
+    const { network, nodes } = this.#group;
+    return nodes.flatMap((node) => {
+      const before = nodes.filter((other) => network.blocked(node, other) || network.blocked(other, node));
+      const added = pairs.filter((pair) => pair.includes(node)).flat();
+      const isMarked = this.#losesMajority(node, before) || this.#losesMajority(node, added);
+      return isMarked || before.length === 0 ? [] : [this.#partlySevered(node, [...before, ...added])];
+    });
   }
 
   cutOff(host: Host, others: readonly Host[], way: Way, ms: number, from: Others): void {
@@ -108,10 +122,11 @@ export class Partitions {
 
   #cut(pairs: readonly Pair[], ms: number, ends: readonly (() => void)[]): void {
     const { network } = this.#group;
+    const moreEnds = this.#severedByBoth(pairs);
     for (const [from, to] of pairs) network.cut(from, to);
     this.#untilOver(ms, () => {
       for (const [from, to] of pairs) network.mend(from, to);
-      for (const end of ends) end();
+      for (const end of [...ends, ...moreEnds]) end();
     });
   }
 
