@@ -1,15 +1,15 @@
-import { join } from "node:path";
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
-import { REDIS_PORT, REQUEST } from "../../model/names.ts";
+import { ANNOTATION, REDIS_PORT, REQUEST } from "../../model/names.ts";
 import { noticedIn, servedGapMs } from "./lib/client-pod.ts";
 import { underFault } from "./lib/fault.ts";
 import { filter, unfilter } from "./lib/firewall.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { groupStatuses } from "./lib/handlers-view.ts";
-import { EXAMPLES, type K8s, SYSTEM, signal } from "./lib/k8s.ts";
+import { type K8s, SYSTEM, signal } from "./lib/k8s.ts";
 import { newestTimeline } from "./lib/newest-timeline.ts";
+import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { test } from "./lib/scenario.ts";
 import { waitUntil } from "./lib/wait.ts";
 
@@ -23,7 +23,8 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
   timeout: 300_000,
 }, async ({ k8s, space }) => {
   const group = space.group();
-  await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
+  // The guards report a separated master after 0.8 s. That can be earlier than the kubelet's report, which this test needs.
+  await space.apply({ yaml: annotatedQuickstart(ANNOTATION.guard, "disabled") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   await space.client.startWriters(await group.throughService());
   await space.client.calm();
