@@ -12,6 +12,10 @@ import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import { proxiesAreReady, wanted } from "./proxies.ts";
 
+/** Why `bootstrap` and `recover` do not start an empty group yet. */
+export const CHECKS_PLAIN_PODS =
+  "no pod of the group has data. redis-ha checks whether a pod that runs without redis-ha has data";
+
 const copied = ({ redis }: Pick<RedisMember, "redis">, source: { ip: string; port: number }): boolean =>
   redis.role === "replica" && sameAddress(redis.master, source) && redis.linkUp && !redis.syncing && !redis.loading;
 

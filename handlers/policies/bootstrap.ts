@@ -2,6 +2,7 @@
 import type { MemberFact } from "../../model/facts.ts";
 import { firstMaster, highestEpoch, nameOf, type RedisMember, redisMembers, redisUp, sentinelsUp } from "../../model/members.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
+import { CHECKS_PLAIN_PODS } from "./adopt.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { missesItsFiles, missingFiles, rankForRecovery } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./recover.ts";
@@ -31,8 +32,7 @@ export const bootstrap: Policy = (context): Step => {
   const dataSomewhere = up.some(({ redis }) => redis.keys > 0);
   const unread = dataSomewhere ? undefined : up.find(missesItsFiles);
   if (unread !== undefined) return waiting(missingFiles(unread.member.pod.name));
-  if (!dataSomewhere && facts.outsidersUnread === true)
-    return waiting("no pod of the group has data. redis-ha checks whether a pod that runs without redis-ha has data");
+  if (!dataSomewhere && facts.outsidersUnread === true) return waiting(CHECKS_PLAIN_PODS);
   // The claimed pod is empty, and a pod with data came up since: choose again.
   const overData = claimed?.redis.keys === 0 && dataSomewhere;
   if (claimed !== undefined && !overData) return promoteFirst(context, claimed);

@@ -24,7 +24,7 @@ import {
 import type { Action } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
-import { mayBeOutside } from "./adopt.ts";
+import { CHECKS_PLAIN_PODS, mayBeOutside } from "./adopt.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import {
@@ -149,7 +149,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
     return { ...halted, actions: [...halted.actions, ...up.flatMap(readyWhileWaiting)] };
   }
   if (best.redis.keys === 0 && facts.outsidersUnread === true && mayBeOutside(redisMembers(facts), record))
-    return waitFor("no pod of the group has data. redis-ha checks whether a pod that runs without redis-ha has data");
+    return waitFor(CHECKS_PLAIN_PODS);
   const message = `${nameOf(best.member)} becomes master after a total outage: ${whyChosen(best, newest)}`;
   return {
     actions: [
