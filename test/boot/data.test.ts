@@ -194,6 +194,28 @@ describe("the newest data is loaded", () => {
   );
 });
 
+// A recovery compares the times of these files. The simulator's model relies on this test.
+test.concurrent.each([...SUPPORTED])("%s: a restart without writes does not change the time of the AOF", async (name) => {
+  const sandbox = await Sandbox.make(await serverBinary(name));
+  try {
+    const pod = await sandbox.pod();
+    await live(pod, ON, ["set a 1"]);
+    const times: (number | undefined)[] = [];
+    for (const message of ["first start", "second start"]) {
+      pod.startRedis([...ON, ...AT_ONCE]);
+      await pod.up();
+      times.push(parseBootReport((await pod.config("syslog-ident"))["syslog-ident"] ?? "")?.aofModifiedAt);
+      await pod.call("publish", "channel", message);
+      pod.redis.kill();
+      await pod.redis.ended;
+    }
+    expect(times[0]).toBeGreaterThan(0);
+    expect(times[1]).toBe(times[0]);
+  } finally {
+    await sandbox.close();
+  }
+});
+
 describe("a data folder that cannot be used is refused", () => {
   test("the message names the folder, the user and what to do", async () => {
     const sandbox = await Sandbox.make(await serverBinary(SUPPORTED[0]));

@@ -81,6 +81,10 @@ export class Ledger {
   readonly #promotions: RecordedPromotion[] = [];
   /** faults of whole hosts that have not ended */
   readonly #hosts = new Map<ReadonlySet<Host>, HostTrouble>();
+  /** new masters that still wait for their first two replicas */
+  readonly #withoutCopies = new Set<RedisServer>();
+  /** when a server last took a write while it was in `#withoutCopies` */
+  readonly #withoutCopiesAt = new Map<RedisServer, number>();
   readonly #falseElections: number[] = [];
   readonly #away: { readonly from: number; to: number }[] = [];
   readonly #now: () => number;
@@ -99,10 +103,12 @@ export class Ledger {
     for (const [hosts, trouble] of this.#hosts) if (hosts.has(server.proc.host)) this.#begin(hosts, trouble);
     server.onWrite = (write, entry) => {
       const alone = Number(server.parameters.get("min-replicas-to-write") ?? 0) === 0;
+      this.#noteFirstCopies(server, alone);
       this.#accepted.set(write, { server, entry, at: world.now, alone });
     };
     server.onPromotion = (entry, by, deafMs) => {
       this.onPromotion(server, by, deafMs);
+      this.#withoutCopies.add(server);
       const others = this.servers.filter((one) => one !== server && one.proc.alive);
       this.#promotions.push({
         at: world.now,
@@ -194,9 +200,18 @@ export class Ledger {
     return away ? FENCE_MS.sentinel : FENCE_MS.handlers;
   }
 
-  /** Whether the server had become a master shortly before, and did not yet need replicas for writes. */
+  /** min-replicas-to-write stays 0 until the group has three servers. After an adoption they can start seconds later. */
+  #noteFirstCopies(server: RedisServer, alone: boolean): void {
+    if (!this.#withoutCopies.has(server)) return;
+    if (alone && server.followers.online < 2) this.#withoutCopiesAt.set(server, this.#now());
+    else this.#withoutCopies.delete(server);
+  }
+
+  /** Whether the server was cut off shortly after its promotion or its first copies, and needed no replicas for writes. */
   #isFirstCopy({ server, alone }: AcceptedWrite, cutAt: number): boolean {
-    return alone && this.#promotions.some((one) => one.by === server && one.at <= cutAt && cutAt - one.at < FIRST_COPY_MS);
+    const promotedAt = this.#promotions.findLast((one) => one.by === server && one.at <= cutAt)?.at;
+    if (!alone || promotedAt === undefined) return false;
+    return cutAt - Math.max(promotedAt, this.#withoutCopiesAt.get(server) ?? 0) < FIRST_COPY_MS;
   }
 
   /**

@@ -29,6 +29,11 @@ export class Followers {
     return this.#all.size;
   }
 
+  /** the number of replicas that have their copy */
+  get online(): number {
+    return [...this.#all.values()].filter(({ online }) => online).length;
+  }
+
   /** whether min-replicas-to-write is met (refreshGoodSlavesCount) */
   get enough(): boolean {
     const wanted = Number(this.#server.parameters.get("min-replicas-to-write") ?? "0");

@@ -183,8 +183,7 @@ export class Following {
         server.secondOffset = -1;
         server.backlogFrom = head.offset;
         server.followers.drop();
-        // The received file is the RDB file that a restart loads.
-        server.save();
+        server.keepCopy();
         this.#connected();
         this.#apply(this.#early);
         this.#early = [];

@@ -122,10 +122,19 @@ export class RedisServer extends Server {
     this.followers.feed();
   }
 
-  /** Writes an RDB snapshot. A server does this in a normal shutdown, and a replica when it has loaded a full copy. */
+  /** Writes an RDB snapshot, as a server does in a normal shutdown. */
   save(): void {
-    if (this.disk.kind !== "rdb" || this.loading) return;
-    this.#write();
+    if (this.disk.kind === "rdb" && !this.loading) this.#write();
+  }
+
+  /** After a full copy, the received file is the snapshot, and the append-only file is written again. */
+  keepCopy(): void {
+    if (this.disk.kind !== "none") this.#write();
+  }
+
+  /** Only new writes change an append-only file. A restart, a ping or a hello does not (test/boot/data.test.ts). */
+  #append(): void {
+    if (this.disk.kind === "aof" && !this.loading && this.head.keys !== this.disk.head.keys) this.#write();
   }
 
   #write(): void {
@@ -139,12 +148,12 @@ export class RedisServer extends Server {
     this.followers.refresh();
     this.following.cron();
     // appendfsync everysec
-    if (this.disk.kind === "aof" && !this.loading && this.head !== this.disk.head) this.#write();
+    this.#append();
   }
 
   #died(): void {
     // Data that was written to the file survives a crash of the process, but not of the machine.
-    if (this.disk.kind === "aof" && !this.proc.silent && !this.loading) this.#write();
+    if (!this.proc.silent) this.#append();
   }
 
   protected override receive(connection: Connection, message: unknown): void {

@@ -18,7 +18,7 @@ export interface ReplicationServer extends Server {
   readonly parameters: ReadonlyMap<string, string>;
   readonly following: { readonly up: boolean };
   readonly followers: { drop(): void; feed(): void };
-  save(): void;
+  keepCopy(): void;
 }
 
 export interface Psync {
