@@ -7,7 +7,7 @@
 FROM docker.io/library/node:24.21.0-bookworm-slim@sha256:0e0ff40c39bc087845bfb27465a0df4ea419520094bc35842ff83dd8cbe6f9b6 AS base
 
 FROM base AS boot-build
-# The versions of Debian 12.15, the last release of bookworm, so Debian does not replace them.
+# These are the versions of Debian 12.15. It is the last release of bookworm, so Debian does not replace them.
 RUN apt-get update && \
     apt-get install -y --no-install-recommends musl-tools=1.2.3-1 gcc-12=12.2.0-14+deb12u1 binutils=2.40-2 && \
     rm -rf /var/lib/apt/lists/*
@@ -22,14 +22,14 @@ RUN find /boot -type f -exec chmod 0755 '{}' +
 FROM scratch AS redis-ha-boot
 COPY --from=boot-build /install /install
 COPY --from=boot-build /boot /boot
-# The C library, which is part of /install and /boot/guard.
+# The license of musl, the C library that is linked into /install and /boot/guard.
 COPY --from=boot-build /usr/share/doc/musl-dev/copyright /usr/share/doc/musl/copyright
 USER 65532:65532
 ENTRYPOINT ["/install"]
 
 FROM base AS server-build
-# Only Node and its libraries, without a shell and a package manager. The checksums are those of Node in
-# package-lock.json. Scanners read the versions of the libraries in status.d.
+# The image gets only Node and its libraries, without a shell or a package manager. The checksums are those of Node in
+# package-lock.json. Vulnerability scanners read the versions of the libraries from status.d.
 RUN set -eu; \
     node=$(readlink -f "$(command -v node)"); \
     case $(dpkg --print-architecture) in \

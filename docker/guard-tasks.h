@@ -42,7 +42,7 @@ static bool start(struct task *task, long interval, char *argument) {
   return task->pid != 0;
 }
 
-/* Also collects the orphans of tasks, such as those of busybox's `timeout`. Redis would leave them as zombies. */
+/* Reaps ended tasks, and also their orphans, such as those of busybox's `timeout`. Redis would leave zombies. */
 static void collect_children(void) {
   for (int pid, status; (pid = waitpid(-1, &status, WNOHANG)) > 0;)
     for (struct task *task = tasks; task < tasks + TASKS; task++) {

@@ -27,7 +27,7 @@ enum { TICK_MS = 100 };
 /* All in ticks. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
 enum { REFRESH_LEAST = 10, REFRESH_MOST = 300 };
-/* The bits of a heartbeat. IS_ARMED: the sender pauses its server if it is cut off. */
+/* The bits of a heartbeat. IS_ARMED: the sender pauses the writes of its Redis server if its pod is cut off. */
 enum { IS_ARMED = 1, IS_STOPPED = 2, IS_BUSY = 4, PORT_BITS = 0xf8 };
 enum { MOST_PEERS = 16 };
 _Static_assert((MOST_PEERS + 1) * (INET6_ADDRSTRLEN + sizeof "=stopped ") < TEXT, "the longest report must fit");
@@ -87,10 +87,13 @@ static struct peer *find_peer(const char *ip) {
   return NULL;
 }
 
-/* Reads `NEEDED IP…` from the task `peers`: often after a change, and seldom once the guard is armed. */
+/* Reads `NEEDED IP…` from the task `peers`. Runs the task often after a change, and seldom once the guard is armed. */
 static void refresh_peers(int server, bool is_armed) {
   struct task *task = &tasks[PEERS];
-  /* If this task cannot reach the server, the task `pause` cannot either. A stopped server takes no writes anyway. */
+  /*
+   * Disarm if this task cannot reach Redis, because the task `pause` would fail too. Stay armed if a signal has stopped
+   * Redis, because a stopped server takes no writes.
+   */
   if (task->has_ended && task->status != 0 && needed > 0 && server != IS_STOPPED) {
     needed = 0;
     changed_at = tick;
@@ -128,7 +131,10 @@ static void accept_peers(int listener, bool is_armed) {
     struct peer *peer = find_peer(ip);
     if (peer != NULL && (peer->socket < 0 || strcmp(ip, own_ip) < 0)) replace_socket(peer, fd);
     else close(fd);
-    /* The address may belong to a new pod. In a service mesh all addresses are unknown, and the guard is never armed. */
+    /*
+     * An unknown address may be a new pod, so refresh the peers soon. Limit that while the guard is not armed: in a
+     * service mesh every connection comes from an unknown address.
+     */
     if (peer == NULL && (is_armed || tick - changed_at > REFRESH_MOST)) changed_at = tick;
   }
 }
@@ -173,14 +179,17 @@ static int check_server(int stat_file) {
 /* Starts the task `pause` while too few peers are reachable, or the server is stopped. Returns IS_ARMED or 0. */
 static int pause_if_isolated(int server) {
   struct task *task = &tasks[PAUSE];
-  /* A peer that is cut off relies on the last IS_ARMED. So `needed` of that heartbeat applies for CLOSE more ticks. */
+  /*
+   * After a network failure, the peers still rely on the last heartbeat with IS_ARMED. So keep the value that `needed`
+   * had at that heartbeat for CLOSE more ticks.
+   */
   static int promised;
   static long promised_until;
   static bool was_armed;
   int connected = 0, direct = 0, reachable = 0;
   for (int i = 0; i < peer_count; i++) {
     connected += peers[i].is_connected;
-    /* A proxy in this pod would acknowledge the heartbeats even if the pod is cut off. */
+    /* Count only direct connections: a proxy in this pod would acknowledge heartbeats even if the pod is cut off. */
     direct += peers[i].is_connected && (peers[i].bits & PORT_BITS) == peers[i].ports;
     reachable += peers[i].is_connected && peers[i].waited < ISOLATED;
   }
@@ -190,7 +199,7 @@ static int pause_if_isolated(int server) {
     promised_until = tick + CLOSE;
   }
   finish(task);
-  /* At least one peer must be silent. Peers that closed their connections have ended, for example in a scale-down. */
+  /* Pause only if a connected peer is silent. A peer that closed its connection has ended, as in a scale-down. */
   bool is_isolated = reachable < promised && reachable < connected;
   if (tick < promised_until && (is_isolated || server == IS_STOPPED)) start(task, REPEAT, NULL);
   if (is_armed != was_armed)
@@ -204,23 +213,26 @@ static int pause_if_isolated(int server) {
 static const char *state_of(const struct peer *peer) {
   long quiet = 1 + tick - peer->heard_at; /* counts from 1, like `waited` */
   long silent = quiet < peer->waited ? quiet : peer->waited;
-  /* A guard that stopped sending long before the network failed may not run, and then pauses nothing. */
+  /*
+   * Rely on the peer's pause only if its heartbeats and its acknowledgements ended at about the same time. If the
+   * heartbeats ended much earlier, the peer's guard may not be running.
+   */
   bool pauses = (peer->bits & IS_ARMED) && quiet - silent <= LATE;
-  /* Check this first: a busy server cannot take the command to pause. */
+  /* Check this first: a busy server cannot run CLIENT PAUSE, so it must not be reported as lost. */
   if (peer->bits & IS_BUSY) return "busy";
   if (pauses && silent >= LOST) return "lost";
   if (pauses && (peer->bits & IS_STOPPED)) return "stopped";
   return pauses && silent >= LATE ? "late" : NULL;
 }
 
-/* Passes `IP=STATE…` to the task `report`: after each change, after a failure, and regularly while it is not empty. */
+/* Passes `IP=STATE…` to the task `report`. Repeats after a change, after a failure, and while any state is listed. */
 static void report_states(int server) {
   struct task *task = &tasks[REPORT];
   static char reported[TEXT];
   static bool has_succeeded;
   static long reported_since;
   char text[TEXT] = "";
-  /* This pod's sentinel must wait too, or it would end a long script with SCRIPT KILL. */
+  /* Report a busy server to this pod's sentinel too. Otherwise it would end a long script with SCRIPT KILL. */
   int length = server == IS_BUSY ? snprintf(text, TEXT, "%s=busy ", own_ip) : 0;
   for (int i = 0; i < peer_count; i++) {
     const char *state = state_of(&peers[i]);
@@ -230,7 +242,7 @@ static void report_states(int server) {
   bool has_changed = strcmp(text, reported) != 0, is_empty = text[0] == '\0';
   if (is_empty && has_succeeded && !has_changed) return;
   if (has_changed) reported_since = tick;
-  /* Repeat soon: the short down-after must end before Sentinel applies it to the next master. */
+  /* Repeat soon: after a failover, down-after must be restored before the short value applies to the new master. */
   long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_LEAST;
   if (!start(task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;
   strcpy(reported, text);

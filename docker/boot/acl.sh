@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154 # server, folder and draft come from server.sh
-# Checks the user `default`, with which Sentinel, the replicas and redis-ha log in: which setting defines it, and
-# whether it has the password and the rights.
+# Checks the Redis user `default`, with which Sentinel, the replicas and redis-ha log in. The checks find the setting
+# that defines the user, and whether the user has the group's password and the needed rights.
 
 # default_user: sets `decides`, the setting that defines the user: `aclfile`, `config` (a line `user default` in the
 # configuration) or `requirepass` (redis-ha's own lines). An aclfile makes the server ignore requirepass (acl.c:
@@ -93,7 +93,7 @@ check_default_user() {
   )
   kill "$server_pid" 2>/dev/null
   wait "$server_pid" 2>/dev/null
-  # The server's own error message, without a rule that may contain a password.
+  # Extract the server's error message. Remove the ACL rules that it quotes, because they may contain a password.
   reason=$(grep -iE 'acl|error' "$folder/.check.log" | grep -v '>>>' | sed -E "s/^[0-9]+:[A-Z] .{24} [*#] //; s/'[<>#!][^']*'/'…'/g" | tail -n 1 | cut -c 1-400)
   rm -f "$folder/.check.conf" "$rules" "$folder/.check.log" "$socket"
   judge_default_user

@@ -112,8 +112,8 @@ $1 "}
   esac
 }
 
-# The boot report (model/boot-report.ts): the data files before the server changes them, and some of the server's
-# settings.
+# boot_report: prints the state of the data files before the server changes them, and some settings. The handlers read
+# this report from the server's parameter `syslog-ident` (model/boot-report.ts).
 boot_report() {
   data_files
   setting replica-priority 100
@@ -124,7 +124,7 @@ boot_report() {
     "$(shared_settings | LC_ALL=C sort | sha1sum | cut -c 1-12)" "$own_priority"
 }
 
-# shared_settings: the user's settings without those that charts make for each pod, such as its address
+# shared_settings: prints the user's settings, except those that differ from pod to pod, such as the address
 shared_settings() {
   printf '%s\n' "$user_settings" | grep -Ev '^(bind|cluster-|replica-|dir |logfile |pidfile |unixsocket )'
 }
@@ -215,7 +215,8 @@ our_lines() {
   [ "$(yes_or_no "$value")" = yes ] || echo "replica-announced yes"
   [ -z "${REDIS_HA_MIN_REPLICAS_TO_WRITE:-}" ] || echo "min-replicas-to-write $REDIS_HA_MIN_REPLICAS_TO_WRITE"
   [ -z "${REDIS_HA_MIN_REPLICAS_MAX_LAG:-}" ] || echo "min-replicas-max-lag $REDIS_HA_MIN_REPLICAS_MAX_LAG"
-  # After a failover the replicas reconnect at the same time, so the default delay of 5 s is not needed.
+  # By default a master waits 5 s for more replicas before a full sync. After a failover all replicas reconnect at the
+  # same time, so 1 s is enough.
   setting repl-diskless-sync-delay
   [ -n "$value" ] || echo "repl-diskless-sync-delay 1"
   [ "${aof_ends:-no}" = no ] || echo "appendonly yes"

@@ -1,15 +1,17 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154 # set by data.sh and server.sh
-# A server ends if it cannot load its files, and a person cannot enter such a container. While the group has a master,
-# the files are moved aside, and the server copies the master's data. No file is deleted.
+# Handles damaged data files. A server exits if it cannot load its files, so `kubectl exec` cannot be used to repair
+# them. If the group has a master, this script moves the files aside, and the server copies the master's data. No file
+# is deleted.
 
-# passes_check rdb|aof FILE: false if the server reports the file as damaged. Under the name of its checker the server
-# checks a file and ends (server.c, main).
+# passes_check rdb|aof FILE: false if the file is damaged. When the server program is started under the name
+# redis-check-rdb or redis-check-aof, it checks the file and exits (server.c, main).
 passes_check() {
   checker=$folder/${HA_SERVER_NAME%-server}-check-$1
   ln -sf "$server" "$checker" || return 0
   findings=$("$checker" "$2" </dev/null 2>&1)
-  # Only the exit code 1 is a result: the checker may have been killed. A file of a newer version is not damaged.
+  # Only exit code 1 means damage. Another code can mean that the checker was killed. A file from a newer server version
+  # also gives code 1, but is not damaged.
   [ $? -eq 1 ] || return 0
   case $findings in
   *"handle RDB format version"*) return 0 ;;
@@ -27,14 +29,15 @@ files_are_intact() {
   esac
 }
 
-# True if a majority of the sentinels names another pod, and that pod reports the role master.
+# True if a majority of the sentinels names another pod as the master, and that pod reports the role master.
 another_is_master() {
   # shellcheck disable=SC2046 # five words
   set -- $(ask_sentinels | best_answer)
   [ $# -eq 5 ] && [ $(($4 * 2)) -gt "$5" ] && [ "$1" != "$HA_POD_IP" ] && [ "$(role_of "$1" "$2")" = master ]
 }
 
-# A check reads all data. So it runs only after a start in which the server never followed a master (watch.sh: settle).
+# Checking the files reads all data. So the check runs only if the server's last start did not complete: the file
+# `unsettled` remains until the server follows a master or becomes the master (watch.sh: settle).
 move_damaged_files() {
   [ -e "$folder/unsettled" ] && another_is_master && ! files_are_intact || return 0
   aside=$dir/damaged-$(now)

@@ -22,7 +22,7 @@ snapshot() {
   LC_ALL=C od -An -v -tu1 -N 8192 "$1" 2>/dev/null | awk -v size="$(wc -c <"$1")" '
     function number(bytes,   n) { n = 0; while (bytes-- > 0) n = n * 256 + byte[at++]; return n }
     function backwards(bytes,   n, i) { n = 0; for (i = bytes; i > 0; i--) n = n * 256 + byte[at + i - 1]; at += bytes; return n }
-    # returns a length; if a packed text follows, returns 0 and sets `special` to the kind of the text
+    # reads a length; for an encoded string (integer or LZF), returns 0 and sets `special` to the encoding
     function length_of(   first) {
       first = byte[at++]
       special = 0
@@ -104,7 +104,7 @@ snapshot_began() {
   changed=${changed%:*}
   made=$(stat -c '%w' "$rdb" 2>/dev/null | sed -nE 's/^.*:[0-9]{2}\.([0-9]{3}).*$/\1/p')
   made_s=$(stat -c '%W' "$rdb" 2>/dev/null)
-  # The server creates the file just before it writes its own time into it.
+  # The server creates the file just before it records the time. So a creation time close to SECONDS is the start.
   if [ -n "$made" ] && { [ "$made_s" = "$1" ] || [ "$made_s" = $(($1 - 1)) ]; }; then
     echo "$made_s$made"
   elif [ "$1" = 0 ] || [ "$changed" -lt $(($1 * 1000 + 1000)) ]; then
@@ -148,8 +148,8 @@ END
   data:nothing) newest=aof ;;
   nothing:*) newest=rdb ;;
   *)
-    # A snapshot file is complete some time after the snapshot began, and the writes in between are only in the AOF. So
-    # an AOF that is in use stays in use, unless the snapshot is clearly newer.
+    # Both files have data. Writes that arrived while the snapshot was being saved are only in the AOF. So compare the
+    # AOF with the start of the snapshot. With `appendonly yes` the snapshot must be more than 1 s newer.
     setting appendonly no
     if [ "$(yes_or_no "$value")" = yes ]; then later_ms=1000; else later_ms=0; fi
     if [ $((aof_changed + later_ms)) -lt "$(snapshot_began "${held% *}")" ]; then newest=rdb; else newest=aof; fi
@@ -159,8 +159,8 @@ END
 }
 
 # choose_data: makes the server load the newest data, whatever `appendonly` says. Sets `appendonly` for the start,
-# `snapshot_first` (yes: run snapshot_to_aof before the start) and `aof_ends` (yes: the watcher turns the append-only
-# file off after loading).
+# `snapshot_first` (yes: run snapshot_to_aof before the start) and `aof_ends` (yes: watch.sh turns the append-only file
+# off after loading).
 choose_data() {
   find_newest_data
   setting appendonly no
@@ -202,8 +202,9 @@ snapshot_to_aof() {
   } || die "refused: cannot make an append-only file from $rdb in $aof_dir as user $(id -u): is the disk full?"
 }
 
-# If the data folder is not writable, the server cannot save. With `repl-diskless-load disabled`, the default, it also
-# cannot copy the data of a master. The server itself reports this only when it tries.
+# check_data_folder: checks that the server can read its files and write to the data folder. Without write access the
+# server cannot save. With `repl-diskless-load disabled`, the default, it also cannot copy the data of a master. The
+# server itself would report the problem only at its first write.
 check_data_folder() {
   for name in "$rdb" "$dir/$aof" "$aof_dir" "$aof_dir/$aof.manifest"; do
     [ ! -e "$name" ] || [ -r "$name" ] ||

@@ -7,7 +7,7 @@
 # CMD) and `setup_script` (the ENTRYPOINT that runs before `start_script`). Each may be empty.
 find_image_start() {
   root=${REDIS_HA_IMAGE_ROOT:-} entrypoint='' start_script='' setup_script=''
-  # valkey-bundle has both programs, and only the second loads its modules.
+  # valkey-bundle has both programs, and only bundle-docker-entrypoint.sh loads its modules.
   for name in docker-entrypoint.sh bundle-docker-entrypoint.sh; do
     if command -v $name >/dev/null; then entrypoint=$name; fi
   done
@@ -21,8 +21,9 @@ find_image_start() {
 # shellcheck disable=SC3013 # dash and busybox have -ef
 is_start_script() { [ -n "$start_script" ] && [ "$1" -ef "$start_script" ]; }
 
-# copy_start_script: prints the path of a copy that calls the wrapper. The original sets PATH, or calls the server by
-# its full path. The copy has the same name, because the entrypoint of Bitnami checks that name.
+# copy_start_script: copies the start script so that it calls the wrapper in bin/shim, and prints the copy's path. The
+# original would bypass the wrapper: it sets PATH, or calls the server by its full path. The copy keeps the file name,
+# because the entrypoint of Bitnami checks that name.
 copy_start_script() {
   copy=$HA_HOME/redis/${start_script##*/}
   rm -f "$copy"

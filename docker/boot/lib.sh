@@ -19,15 +19,16 @@ HA_BIND=${REDIS_HA_BIND:-* -::*}
 # A redis without a master follows this placeholder address, where no data is served (PLACEHOLDER in model/names.ts).
 HA_PLACEHOLDER_HOST=${REDIS_HA_PLACEHOLDER_HOST:-127.0.0.1}
 HA_PLACEHOLDER_PORT=6378
-# The connections that a large group needs besides its clients: two for each sentinel, one for each replica, and some
-# for the watcher and the two replicas of redis-ha-handlers.
+# The connections that a large group needs besides its clients: two for each sentinel, one for each replica, and a few
+# for watch.sh and the two pods of redis-ha-handlers.
 HA_CONNECTIONS=32
 # With TLS: the folder in which the kubelet puts the certificate, the key and the CA. Empty: without TLS.
 HA_TLS=${REDIS_HA_TLS_FOLDER:-}
-# The folder of the file users.acl, with the annotation `redis-ha.io/users-from`. Empty: without the annotation.
+# The folder with the file users.acl. Empty if the pod does not have the annotation `redis-ha.io/users-from`.
 HA_USERS=${REDIS_HA_USERS_FOLDER:-}
 
-# With the annotation `redis-ha.io/users: separate` the scripts log in as a user of redis-ha. Empty: as `default`.
+# With the annotation `redis-ha.io/users: separate` the scripts log in as this user. Without the annotation,
+# HA_SYSTEM_PASSWORD is empty, and the scripts log in as `default`.
 HA_SYSTEM_USER=redis-ha
 HA_SYSTEM_PASSWORD=${REDIS_HA_SYSTEM_PASSWORD:-}
 
@@ -58,7 +59,7 @@ line() { printf '%s\n' "$1"; }
 nap() { sleep 0.1 2>/dev/null || sleep 1; }
 blink() { sleep 0.02 2>/dev/null || sleep 1; }
 
-# HA_PATH: PATH without the directory of the wrappers
+# HA_PATH: PATH without bin/shim, the directory of the wrappers that run instead of the image's programs
 HA_PATH=:$PATH:
 while :; do
   case $HA_PATH in
@@ -79,9 +80,9 @@ find_cli() { real_program redis-cli || real_program valkey-cli; }
 
 HA_CLI=$(find_cli) || HA_CLI=
 
-# TLS options of the command line tool. It checks the certificate chain but no names, so it can connect to an address.
-# It presents the pod's certificate if a server asks for one.
-# The container's own script writes the file of trusted CAs (tls.sh: trust); HA_PART names the container.
+# TLS options of the command line tool. The tool checks the certificate chain but no host names, so it can connect to an
+# IP address. It presents the pod's certificate if a server asks for one. Each container has its own file of trusted CAs
+# (tls.sh: trust) in the folder that HA_PART names.
 HA_CLI_TLS=
 use_tls() {
   authority=$HA_HOME/${HA_PART:-redis}/ca.crt
@@ -99,8 +100,8 @@ cli() {
   if [ -n "$HA_SYSTEM_PASSWORD" ]; then
     cli_reply=$(REDISCLI_AUTH=$HA_SYSTEM_PASSWORD VALKEYCLI_AUTH=$HA_SYSTEM_PASSWORD && run_cli --user "$HA_SYSTEM_USER" "$@")
     case $cli_reply in
-    # This server started before the group had separate users. So send the command as the user `default`, which has all
-    # rights there.
+    # The login failed: this server started before the group had separate users. On such a server `default` has all
+    # rights, so repeat the command as `default`.
     NOAUTH*) ;;
     '') return 1 ;;
     *)
@@ -144,9 +145,9 @@ sentinel_addresses() {
   timeout 1 getent ahosts "$REDIS_HA_SENTINEL_HOST" 2>/dev/null | awk -v own="$HA_POD_IP" 'NF && $1 != own && !seen[$1]++ { print $1 }'
 }
 
-# ask_sentinel ADDRESS: prints `EPOCH IP PORT OTHERS ADDRESS QUORUM DOWN_AFTER FAILOVER_TIMEOUT PARALLEL_SYNCS`,
-# or `none ADDRESS` if the sentinel does not monitor this group, or nothing if it does not answer.
-# While a sentinel leads a failover, SENTINEL MASTER has the new epoch and still the old address.
+# ask_sentinel ADDRESS: prints `EPOCH IP PORT OTHERS ADDRESS QUORUM DOWN_AFTER FAILOVER_TIMEOUT PARALLEL_SYNCS`, or
+# `none ADDRESS` if the sentinel does not monitor this group, or nothing if it does not answer. During a failover,
+# SENTINEL MASTER can show the new epoch with the old address, so a second command reads the address.
 ask_sentinel() {
   reply=$(cli 1 "$1" "$HA_SENTINEL_PORT" sentinel master "$HA_NAME")
   [ -n "$reply" ] || return 0
@@ -161,7 +162,7 @@ ask_sentinel() {
     END {
       for (i = 1; i < NR; i += 2) value[line[i]] = line[i + 1]
       if (split(promoted, current, " ") == 2) { value["ip"] = current[1]; value["port"] = current[2] }
-      # Any pod with the label of a sentinel can answer, and the answer becomes part of a configuration file.
+      # Validate the address: it goes into a configuration file, and any pod with the sentinel label can answer.
       if (value["ip"] !~ /^[0-9a-fA-F.:]+$/ || value["port"] !~ /^[0-9]+$/) { print "none", address; exit }
       print value["config-epoch"] + 0, value["ip"], value["port"], value["num-other-sentinels"] + 0, address, value["quorum"] + 0, \
         value["down-after-milliseconds"] + 0, value["failover-timeout"] + 0, value["parallel-syncs"] + 0
@@ -184,7 +185,7 @@ ask_sentinels() {
 HA_LOST_DOWN_AFTER_MS=501
 HA_BUSY_DOWN_AFTER_MS=30001
 
-# usual_down_after MS: prints MS, or the down-after of this pod if MS is a value of the guard.
+# usual_down_after MS: prints MS. If MS is one of the guard's temporary values, prints the configured down-after.
 usual_down_after() {
   case $1 in
   "$HA_LOST_DOWN_AFTER_MS" | "$HA_BUSY_DOWN_AFTER_MS") echo "${REDIS_HA_DOWN_AFTER_MS:-5000}" ;;

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# run_with_real_paths PROGRAM ARGUMENT…: runs the image's PROGRAM, with the paths of the server wrappers replaced by the
-# paths of the real servers. The entrypoint of the redis 8 images resolves paths to recognize its server, and would not
-# recognize a wrapper.
+# run_with_real_paths PROGRAM ARGUMENT…: runs the image's PROGRAM. An argument that is the path of a wrapper in bin/shim
+# is replaced by the path of the real server. The entrypoint of the redis 8 images resolves paths to recognize its
+# server, and would not recognize a wrapper.
 # shellcheck source=lib.sh
 . "${REDIS_HA_HOME:-/redis-ha}/bin/lib.sh"
 

@@ -38,8 +38,8 @@ END
 }
 
 # set_user user NAME RULE…: replaces all rules of one user. If the server refuses a rule, the former rules stay.
-# `resetchannels` is needed because in Redis 6.2 a new user may use all channels, and a message to the sentinels'
-# channel can name another master.
+# `resetchannels` is needed because in Redis 6.2 a new user may use all channels. The user could then publish a forged
+# Sentinel hello message that names another master.
 set_user() {
   if [ "$1" != user ] || [ $# -lt 3 ]; then
     log "error: a line of $HA_USERS/users.acl does not have the form 'user NAME RULES', and is ignored"
@@ -57,7 +57,7 @@ set_user() {
   shift 2
   count=$#
   while [ $count -gt 0 ]; do
-    # `ps` shows arguments, so the hash of a password is sent.
+    # Send the hash instead of the password, because `ps` shows arguments.
     case $1 in '>'*) set -- "$@" "#$(hash_of "${1#>}")" ;; *) set -- "$@" "$1" ;; esac
     shift
     count=$((count - 1))
@@ -66,7 +66,7 @@ set_user() {
   case $reply in
   OK) ;;
   *'ACL SETUSER'*)
-    # A password without `>` is a wrong rule, and must not get into the log.
+    # The error quotes the refused word. That word may be a password that lacks its `>`, so log only real rules.
     case ${reply#*modifier \'} in
     [-+~\&%@\(]*) ;;
     *) reply="a word is no rule; a password needs '>' before it" ;;

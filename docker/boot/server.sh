@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Runs instead of redis-server or valkey-server: makes the configuration, starts the watcher, and then executes the real
-# server.
-# Law 1: the server never starts as a master, whatever the configuration, the arguments, the data or the sentinels say.
+# Runs instead of redis-server or valkey-server: makes the configuration, starts the watcher (watch.sh), and then
+# executes the real server. The server never starts as a master, whatever the configuration, the arguments, the data or
+# the sentinels say (law 1 in the ADRs).
 # shellcheck source=lib.sh
 . "${REDIS_HA_HOME:-/redis-ha}/bin/lib.sh"
 # shellcheck source=config.sh
@@ -118,8 +118,7 @@ if [ -z "$best" ]; then
 elif [ "$1 $2" = "$HA_POD_IP $HA_PORT" ]; then
   log "starting as a waiting replica: the sentinels name this pod ($1:$2) as the master of $HA_NAME, but a restarted server may have lost data"
 elif [ "$(role_of "$1" "$2")" != master ]; then
-  # The server is down, belongs to another group now (its password differs), or is itself a replica. Do not copy from
-  # it.
+  # The named server is down, is a replica, or now belongs to a group with another password. Do not copy from it.
   log "starting as a waiting replica: the sentinels name $1:$2 as the master of $HA_NAME, but it does not report the role master"
 else
   master_ip=$1 master_port=$2
@@ -144,7 +143,8 @@ if [ -n "${REDIS_HA_GUARD_PORT:-}" ] && [ -n "$HA_CLI" ]; then
   "$HA_BIN/guard" $$ "$HA_POD_IP" "$REDIS_HA_GUARD_PORT" "$HA_BIN/guard-task" </dev/null &
 fi
 watch_server $$ </dev/null &
-# Wait up to 1 s until the watcher has opened the placeholder port. Else the server logs failed connections.
+# Wait up to 1 s until the watcher has opened the placeholder port, to which a server without a master connects.
+# Otherwise the server logs failed connections.
 tries=0
 while [ ! -e "$folder/watched" ] && [ $tries -lt 50 ]; do
   tries=$((tries + 1))

@@ -31,8 +31,7 @@ check_tls() {
   [ -n "$HA_CLI" ] || log "error: the image has neither redis-cli nor valkey-cli: a renewed certificate is used only after a restart"
 }
 
-# True for 30 minutes after a change of the CA. That is longer than any pod needs to get the new files, and any sentinel
-# to restart.
+# True for 30 minutes after a change of the CA. In that time all pods get the new files and all sentinels restart.
 former_is_fresh() { [ -n "$(find "$HA_OWN/ca.former" -mmin -30 2>/dev/null)" ]; }
 
 # Writes $HA_OWN/ca.crt: the CA of the Secret and, for a while after a change, the former CA. Else pods with the new
@@ -64,10 +63,9 @@ begin_tls() {
   sealed=$(tls_seal)
 }
 
-# to_own SECONDS PORT COMMAND…: sends a command to the server of this pod. If the server's certificate has expired, the
-# command line tool does not connect, although the command may be the one that loads the new certificate. So without an
-# answer, the command is sent again without a check of the certificate. That is safe: the connection never leaves the
-# pod.
+# to_own SECONDS PORT COMMAND…: sends a command to the server of this pod. Without an answer, it sends the command again
+# with --insecure: the certificate may have expired, and the command may be needed to load the new certificate.
+# --insecure is safe here, because the connection never leaves the pod.
 to_own() {
   own_seconds=$1 own_port=$2
   shift 2

@@ -23,7 +23,7 @@ replication_lines() {
   line "masterauth $replica_password"
 }
 
-# check_separate_users: refuses what cannot work together with users of redis-ha
+# check_separate_users: refuses to start if the server or its configuration cannot work with `users: separate`
 check_separate_users() {
   [ -n "$HA_SYSTEM_PASSWORD" ] || return 0
   # shellcheck disable=SC2154 # from server.sh

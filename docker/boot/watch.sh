@@ -3,9 +3,9 @@
 # The watcher runs beside a Redis server. While the server waits for a master, the watcher keeps the server's log short.
 # If no handlers run, the watcher attaches the server to a master. It never makes the server a master.
 
-# Starts a placeholder server and stops it with SIGSTOP. The kernel accepts the waiting server's connection but no reply
-# comes, so the server waits for repl-timeout instead of logging three lines a second. The placeholder could serve no
-# data even if it ran: it has a random password and no PSYNC command.
+# A server without a master replicates from a placeholder server. This function starts the placeholder and stops it with
+# SIGSTOP. The kernel accepts the connection but no reply comes, so the replica waits for repl-timeout instead of
+# logging three lines a second. The placeholder can never serve data: it has a random password and no PSYNC command.
 start_placeholder() {
   [ -z "$placeholder" ] || return 0
   secret=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
@@ -37,7 +37,8 @@ say() {
   log "$1"
 }
 
-# settle TEXT: the server follows a master or is a master, so restore the settings that were changed for the wait.
+# settle TEXT: called when the server follows a master or is the master. Restores the settings that were changed while
+# the server waited for a master (config.sh: first_lines).
 settle() {
   if [ "$settled" = no ]; then
     settled=yes
@@ -53,7 +54,7 @@ settle() {
   fi
 }
 
-# CONFIG SET with the unchanged path makes the server read all three files again. Open connections stay as they are.
+# CONFIG SET with the unchanged path makes the server reload its certificate, key and CA. Open connections stay.
 reload_certificate() {
   renewed || return 0
   reply=$(to_own 5 "$HA_PORT" config set tls-cert-file "$HA_TLS/tls.crt")
@@ -65,7 +66,7 @@ reload_certificate() {
   fi
 }
 
-# hold FACT: sets `held` to the number of seconds for which every call has had the same FACT
+# hold FACT: sets `held` to the number of seconds for which consecutive calls have passed the same FACT
 hold() {
   if [ "$fact" != "$1" ]; then
     fact=$1
@@ -84,8 +85,9 @@ ask() {
 
 majority() { [ $((agreeing * 2)) -gt "$voters" ]; }
 
-# Makes this server a replica of the master that the sentinels have named for 3 s, if a majority of them names it and
-# that server reports the role master. The handlers or Sentinel are nearly always faster.
+# Makes this server a replica of the master that a majority of the sentinels names. The sentinels must have named that
+# master for 3 s, and it must report the role master. This is a fallback: the handlers or Sentinel nearly always attach
+# the server sooner.
 attach() {
   hold "named $named"
   [ "$held" -ge 3 ] && majority || return 0
@@ -118,8 +120,8 @@ END
 }
 
 # This pod restarted, and the sentinels still name it as the master. Sentinel alone would need 30 s, or would never fail
-# over. So after down-after this function asks one sentinel for a failover. If the handlers run, they have acted long
-# before.
+# over. So after down-after this function asks one sentinel for a failover. This is a fallback: running handlers repair
+# the group much sooner.
 ask_failover() {
   hold "own"
   [ $((held * 1000)) -ge "${REDIS_HA_DOWN_AFTER_MS:-5000}" ] || return 0
@@ -140,7 +142,7 @@ ask_failover() {
   "$epoch $HA_POD_IP $HA_PORT "*) ;;
   *) return 0 ;;
   esac
-  # The handlers may have promoted this server meanwhile. The sentinels then name the same address as before.
+  # The handlers may have promoted this server meanwhile. The sentinels' answer would not change, so check ROLE.
   case $(role_of "$HA_LOCAL" "$HA_PORT") in
   slave*) ;;
   *) return 0 ;;
