@@ -74,7 +74,7 @@ function nothing(skipped: string, outcome: Outcome = "skipped"): Omit<Admission,
 }
 
 const MAX_ERRORS = 20;
-/** The most characters of one error. An error can repeat a text of the request. */
+/** The maximum length of one error, in characters. An error can quote a text of any length from the request. */
 const ERROR_LENGTH = 1000;
 
 /** Lists the errors of the object together, up to MAX_ERRORS, so that a person can correct them in one step. */
@@ -86,7 +86,7 @@ function message(subject: string, errors: readonly string[]): string {
   ].join("\n");
 }
 
-/** A pod that a controller creates has no name yet, only the beginning of one. */
+/** Names the object of a request. A pod that a controller creates has no name yet, only the prefix `generateName`. */
 function subjectOf({ kind, namespace, name, object }: ReviewRequest): string {
   const metadata = at(object, "metadata");
   const generated = asString(at(metadata, "generateName"));

@@ -11,7 +11,7 @@ import { createTurns, type Turn } from "./turns.ts";
 
 /** The limit of controller-runtime. An object of at most 3 MiB is sent twice (object and oldObject). */
 export const BODY_LIMIT = 7 * 1024 * 1024;
-/** Bodies with more bytes share LARGE_ROOM. Nearly all pods are far smaller, and never wait behind a large one. */
+/** A body with more bytes than this is large, and uses LARGE_ROOM. So usual pods never wait behind a large body. */
 const LARGE = 128 * 1024;
 /** Room in bytes for large bodies that are read at the same time: enough for one of the largest objects in etcd. */
 const LARGE_ROOM = 2 * 1024 * 1024;
@@ -33,8 +33,8 @@ const LONG_ANSWER = 16 * 1024;
 const PATIENCE_MS = 1000;
 
 /**
- * The most values in one body. Each needs up to 60 bytes of memory, so a body of 7 MiB with nothing but brackets would
- * end the process. An object of 3 MiB with only short texts has a third as many values.
+ * The most JSON values in one body. Each value needs up to 60 bytes of memory, so 7 MiB of brackets would exhaust the
+ * memory of the process. An object of 3 MiB that has only short strings reaches a third of this limit.
  */
 const MOST_PARTS = 1_000_000;
 const [COMMA, BRACKET, BRACE] = [0x2c, 0x5b, 0x7b] as const;
@@ -53,7 +53,7 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
     reply.raw.once("close", count(request.socket, Math.min(bytes, OPEN.ahead)));
     const turn = (bytes > LARGE ? large : usual)(bytes, request.ip);
     if (bytes > LARGE) largeTurns.set(request, turn);
-    // Runs also if the caller has gone or the body was refused.
+    // `close` is also emitted if the caller disconnects or the body is refused, so the turn always ends.
     reply.raw.once("close", turn.end);
     await turn.begun;
     if (bytes > OPEN.ahead && !request.socket.destroyed) reply.raw.once("close", count(request.socket, bytes - OPEN.ahead));
@@ -73,7 +73,7 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("application/json", (request, payload, done) => {
     if (lengthOf(request) > BODY_LIMIT) return done(refusal(413, "the body is too large"));
-    // With one Buffer the memory does not depend on the number of pieces.
+    // Copy into one Buffer, so that a body sent in many small pieces needs no extra memory.
     let body = Buffer.allocUnsafe(lengthOf(request));
     let filled = 0;
     payload.on("data", (piece: Buffer) => {
@@ -110,9 +110,9 @@ function partsOf(text: string): number {
 }
 
 /**
- * Frees the memory of a large review after its answer. V8 does not count bodies and long texts, which are outside its
- * heap, and would collect only after a dozen of them. The collection (--expose-gc in the manifest) takes about 1 ms,
- * and the review itself 10 ms.
+ * Frees the memory of a large review after its answer. Bodies and long strings are outside V8's heap, so V8 would
+ * collect them only after a dozen large reviews. The collection (--expose-gc in the manifest) takes about 1 ms, and the
+ * review itself 10 ms.
  */
 function afterLarge(turn: Turn): void {
   globalThis.gc?.({ type: "minor" });

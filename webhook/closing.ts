@@ -12,7 +12,7 @@ import type { TLSSocket } from "node:tls";
 const MOST_WAITS = 4;
 
 export interface Closing {
-  /** Resolves when no caller has connected for `quietMs`, but after five times that time at the latest. */
+  /** Resolves when no caller has connected for `quietMs`, or at the latest after 5 × `quietMs`. */
   readonly untilQuiet: (quietMs: number) => Promise<void>;
   /**
    * Closes the connections that never had a request. API servers keep some open, and Node waits for them: its
@@ -21,7 +21,7 @@ export interface Closing {
   readonly closeUnused: () => void;
 }
 
-/** Call it before the server listens. */
+/** Tracks the connections of the server. Call this function before the server listens. */
 export function prepareClosing(server: Server): Closing {
   const unused = new Set<TLSSocket>();
   let connectedAt = performance.now();

@@ -13,10 +13,7 @@ export interface InjectConfig {
   readonly bootPullSecrets: readonly string[];
   readonly bootResources: JsonObject;
   readonly sentinelResources: JsonObject;
-  /**
-   * the user of the sentinel sidecar if pod and container set no user, or root; undefined: the platform decides
-   * (OpenShift)
-   */
+  /** the sentinel sidecar's user ID if the pod sets none or sets root; undefined: the platform decides (OpenShift) */
   readonly sentinelUser: number | undefined;
   /** annotations that users may not set */
   readonly forbidden: ReadonlySet<string>;
@@ -25,8 +22,8 @@ export interface InjectConfig {
 export type PullPolicy = "Always" | "IfNotPresent" | "Never";
 
 /**
- * With requests, because a ResourceQuota may demand them. Without a CPU limit: a sentinel that is throttled for 2 s
- * enters TILT and does nothing for 30 s.
+ * The default has requests, because a ResourceQuota may demand them. It has no CPU limit: a sentinel that is throttled
+ * for 2 s enters TILT mode and does nothing for 30 s.
  */
 export const DEFAULT_SENTINEL_RESOURCES: JsonObject = { requests: { cpu: "20m", memory: "32Mi" }, limits: { memory: "128Mi" } };
 export const DEFAULT_BOOT_RESOURCES: JsonObject = { requests: { cpu: "10m", memory: "16Mi" }, limits: { memory: "64Mi" } };

@@ -1,10 +1,11 @@
 /**
- * Limits the open connections of the webhook. Each needs about 50 KiB for TLS, and any pod may connect. If there are
- * too many, the address with the most connections loses its oldest one, so that the API servers keep theirs.
+ * Limits the open connections of the webhook. Each needs about 50 KiB for TLS, and any pod may connect. At the limit,
+ * the webhook closes the oldest connection of the address with the most connections. So one pod cannot displace the API
+ * servers.
  */
 import type { Server, Socket } from "node:net";
 
-/** More than an API server opens: it sends at most some hundred admissions at a time. */
+/** The default limit of connections. An API server needs fewer: it sends at most a few hundred admissions at a time. */
 const MOST = 1000;
 
 /** @param most the largest number of connections */
@@ -20,8 +21,8 @@ interface Caller {
 }
 
 /**
- * Returns a function that counts a connection with a weight (default 1) until its result is called. While the sum is
- * above `most`, the address with the highest sum loses its oldest connection.
+ * Returns a function that counts a connection with a weight (default 1), and returns a callback to stop counting it.
+ * While the total weight is above `most`, the oldest connection of the address with the highest weight is closed.
  */
 export function connectionLimit(most: number): (socket: Socket, weight?: number) => () => void {
   const callers = new Map<string, Caller>();

@@ -1,21 +1,22 @@
 /**
- * Decides which bytes of a connection reach Node's HTTP parser (ADR 0081). The parser makes objects for all requests
- * and chunks in the bytes that it gets, also after the connection was destroyed.
+ * Decides which bytes of a connection reach Node's HTTP parser (ADR 0081). This limits memory: the parser allocates
+ * objects for every request and chunk in its input, even after the connection was destroyed.
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { Server as TlsServer } from "node:tls";
 
 /**
- * A request may arrive in `free` pieces, and in one more for each `bytes`. Each piece needs about 200 bytes of memory.
- * The smallest TLS records into which Go splits a body have more than 1,100 bytes.
+ * Limits the pieces (reads from the socket) of a request, because each needs about 200 bytes of memory. A request may
+ * have `free` pieces, plus one for every `bytes` bytes. The API server stays within this limit: Go splits a body into
+ * TLS records of more than 1,100 bytes.
  */
 const PIECES = { free: 64, bytes: 1024 } as const;
 const END_OF_HEAD = "\n\r\n";
 
 /**
- * Lets each connection send one request at a time, with a body of an announced length. Closes it at anything else.
- * Call it before the server listens.
+ * Lets each connection send one request at a time, with a body of an announced length. Closes a connection that sends
+ * anything else. Call this function before the server listens.
  * @param bodies whether a request may have a body
  */
 export function gateRequests(server: Server, { bodies }: { readonly bodies: boolean }): void {
@@ -42,7 +43,8 @@ class Gate {
     this.#socket = socket;
     this.#bodies = bodies;
     this.#requestsLeft = mostRequests;
-    // Node's own listener calls the parser. With another listener, the parser no longer reads the connection itself.
+    // Node's `data` listener calls the parser. Once a second listener is added, the parser stops reading the socket
+    // directly, and gets only the bytes that this class passes on.
     const [parse] = socket.listeners("data");
     this.#parse = (bytes) => parse?.(bytes);
     socket.removeAllListeners("data").on("data", (bytes: Buffer) => this.#read(bytes));

@@ -3,18 +3,19 @@ import type { Socket } from "node:net";
 import type { Server } from "node:tls";
 
 /**
- * Node accepts one connection in each turn of its event loop, in the order of arrival. To accept is cheap, so this many
- * connections may be accepted between two handshakes.
+ * The most connections that are accepted between two handshakes. Node accepts one connection in each iteration of its
+ * event loop, in order of arrival. Accepting is much cheaper than a handshake, so it has priority.
  */
 const ACCEPTS_FIRST = 16;
 
-/** Call it before other listeners for `connection` are added. */
+/** Makes the server alternate between addresses. Call this function before adding other listeners for `connection`. */
 export function handshakesInTurns(server: Server): void {
   const [startTls] = server.listeners("connection");
   const waiting = new Map<string, Set<Socket>>();
   let next: NodeJS.Immediate | undefined;
   let [accepted, seen] = [0, 0];
-  // The bytes of a waiting connection stay in the kernel. TLS reads this option too, and must not begin paused.
+  // With pauseOnConnect, the bytes of a waiting connection stay in the kernel. The TLS socket would inherit the option
+  // and never read, so the option is off while a handshake starts.
   const pause = (pauseOnConnect: boolean): Server => Object.assign(server, { pauseOnConnect });
 
   const startNext = (): void => {

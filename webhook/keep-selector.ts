@@ -1,6 +1,6 @@
 /**
- * Keeps the selector of a group's master Service when an UPDATE changes it (ADR 0067). For example, `helm upgrade` of
- * the chart that made the Service adds its own keys to those of redis-ha, and then no pod is selected.
+ * Keeps the selector of a group's master Service when an UPDATE changes it (ADR 0067). For example, `helm upgrade` adds
+ * the chart's selector keys to those of redis-ha, and the Service would then select no pod.
  */
 import { LABEL, MARK } from "../model/names.ts";
 import type { InjectResult } from "./inject/pod.ts";
@@ -19,8 +19,8 @@ export function keepSelector(service: unknown, old: unknown): InjectResult {
   const group = labelOf(service);
   const record = stringMap(at(service, "metadata", "annotations"))[MARK.master];
   const { [LABEL.cluster]: cluster, [LABEL.instance]: instance } = selectorOf(old);
-  // Without the label or the record, the Service no longer belongs to the group. redis-ha removes the record when it
-  // gives a Service back.
+  // Without the group label or the master annotation, the Service no longer belongs to the group. redis-ha removes the
+  // annotation when it stops managing a Service.
   if (group === undefined || group !== labelOf(old) || record === undefined) return none();
   if (cluster === undefined || instance === undefined) return none();
   const kept = { [LABEL.cluster]: cluster, [LABEL.instance]: instance };

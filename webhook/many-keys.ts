@@ -45,7 +45,7 @@ export function hasLongName(object: unknown): boolean {
 /** The spec of a pod, and that of a workload's template. A forged object can have both. */
 const podSpecsOf = (object: unknown): unknown[] => [at(object, "spec", "template", "spec"), at(object, "spec")];
 
-/** Does not make a list of all keys, because that takes long. */
+/** Whether a map or list has more than MOST_KEYS entries. Counts in a loop, because Object.keys() would take long. */
 function hasMany(map: Json | undefined): boolean {
   if (Array.isArray(map)) return map.length > MOST_KEYS;
   let count = 0;

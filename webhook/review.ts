@@ -41,7 +41,7 @@ const ADMISSION_REVIEW = {
         userInfo: { type: "object", properties: { username: { type: "string", maxLength: 4096 } } },
         object: {},
         oldObject: {},
-        // The result of `parseReview` has this key only for an error.
+        // Forbid this key in a request, because callers of `parseReview` recognize an error by it.
         problem: false,
       },
     },

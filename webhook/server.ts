@@ -50,8 +50,8 @@ export interface Webhook {
   readonly reloadCertificates: (pair: CertificatePair) => void;
   /**
    * Makes every answer close its connection, so that the API server connects to another replica. Resolves when no
-   * caller has connected for `quietMs`, but after five times that time at the latest. Call app.close() after that: then
-   * no connection is closed during a request.
+   * caller has connected for `quietMs`, or at the latest after 5 × `quietMs`. Call app.close() afterwards, so that no
+   * connection is closed during a request.
    */
   readonly drain: (quietMs: number) => Promise<void>;
 }
@@ -68,7 +68,7 @@ const REQUEST_MS = 10_000;
 /** The most requests on one connection. Answers that a client does not read stay in memory. */
 const MOST_REQUESTS = 200;
 
-/** How many bytes of a waiting body each stream reads ahead. A usual review needs no pause. */
+/** How many bytes of a waiting body each stream reads ahead. A usual review fits, so its stream is never paused. */
 const READ_AHEAD = 16 * 1024;
 
 export function createWebhook(options: WebhookOptions): Webhook {

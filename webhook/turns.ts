@@ -1,7 +1,9 @@
-/** Limits how many bytes of request bodies are processed at once. Pure, except for its timers. */
+/**
+ * Limits how many bytes of request bodies are processed at once. A turn is one request's permission to read its body.
+ */
 
 export interface Turn {
-  /** resolves when the turn begins; undefined: it has begun */
+  /** resolves when the turn begins; undefined if the turn began immediately */
   readonly begun: Promise<void> | undefined;
   /** call it when the work has ended or the caller gave up waiting; calling it again does no harm */
   readonly end: () => void;

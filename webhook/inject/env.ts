@@ -29,7 +29,7 @@ export function groupEnv(view: PodView): JsonObject[] {
   return [
     text(ENV.cluster, settings.cluster),
     text(ENV.role, settings.role),
-    // The short name: the pod's search list completes it with one query, and only in its own namespace.
+    // Use the short name: the pod's DNS search list resolves it with one query, in the pod's own namespace.
     text(ENV.sentinelHost, sentinelServiceName(settings.cluster)),
     text(ENV.sentinelPort, String(SENTINEL_PORT)),
     text(ENV.masterName, masterName(context.namespace, settings.cluster)),
@@ -57,8 +57,8 @@ export function groupEnv(view: PodView): JsonObject[] {
 /** Sets variables of a container by name. All other variables and their order stay. */
 export function injectEnv(view: PodView, patch: Patch, container: JsonObject, path: Path, wanted: readonly JsonObject[]): void {
   const list = field(container, "env");
-  // Empty the variables of settings that this pod does not have: its template can be a copy of a pod that had them.
-  // Otherwise the server would look for missing files and users, or the sentinel would use another name.
+  // The template can be a copy of a pod with other settings, so empty the variables that this pod does not need.
+  // Otherwise the server would look for missing files and users, or the sentinel would use another master name.
   for (const name of [ENV.tlsFolder, ENV.usersFolder, ENV.systemPassword, ENV.chosenMasterName, ENV.guardPort]) {
     const stale = view.fresh && named(wanted, name) === undefined ? named(list, name) : undefined;
     if (stale !== undefined && field(stale.object, "value") !== "") patch.replace([...path, "env", stale.index], text(name, ""));

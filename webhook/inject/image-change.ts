@@ -41,8 +41,8 @@ function versionOf(image = ""): Version | undefined {
 }
 
 /**
- * Whether `reader` can load the files of `writer`. Both products share the formats up to that of Redis 7.2. Later
- * formats of one product are unknown to the other.
+ * Whether `reader` can load the files of `writer`. Redis and Valkey share the RDB formats up to that of Redis 7.2.
+ * Neither can read the later formats of the other product.
  */
 function canRead(reader: Version, writer: Version): boolean {
   const format = formatOf(writer);

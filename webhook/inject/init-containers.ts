@@ -15,7 +15,7 @@ export function injectInitContainers(view: PodView, patch: Patch): void {
   const path = ["spec", "initContainers"];
   const list = at(view.pod, "spec", "initContainers");
   let next = 0;
-  /** number of inserted containers: the user's containers have moved back by this number */
+  /** the number of inserted containers, by which the indexes of the existing containers have grown */
   let inserted = 0;
   for (const container of [bootContainer(view), ...(view.sidecar ? [sentinelSidecar(view)] : [])]) {
     const found = named(list, String(field(container, "name")));

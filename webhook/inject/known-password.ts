@@ -1,6 +1,6 @@
 /**
- * Warns about containers whose password would stop working. Without the annotation `auth` the group gets a new
- * password, so the clients of a chart and its exporter are refused.
+ * Warns about containers whose password would stop working. Without the annotation `auth`, redis-ha generates a new
+ * password. The server then refuses clients and exporters that still use the chart's password.
  */
 import { ANNOTATION, SECRET_KEY, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
@@ -11,13 +11,13 @@ const PASSWORD = /^(REDIS|VALKEY)(_PASSWORD(_FILE)?|CLI_AUTH)$/;
 /** The server's option, with the name of its variable if the value is `$(NAME)`, `${NAME}` or `$NAME`. */
 const OPTION = /--requirepass\s(?:["']?\$[({]?(\w+))?/;
 
-/** Returns warnings with the annotation or the Secret to copy. `server` is the Redis container of `pod`. */
+/** Returns warnings that name the annotation or the Secret to use. `server` is the Redis container of `pod`. */
 export function knownPassword(pod: JsonObject, server: JsonObject, { auth, role, cluster }: GroupSettings): string[] {
   if (auth.kind === "none" || role === "sentinel") return [];
   const secret = auth.kind === "secret" ? `${auth.name}/${auth.key}` : `${secretName(cluster)}/${SECRET_KEY}`;
   const isChosen = at(pod, "metadata", "annotations", ANNOTATION.auth) !== undefined;
   const ofServer = isChosen ? [] : serverWarning(server);
-  // Clients in the pod usually have the server's own password, so the annotation repairs them too.
+  // Clients in the pod usually use the server's password. Setting `auth` fixes them too, so they need no warning.
   if (ofServer.length > 0) return ofServer;
   return objects(at(pod, "spec", "containers"))
     .filter(({ object }) => object !== server && isClient(object))

@@ -32,15 +32,15 @@ export function injectAnnotations(view: PodView, patch: Patch): void {
   const set = (key: string, value: string): void => {
     if (annotations[key] !== value) patch.set(path, existing(view, "annotations"), key, value);
   };
-  // Write down settings that came from labels or defaults: the handlers overwrite the role label later, and a service
-  // mesh may add containers.
+  // Store these settings as annotations, because they cannot be derived again later. The handlers overwrite the role
+  // label, and a service mesh may add containers.
   set(ANNOTATION.cluster, settings.cluster);
   if (settings.role !== "auto") set(ANNOTATION.role, settings.role);
   set(ANNOTATION.container, asString(field(view.target.object, "name")) ?? "");
 
   if (!fresh) return;
   set(MARK.status, status(view));
-  // A copied slot would give two sentinels the same ID.
+  // The sentinel's ID is derived from its slot. A slot copied from another pod would give two sentinels the same ID.
   if (annotations[MARK.sentinelSlot] !== undefined) patch.remove([...path, MARK.sentinelSlot]);
 }
 

@@ -1,6 +1,6 @@
 /**
- * JSON patch operations, written by hand in order. Serializing a typed object would drop the fields of newer Kubernetes
- * versions, and a computed diff would rename every container after an inserted one.
+ * Builds a JSON patch, operation by operation. Serializing a typed object instead would drop the fields of newer
+ * Kubernetes versions. A computed diff would rewrite every container after an inserted container.
  */
 import { asArray, asObject, type Json } from "../json.ts";
 
@@ -39,7 +39,7 @@ export class Patch {
     else this.#add([...path, "-"], value);
   }
 
-  /** Inserts into a list that may be absent or null. The following items move back. */
+  /** Inserts into a list that may be absent or null. The indexes of the following items grow by one. */
   insert(path: Path, existing: unknown, index: number, value: Json): void {
     if (this.#isAbsent(path, asArray(existing))) this.#add(path, [value]);
     else this.#add([...path, index], value);
@@ -57,7 +57,7 @@ export class Patch {
     this.operations.push({ op: "add", path: pointer(path), value });
   }
 
-  /** True only the first time, because the patch then creates the map or list. */
+  /** Whether the map or list must be created. True only once for each path, because the caller then creates it. */
   #isAbsent(path: Path, existing: unknown): boolean {
     if (existing !== undefined) return false;
     const key = pointer(path);

@@ -22,12 +22,12 @@ export function injectProbes({ target, settings }: PodView, patch: Patch, warnin
   }
   const tcpSocket = { port: settings.port };
   const wanted: Readonly<Record<string, Json>> = {
-    // The other probes wait until the server listens, which it does before it loads its data. Ten minutes, for an image
-    // with a slow entrypoint.
+    // The other probes start when the server listens, which it does before it loads its data. The limit is ten minutes,
+    // because an image can have a slow entrypoint.
     startupProbe: { tcpSocket, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 },
     readinessProbe: { tcpSocket, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3 },
-    // Slow on purpose: Sentinel replaces a stalled master long before, and restarting a server that forks or loads only
-    // costs time.
+    // This probe is slow on purpose. Sentinel replaces a stalled master much sooner, and restarting a server that forks
+    // or loads only costs time.
     livenessProbe: { tcpSocket, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
   };
   for (const [name, probe] of Object.entries(wanted)) {
@@ -76,8 +76,8 @@ function injectTlsProbes(object: JsonObject, index: number, port: number, patch:
 }
 
 /**
- * Adds the hook that delays the server's end until its role has moved. A container has only one preStop hook, and the
- * user's own hook stays.
+ * Adds the preStop hook that keeps a master running until another server is the master. A container has only one
+ * preStop hook, so an existing hook of the user is kept instead.
  */
 export function injectPreStop({ pod, target }: PodView, patch: Patch, warnings: string[]): void {
   const { object, index } = target;

@@ -9,7 +9,7 @@ export function thousandths(quantity: unknown): number {
   const match = typeof quantity === "string" || typeof quantity === "number" ? QUANTITY.exec(String(quantity)) : null;
   if (match === null) return Number.NaN;
   const [, digits, binary, exponent, decimal = ""] = match;
-  // The power of ten is part of the text, because a product such as 1.001 * 1000 is not exact.
+  // Put the exponent into the text instead of multiplying, because a product such as 1.001 * 1000 is not exact.
   const value = Number(`${digits}e${Number(exponent ?? DECIMAL[decimal] ?? 0) + 3}`);
   return binary === undefined ? value : value * 1024 ** (BINARY.indexOf(binary) + 1);
 }

@@ -20,21 +20,21 @@ export function injectRedis(view: PodView, patch: Patch, warnings: string[]): vo
     warnings.push("redis-ha cannot read ENTRYPOINT and CMD of this image. If the image has its own, copy them into `command`");
   if (!startsWithOurs(object, INJECTED.redisCommand)) wrapCommand(patch, object, path);
   injectMounts(patch, object, path, redisMounts(view));
-  // A server that refuses its files or settings only logs the reason. This way its last lines get into the pod's
-  // status, and from there into an Event.
+  // A server that refuses its files or settings only logs the reason. With this policy the last log lines get into the
+  // pod's status, and the handlers report them in an Event.
   if (field(object, "terminationMessagePolicy") !== END_OF_LOG) patch.set(path, object, "terminationMessagePolicy", END_OF_LOG);
 }
 
 /**
- * The original command and arguments become the arguments of the boot script, which starts them at the end. With a
- * `command` Kubernetes ignores the image's entrypoint, so a variable tells the script whether the user's pod had a
- * command. If not, the script uses the entrypoint.
+ * Replaces `command` with the boot script, which then runs the original command and arguments. Kubernetes ignores the
+ * image's entrypoint when `command` is set. So a variable tells the script whether the container had its own `command`.
+ * If it had none, the script runs the entrypoint.
  */
 function wrapCommand(patch: Patch, container: JsonObject, path: (string | number)[]): void {
   const command = strings(field(container, "command"));
   const original = [...(command ?? []), ...(strings(field(container, "args")) ?? [])];
   patch.set(path, container, "command", [INJECTED.redisCommand]);
-  // If there were only `args`, they are right already.
+  // Without an original `command`, the existing `args` need no change.
   if (command !== undefined) patch.set(path, container, "args", original);
 
   const list = field(container, "env");

@@ -23,7 +23,7 @@ const clusterOf = ({ annotations, labels }: Template): string | undefined =>
 
 const roleOf = ({ annotations, labels }: Template): string | undefined => annotations[ANNOTATION.role] ?? labels[LABEL.role];
 
-/** The pod templates before and after the change; undefined if no pod of a group runs. */
+/** The pod templates before and after the change; undefined if the old workload ran no pods of a group. */
 function changeOf(old: JsonObject | undefined, next: JsonObject): { before: Template; after: Template } | undefined {
   if (old === undefined || at(old, "spec", "replicas") === 0) return undefined;
   const before = templateOf(old, "spec", "template");
@@ -42,8 +42,8 @@ export function checkRunning(old: JsonObject | undefined, next: JsonObject): str
 }
 
 /**
- * Refuses another group or the role sentinel: the new pods would start empty, and the data would end with the old pods.
- * manifests/base/admission-policy.yaml handles leaving a group.
+ * Refuses a change to another group or to the role sentinel: the new pods would start empty, and the data would be lost
+ * with the old pods. manifests/base/admission-policy.yaml handles leaving a group.
  */
 function membership(before: Template, after: Template): string[] {
   const [from, to] = [clusterOf(before), clusterOf(after)];
@@ -57,15 +57,15 @@ function membership(before: Template, after: Template): string[] {
   return [];
 }
 
-/** Also checked when all annotations are removed: a plain pod cannot copy from one that accepts only TLS. */
+/** Refuses turning TLS on or off, even when the workload leaves redis-ha: a pod without TLS cannot copy the data. */
 function protocol(before: Template, after: Template): string[] {
   if ((before.annotations[ANNOTATION.tls] === undefined) === (after.annotations[ANNOTATION.tls] === undefined)) return [];
   return [`${ANNOTATION.tls}: pods with and without TLS cannot connect to each other, ${ADVICE} docs/tls.md`];
 }
 
 /**
- * A master without a password refuses a replica that sends one, and the other way round. Leaving the group is allowed,
- * since redis-ha copies the data then.
+ * Refuses turning the password on or off, because replication fails if only one side has a password. Leaving the group
+ * is allowed, since redis-ha copies the data then.
  */
 function password(before: Template, after: Template): string[] {
   if (!isSameGroup(before, after) || isOpen(before) === isOpen(after)) return [];

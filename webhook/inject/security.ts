@@ -10,13 +10,13 @@ const RESTRICTED = {
   seccompProfile: { type: "RuntimeDefault" },
 } as const;
 
-/** The numeric user of the boot image. With a number, runAsNonRoot can be checked without runAsUser. */
+/** The numeric user of the boot image. The kubelet can verify runAsNonRoot for a numeric user without runAsUser. */
 const BOOT_IMAGE_USER = 65_532;
 
 /**
- * Usually the boot container has no runAsUser, because OpenShift allows only the range of each namespace. If the pod
- * sets root for all its containers, the boot container gets the user of its image. Otherwise runAsNonRoot would prevent
- * the start.
+ * Usually the boot container has no runAsUser, because OpenShift allows only the user IDs assigned to the namespace. If
+ * the pod sets root for all its containers, the boot container gets the user of its image. Otherwise runAsNonRoot would
+ * prevent the start.
  */
 export function bootSecurity(pod: JsonObject): JsonObject {
   const root = at(pod, "spec", "securityContext", "runAsUser") === 0;

@@ -11,9 +11,9 @@ import { type PodView, startsWithOurs } from "./view.ts";
 import { injectMounts, sentinelMounts } from "./volumes.ts";
 
 /**
- * An init container with restartPolicy Always starts before the server and ends after it, so the sentinel can still
- * vote. No startup probe: the server would wait for the sentinel, which waits for its slot. No liveness probe: a
- * sentinel without a quorum is healthy, and a restart would not help.
+ * The sidecar starts before the server and ends after it, so the sentinel can vote while the server shuts down. It has
+ * no startup probe: the server would be delayed while the sentinel waits for its slot (its stable identity). It has no
+ * liveness probe: a sentinel without a quorum is healthy, and a restart would not help.
  */
 export function sentinelSidecar(view: PodView): JsonObject {
   const { pod, target, context } = view;

@@ -1,6 +1,6 @@
 /**
- * The shape of a workload as far as a group depends on it: the number of pods, the strategy of a roll-out, and volumes.
- * Many charts write one pod, or a strategy that ends all pods at once, and their values cannot change that.
+ * Checks and adjusts a workload's number of pods, its roll-out strategy and its volumes. Many charts hard-code one pod,
+ * or a strategy that ends all pods at once.
  */
 import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 import { asObject, asString, at, field, type JsonObject, objects, stringMap } from "../json.ts";
@@ -25,10 +25,10 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
   const settings = settingsOf(pod);
   const wanted = settings.replicas;
   const given = Number(field(spec, "replicas") ?? 1);
-  // 0 and numbers above 1 are the choice of a person or of an autoscaler.
+  // The annotation `replicas` replaces only the value 1. A person or an autoscaler has chosen any other number.
   const asked = given === 1 && wanted !== undefined ? wanted : given;
   const replicas = isDeployment && settings.role !== "sentinel" && mayRunPlainPod(old) ? Math.min(asked, 1) : asked;
-  // Beside a claim for each pod, a shared claim has another purpose, such as backups.
+  // If each pod has its own PersistentVolumeClaim, a shared claim has another purpose, such as backups.
   const [claim] = objects(field(spec, "volumeClaimTemplates")).length > 0 ? [] : sharedClaims(pod, settings);
   const warnings: string[] = [];
   const isRecreated = at(spec, "strategy", "type") === "Recreate";
@@ -58,7 +58,8 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
 
 /**
  * Whether a Deployment of one pod may still run a Redis without redis-ha. Kubernetes scales the old ReplicaSet before a
- * rollout (deployment/sync.go, scale). So more pods would be empty masters behind the same Service.
+ * rollout (deployment/sync.go, scale). So raising `replicas` would add empty masters of the old template behind the
+ * same Service.
  */
 function mayRunPlainPod(old: JsonObject | undefined): boolean {
   const count = (name: string): number => Number(at(old, "status", name) ?? 0);

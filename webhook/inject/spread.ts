@@ -56,23 +56,22 @@ function selectorOf({ settings, redis, labels }: PodView): JsonObject {
 function hostConstraint(selector: JsonObject, spread: "prefer" | "require"): JsonObject {
   const common = { maxSkew: 1, topologyKey: HOSTNAME };
   if (spread === "prefer") return { ...common, whenUnsatisfiable: "ScheduleAnyway", ...selector };
-  // Honor: do not count nodes that accept no pod, such as control-plane or cordoned nodes. Otherwise a pod could wait
-  // for such a node for ever.
+  // With `Honor`, nodes that accept no pod, such as control-plane or cordoned nodes, do not count for the skew.
+  // Otherwise a pod could stay Pending for ever.
   return { ...common, whenUnsatisfiable: "DoNotSchedule", nodeTaintsPolicy: "Honor", ...selector };
 }
 
 /**
- * Zones use an affinity, not a second constraint: the scheduler ignores nodes that lack one of the keys
- * (podtopologyspread, requireAllTopologies). Without zones, both constraints would have no effect.
+ * Spreads over zones with an anti-affinity, not a second constraint. The scheduler ignores nodes that lack the key of
+ * any constraint (podtopologyspread, requireAllTopologies). So in a cluster without zone labels, a zone constraint
+ * would also disable the constraint for nodes.
  */
 function zoneAffinity(selector: JsonObject): JsonObject {
   const podAffinityTerm = { topologyKey: ZONE, ...selector };
   return { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: WEIGHT, podAffinityTerm }] };
 }
 
-/**
- * Compares both ways: a running pod has the hash of its template in the selector, which must not get into another pod.
- */
+/** Compares both ways, because a selector copied from a running pod has an extra template hash that must be removed. */
 const same = (existing: Json | undefined, wanted: Json): boolean => covers(existing, wanted) && covers(wanted, existing);
 
 /** Whether redis-ha made the pod's spread settings: people do not use the label LABEL.cluster in them. */

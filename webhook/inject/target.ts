@@ -11,7 +11,10 @@ export interface Container {
 const SERVER_NAMES = ["redis", "valkey"];
 const SENTINEL_NAMES = ["sentinel", ...SERVER_NAMES];
 
-/** Sidecars that other webhooks may add before ours. A person who wrote only one container must not have to choose. */
+/**
+ * Sidecars that other webhooks may add first. They are ignored, so that a pod with one container of the user needs no
+ * annotation `container`.
+ */
 const FOREIGN_SIDECARS = [
   "istio-proxy",
   "linkerd-proxy",

@@ -28,21 +28,21 @@ export interface PodView {
   readonly sidecar: boolean;
   /**
    * false: an earlier call in the same request injected the pod. Changes of other webhooks stay, and only missing parts
-   * are added. true: any other pod, even one whose template was copied from a running pod. Its parts are updated, and
-   * it gets a new identity.
+   * are added.
+   * true: any other pod, even a copy of a running pod. Its injected parts are updated, and it gets a new identity.
    */
   readonly fresh: boolean;
 }
 
 /**
- * The API server ends a request after 34 s (requestTimeoutUpperBound). The rest is for different clocks of two
- * replicas.
+ * A pod injected within this time belongs to the same request. The API server ends a request after 34 s
+ * (requestTimeoutUpperBound). The remaining time allows for clock skew between two webhook replicas.
  */
 const SAME_REQUEST_MS = 60_000;
 
 /**
  * Whether the webhook sees this pod for the first time. The status annotation alone proves nothing, because people copy
- * running pods into templates. The master Service would select two pods with the same instance label.
+ * running pods into templates. A copy that kept its instance label would make the master Service select two pods.
  */
 export function isFresh(pod: JsonObject, now: number): boolean {
   const labels = stringMap(at(pod, "metadata", "labels"));

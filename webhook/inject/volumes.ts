@@ -7,7 +7,10 @@ import type { PodView } from "./view.ts";
 /** Without a sizeLimit: exceeding it would evict a server with data. */
 const SHARED: JsonObject = { name: INJECTED.volume, emptyDir: {} };
 
-/** A volume, not an environment variable: the slot is given while the pod runs, and only files are updated then. */
+/**
+ * Passes the slot, from which the sentinel derives its ID. The handlers assign the slot while the pod runs. The kubelet
+ * then updates a file, but would not update an environment variable.
+ */
 const POD_INFO: JsonObject = {
   name: INJECTED.podInfoVolume,
   downwardAPI: {
@@ -16,9 +19,9 @@ const POD_INFO: JsonObject = {
 };
 
 /**
- * Each file is named, so that a Secret without one of them prevents the pod's start, with an Event that names the file.
- * Every Unix user of the pod may read the files, since the server's user depends on the image or the platform. Only the
- * Redis and sentinel containers mount them.
+ * Lists each key, so that a Secret with a missing key prevents the pod's start, with an Event that names the key. Every
+ * Unix user may read the files, since the server's user depends on the image or the platform. Only the Redis and
+ * sentinel containers mount the files.
  */
 const certificates = (secretName: string): JsonObject => ({
   name: INJECTED.tlsVolume,

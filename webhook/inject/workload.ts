@@ -55,7 +55,7 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
     warnings.push("redis-ha: this object had errors before this change, and still has them. Its new pods will be refused");
 
   const patch = new Patch();
-  // Without a pod template the API server refuses the object itself.
+  // The API server refuses a workload without a pod template, so the webhook does not need to.
   if (asObject(at(workload, "spec", "template")) === undefined) return unchanged(warnings, pod.auditAnnotations);
   if (asObject(at(workload, ...TEMPLATE)) === undefined && Object.keys(copied).length > 0)
     patch.set(["spec", "template"], {}, "metadata", {});
@@ -72,8 +72,8 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
 }
 
 /**
- * The annotations to copy into the template. The template's own value wins, unless it is the copy of the workload's
- * previous value: then it follows the change (`kubectl annotate --overwrite`).
+ * The annotations to copy from the workload into its template. A different value in the template is kept, unless it
+ * equals the workload's previous value. That exception makes `kubectl annotate --overwrite` work.
  */
 function toCopy(workload: JsonObject, old: JsonObject | undefined, warnings: string[]): StringMap {
   const template = mapsOf(at(workload, ...TEMPLATE));
@@ -89,8 +89,8 @@ function toCopy(workload: JsonObject, old: JsonObject | undefined, warnings: str
 }
 
 /**
- * The copied annotations to remove from the template, because they were removed from the workload (`kubectl annotate
- * deployment cache redis-ha.io/cluster-`). A value that the template has of its own stays.
+ * The annotations to remove from the template, because they were removed from the workload (`kubectl annotate
+ * deployment cache redis-ha.io/cluster-`). A template value that differs from the workload's old value stays.
  */
 function toRemove(workload: JsonObject, old: JsonObject | undefined): string[] {
   if (old === undefined) return [];
@@ -135,8 +135,7 @@ function templatePod(workload: JsonObject, copied: StringMap, removed: readonly 
 }
 
 /**
- * Keys of the workload with our prefix that are no settings. They are checked with the pod for warnings, but not
- * copied.
+ * The workload's annotations that have the prefix of redis-ha but are no settings. They are checked, but not copied.
  */
 function unknownOf(workload: JsonObject): StringMap {
   const { annotations } = mapsOf(at(workload, "metadata"));
