@@ -27,8 +27,7 @@ export async function makeAuthority(lifeMs: number, nowMs: number): Promise<PemP
   const keys = await crypto.subtle.generateKey(ALGORITHM, true, ["sign", "verify"]);
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serial(),
-    // With a random part: verifiers that look up issuers by name would confuse two CAs with the same name and different
-    // keys.
+    // The name has a random part, because verifiers that look up issuers by name would confuse two CAs with one name.
     name: `CN=${CA_NAME} ${randomBytes(4).toString("hex")}`,
     ...validity(lifeMs, nowMs),
     keys,

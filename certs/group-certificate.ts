@@ -25,8 +25,8 @@ export interface InspectedCertificate {
   /** undefined: there is a problem, and connections with this certificate would fail */
   readonly usable: GroupCertificate | undefined;
   /**
-   * the CAs to trust, as PEM: all checked ones if `usable` is defined, otherwise only the CAs that have not expired,
-   * and a self-signed server certificate. undefined: there are none, or they were not checked
+   * the CAs to trust, as PEM. If `usable` is defined: every certificate of ca.crt. Otherwise: only the CAs that have
+   * not expired, and a self-signed server certificate. undefined: there are none, or they were not checked
    */
   readonly authority: string | undefined;
   /** each completes a sentence that begins with the Secret's name, such as `has no key tls.key`; empty: no problem */
@@ -34,13 +34,13 @@ export interface InspectedCertificate {
 }
 
 /**
- * The most certificates in `tls.crt`: the server's own and its intermediate CAs. Also the most CAs whose signature is
- * checked. Each takes some milliseconds.
+ * The most certificates in `tls.crt`: the server's own and its intermediate CAs. It also limits how many CAs are tried
+ * as the issuer, because each signature check takes some milliseconds.
  */
 const MOST_CERTIFICATES = 8;
 /**
- * The most text in one file of the Secret, in KiB. A CA certificate has about 2. Reading 1 MiB of certificates would
- * block the process, which serves all groups, for seconds.
+ * The most text in one file of the Secret, in KiB. A CA certificate has about 2 KiB. Reading 1 MiB of certificates
+ * would block all groups for seconds, because one process serves them all.
  */
 const MOST_KIB = 32;
 
@@ -126,7 +126,7 @@ function problemOfPair(material: Material, chain: readonly X509Certificate[], no
   if (life.value.from > nowMs + SKEW_MS)
     return `the serving certificate is valid only from ${new Date(life.value.from).toISOString()} on`;
   try {
-    // Node does the same for each connection. OpenSSL refuses more than the checks above, such as a short key.
+    // Node creates such a context for each connection. OpenSSL has further checks, for example of the key length.
     createSecureContext({ cert: certificate, key, ca: authority });
     return undefined;
   } catch (error) {

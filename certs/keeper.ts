@@ -1,7 +1,7 @@
 /**
- * Keeps the webhook's certificates: the Secret, the caBundle, and the certificate that this process serves. Several
- * processes of the webhook do this at the same time, so every write is conditional. The two watches only start rounds;
- * each round reads both objects again and takes the next step of the plan.
+ * Maintains the webhook's certificates: the Secret, the caBundle, and the certificate that this process serves. Several
+ * webhook processes do this at the same time, so every write is conditional. A watch event only starts a round. Each
+ * round reads the Secret and the webhook configuration again, and takes the next step (plan.ts).
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -69,12 +69,12 @@ export const dnsNames = (service: string, namespace: string): string[] => [
 
 const RETRY_MS = { first: 100, most: 5000 } as const;
 /**
- * After this many writes in a row, wait between the writes. No renewal needs so many: another program keeps changing
- * the objects, or a clock is wrong.
+ * After this many writes in a row, wait between writes. A renewal needs fewer writes, so either another program keeps
+ * changing the objects or a clock is wrong.
  */
 const MANY_WRITES = 4;
 const MANY_CONFLICTS = 10;
-/** The CA is valid this many times as long if a person has to publish it. */
+/** The factor by which the CA's lifetime is extended if a person has to publish the CA. */
 const LONG_CA_LIFE = 10;
 
 export function keepCertificates(options: KeeperOptions): CertificateKeeper {

@@ -60,7 +60,9 @@ export function isCostly(source: KeyObject | X509Certificate): boolean {
   }
 }
 
-/** With wrong values for the Chinese remainder theorem, OpenSSL computes an RSA signature in the slow way. */
+/**
+ * Whether the CRT parameters of an RSA key fit the key. With wrong parameters, OpenSSL signs with a much slower method.
+ */
 function isConsistent(key: KeyObject): boolean {
   const jwk = key.export({ format: "jwk" });
   const [n, e, d, p, q, dp, dq, qi] = [jwk.n, jwk.e, jwk.d, jwk.p, jwk.q, jwk.dp, jwk.dq, jwk.qi].map(numberOf);

@@ -32,8 +32,8 @@ export const DEFAULT_CERT_CONFIG: CertConfig = {
 export interface Published {
   authorities: Authority[];
   /**
-   * For how long this process has known that the CA is published; 0: it is not. Infinity: since before the start of
-   * this process, or there is no configuration.
+   * For how many ms this process has seen the CA in the caBundle. 0: the CA is not published. Infinity: it was
+   * published before this process started, or there is no webhook configuration.
    */
   ageMs: (authority: Authority) => number;
 }
@@ -63,8 +63,8 @@ export function planSecret(secret: Inspection | undefined, published: Published,
       why: "the Secret did not exist",
     };
   }
-  // The Secret was deleted or damaged, or its CA has expired. The published CAs stay trusted, because the replicas
-  // serve certificates of these CAs until the new CA is published.
+  // The Secret was deleted or damaged, or its CA has expired. The published CAs stay trusted, because the webhook pods
+  // keep serving their old certificates until the new CA is published.
   if (!secret?.signer.ok) {
     const why = secret && !secret.signer.ok ? secret.signer.why : "the Secret was deleted";
     return {

@@ -23,9 +23,9 @@ export function createPublication(monotonicMs: () => number = () => performance.
       // A CA counts as published only if every webhook trusts it.
       const [first = [], ...others] = bundles.map((bundle) => authoritiesOf(bundle, nowMs));
       const authorities = first.filter(({ pem }) => others.every((other) => other.some((one) => one.pem === pem)));
-      // CAs in the first reading were published before this process started, at an unknown time. Treat them as known to
-      // every API server. The age of a CA that appears later starts now: each running process waits before it serves
-      // that CA's certificate.
+      // The CAs of the first reading were published before this process started, so assume that every API server knows
+      // them. For a CA that appears later, the age starts now. That age delays the use of the CA's certificates
+      // (plan.ts: planServing).
       const before = since;
       const newSince = before ? monotonicMs() : Number.NEGATIVE_INFINITY;
       since = new Map(authorities.map(({ pem }) => [pem, before?.get(pem) ?? newSince]));
