@@ -60,7 +60,7 @@ export function createLog(
 /**
  * Handles the rejection of a promise that no code waits for. Such a rejection is a bug of redis-ha: it is logged, and
  * the process continues.
- * @param what the beginning of the message: what did not succeed
+ * @param what the operation that failed; the log message begins with it
  */
 export const logFault =
   (log: Logger, what: string, fields: Readonly<Record<string, unknown>> = {}) =>

@@ -67,7 +67,7 @@ export function createReporter(options: {
  */
 const LONGEST = 4096;
 
-/** Shortens a message. Makes a copy, because a part of a text keeps the whole text in memory. */
+/** Shortens a message. Copies the text, because in V8 a slice keeps the whole original string in memory. */
 const short = (message: string): string =>
   message.length <= LONGEST ? message : `${Buffer.from(message.slice(0, LONGEST)).toString()}…`;
 
