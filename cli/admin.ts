@@ -21,8 +21,8 @@ export interface AdminOptions {
   /** The data of /groups, /timelines and the page. */
   page: PageSource;
   /**
-   * Closes a connection without traffic after this time in ms; default 10 s. A client that does not read would keep its
-   * answer in memory.
+   * Closes a connection without traffic after this time in ms; default 10 s. Otherwise the answer for a client that
+   * never reads would stay in memory.
    */
   idleMs?: number;
 }
@@ -71,12 +71,16 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   return app;
 }
 
-/** Addresses, and names that the public DNS cannot have. A top-level domain has a hyphen only after `xn--`. */
+/**
+ * Matches IP addresses, and names that cannot exist in the public DNS. A last label with a hyphen matches too, because
+ * the only public top-level domains with a hyphen begin with `xn--`.
+ */
 const PRIVATE_HOST = /^([^.]*|[\d.]+|\[.*\]|.*\.(localhost|svc|cluster\.local|(?!xn--)\w+-[\w-]+)\.?)$/i;
 
 /**
- * Whether a web page may have sent this request, by DNS rebinding (ADR 0081). The proxy of the API server can send any
- * name. It adds X-Forwarded-Uri and removes `Connection: keep-alive`, which the script of a page cannot remove.
+ * Whether a web page may have sent this request by DNS rebinding (ADR 0081). Requests through the API server's proxy
+ * may have any host name. They are recognized by X-Forwarded-Uri together with a missing `Connection: keep-alive`. A
+ * script in a browser cannot remove that Connection header.
  */
 export function mayBeRebound(hostname: string, headers: IncomingHttpHeaders): boolean {
   const isProxied = headers["x-forwarded-uri"] !== undefined && (headers.connection ?? "close") === "close";
@@ -89,9 +93,9 @@ const MOST_CONNECTIONS = 100;
 const MOST_REQUESTS = 10;
 
 /**
- * Reuses an answer for a while: every pod can send requests, and an answer about hundreds of groups takes tens of ms.
- * So each kind of answer uses at most a tenth of the CPU time. In a small cluster nearly every answer is new. All
- * connections share the memory of an answer.
+ * Caches an answer, because any pod can send requests and an answer about hundreds of groups takes tens of ms. The
+ * cache time grows with the time that `make` took, so `make` uses at most a tenth of the CPU time. In a small cluster
+ * nearly every answer is new. All connections share one Buffer.
  */
 export function keepAnswer(make: () => Promise<string>): () => Promise<Buffer> {
   let answer: Promise<Buffer> | undefined;

@@ -42,7 +42,7 @@ export function createPodProxy(target: Target): PodProxy {
   };
 }
 
-/** Running replicas, the leader first: only the leader has the full history of its actions. */
+/** The running handler pods. The leader is first, because only the leader has the full history of its actions. */
 async function replicas(target: Target): Promise<string[]> {
   const [pods, leader] = await Promise.all([handlerPods(target), leaderOf(target)]);
   const names = pods.flatMap(({ metadata }) => metadata?.name ?? []);

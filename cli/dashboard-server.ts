@@ -42,7 +42,7 @@ export async function startDashboard(proxy: PodProxy, port: number): Promise<Das
 }
 
 async function answer(proxy: PodProxy, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  // Protects against DNS rebinding: a page of another site must not read this one through the user's browser.
+  // Protects against DNS rebinding: another site must not read the dashboard through the user's browser.
   if (!isOurs(request.headers.host, request.socket.localPort))
     return refuse(response, 421, `open this page at http://127.0.0.1:${request.socket.localPort}`);
   const path = request.url ?? "/";

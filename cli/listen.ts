@@ -6,7 +6,9 @@ interface Listener {
   listen(options: { port: number; host: string; backlog: number }): Promise<string>;
 }
 
-/** The default limit of Linux. If more connections wait, it drops new ones, which try again after 1, 3 and 7 s. */
+/**
+ * The default limit of Linux for waiting connections. Linux drops further ones, and clients retry after 1, 3 and 7 s.
+ */
 const BACKLOG = 4096;
 
 /** "::" also accepts IPv4. If the kernel has no IPv6, this listens on IPv4 only. */

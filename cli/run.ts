@@ -7,13 +7,13 @@ import { createMetrics } from "../report/metrics.ts";
 import { type Running, serve } from "./serve.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 
-/** Longer than any orderly shutdown; shorter than the pod's grace period. */
+/** The time limit of a shutdown. It is longer than any orderly shutdown, and shorter than the pod's grace period. */
 const STOP_MS = 20_000;
 
 /**
- * V8's Maglev compiler frees the memory of finished jobs on a background thread, and malloc then keeps 14 MiB for good.
- * With this flag the main thread frees it, without a measured cost (bench/webhook/README.md). V8 ignores a flag that it
- * does not have.
+ * V8's Maglev compiler frees the memory of finished jobs on a background thread, and malloc then keeps 14 MiB
+ * permanently. With this flag the main thread frees the memory, at no measurable cost (bench/webhook/README.md). V8
+ * ignores unknown flags.
  */
 const SMALL = "--no-maglev-destroy-on-background";
 
@@ -31,8 +31,8 @@ export async function runServer(flags: ServeFlags): Promise<void> {
     process.exit(code);
   };
 
-  // The state after a bug is unknown, so end. Another replica takes over, Kubernetes restarts this one, and every
-  // action can be repeated safely.
+  // The state after a bug is unknown, so exit. That is safe: another replica takes over, Kubernetes restarts this
+  // container, and every action can be repeated.
   const crash =
     (kind: string) =>
     (error: unknown): void => {

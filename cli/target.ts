@@ -26,7 +26,9 @@ export interface Target {
   readonly system: string;
 }
 
-/** @throws Problem if `--system-namespace` is not the namespace in the manifests: then an overlay installed redis-ha */
+/**
+ * @throws Problem if `--system-namespace` is not the default. Only a kustomize overlay installs into another namespace.
+ */
 export function requireUsualPlace({ systemNamespace }: TargetFlags): void {
   if (systemNamespace !== SYSTEM_NAMESPACE)
     throw new Problem(
@@ -69,7 +71,8 @@ export function connect(flags: TargetFlags): Target {
     userAgent: `redis-ha-cli/${VERSION}`,
     timeoutMs: TIMEOUT_MS,
   });
-  // Names, images and annotations of tenants are printed. They must not look like lines of redis-ha.
+  // Commands print names, images and annotations that tenants control. Remove control characters from them, so that
+  // they cannot imitate the output of redis-ha.
   const list: Kube["list"] = async (path, options) => harmlessValue(await kube.list(path, options));
   return {
     kube: { ...kube, list },

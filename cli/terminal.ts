@@ -73,19 +73,17 @@ const CONTROLS = /\u001b\[(?:0|1|2|31|32|33)m|(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp
 /** The text as it may be written to a terminal. Names and messages from the cluster may contain escape sequences. */
 export const visible = (text: string): string => text.replaceAll(CONTROLS, (found) => (found.length > 1 ? found : "?"));
 
-/**
- * One line: a line break in a name or a message would begin a line that redis-ha has not written. Many tabs would too.
- */
+/** The text as one line. Line breaks and tabs are replaced, so that a name or a message cannot imitate a new line. */
 export const visibleLine = (text: string): string => visible(text.replaceAll(/[\n\t]/g, "?"));
 
 /**
  * A text from the cluster or a file, without characters that can hide text, move the cursor or change colours. Runs of
- * spaces are shortened, because they could fill the rest of a line.
+ * spaces are shortened, because they could push text onto a new line.
  */
 export const harmless = (text: string): string =>
   MAY_HARM.test(text) ? text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "?").replaceAll(/ {3,}/g, "  ") : text;
 
-/** A quick test: the objects of 1,000 groups have millions of texts. */
+/** Finds the texts that `harmless` may have to change. It must be fast: 1,000 groups have millions of texts. */
 const MAY_HARM = /[^ -~]| {3}/;
 
 /** The same value with harmless texts, also in keys. */
@@ -110,7 +108,7 @@ export function print(lines: readonly string[] | string): void {
   if (text !== "") stdout.write(`${text}\n`);
 }
 
-/** Asks on the terminal. Without a terminal the answer is no, and the caller names the flag that confirms. */
+/** Asks on the terminal. Without a terminal the answer is no, and the caller should tell the user about `--yes`. */
 export async function confirm(question: string): Promise<boolean> {
   if (stdin.isTTY !== true) return false;
   const asking = createInterface({ input: stdin, output: stderr });

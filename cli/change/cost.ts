@@ -12,7 +12,7 @@ const HELD_UNTIL = "routed";
 
 const at = (timeline: Timeline, step: string): number | undefined => timeline.steps.find((one) => one.step === step)?.ms;
 
-/** How long writes were paused, in ms; undefined: there was no pause (failover), or the Service followed too late. */
+/** How long writes were paused, in ms. undefined: there was no pause (failover), or the step `routed` is missing. */
 export function heldMs(timeline: Timeline): number | undefined {
   const from = at(timeline, HELD_FROM);
   const until = at(timeline, HELD_UNTIL);

@@ -111,5 +111,5 @@ async function events(target: Target, { namespace }: GroupName, service: string)
   return items.sort((a, b) => ((a.lastTimestamp ?? "") < (b.lastTimestamp ?? "") ? -1 : 1));
 }
 
-/** A repeated Event is no new object: only the `count` of the first one rises. So the count is part of the identity. */
+/** Kubernetes repeats an Event by raising its `count`, without a new object. So the count is part of the identity. */
 const identity = ({ metadata, count }: CoreEvent): string => `${metadata?.uid ?? ""} ${count ?? 1}`;

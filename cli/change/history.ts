@@ -19,7 +19,7 @@ export interface Change {
 
 /** @param records the current master record, then the former ones, newest first */
 export function changes(timelines: readonly Timeline[], records: readonly MasterRecord[]): Change[] {
-  // A claim is not a change of master: its pod is not confirmed yet.
+  // Skip claims: a claim records the choice of a first master that is not confirmed yet.
   const confirmed = records.filter((record) => !isClaim(record));
   const used = new Set<MasterRecord>();
   const fromTimelines = timelines.map((timeline): Change => {

@@ -45,7 +45,8 @@ async function promote(target: Target, text: string, pod: string, flags: Flags):
     before,
     withinMs: flags.timeout * 1000,
     say: (line) => print(`  ${line}`),
-    // The master record is no proof: if the last master is promoted again, the record already names it.
+    // Check the confirmed master, not the master record: the record already names a former master that is promoted
+    // again.
     reached: ({ master }) => (master === pod ? pod : undefined),
   });
   const { timeline } = await progress(`waiting until ${pod} is master`, following);

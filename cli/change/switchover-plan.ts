@@ -16,9 +16,8 @@ export interface SwitchoverPlan {
 const ANY = "any";
 
 /**
- * Returns a sentence instead of a plan if the handlers would refuse. One case is missing, because the status does not
- * contain the annotation `promotion`: with `promotion: sentinel` the handlers refuse a named pod, and Sentinel chooses
- * the new master.
+ * Returns a sentence instead of a plan if the handlers would refuse. One refusal is not predicted: with the annotation
+ * `promotion: sentinel`, the handlers refuse a named pod. The status does not contain that annotation.
  */
 export function planSwitchover(status: GroupStatus, to: string | undefined): SwitchoverPlan | string {
   const { master: from, service, members, successors } = status;

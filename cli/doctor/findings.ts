@@ -24,7 +24,7 @@ export interface RightSeen {
   readonly allowed: boolean;
   /** an administrator may want to limit it to chosen namespaces */
   readonly isWide?: boolean;
-  /** a command that grants it; absent: installing redis-ha again does */
+  /** a command that grants the right; absent if installing redis-ha again grants it */
   readonly mend?: string;
 }
 
@@ -81,7 +81,7 @@ export interface Facts {
   readonly budgets: readonly BudgetSeen[] | undefined;
   readonly events: readonly CoreEvent[];
   readonly groups: readonly PrintedGroup[];
-  /** what leads connections to the endpoints of a Service (readProxy); undefined: not known */
+  /** what routes Service traffic, such as kube-proxy or Cilium (readProxy); undefined: not known */
   readonly proxy: string | undefined;
   /** ready addresses behind the cluster's DNS Service; undefined: it has no EndpointSlice, or these were not read */
   readonly dnsEndpoints: number | undefined;

@@ -104,7 +104,7 @@ export async function gather(target: Target): Promise<Facts> {
     system,
     kubernetes: version === undefined ? undefined : `${version.major}.${version.minor.replace(/\D.*$/, "")}`,
     now: clock.now,
-    // creationTimestamp has whole seconds, cut off. On average half a second is missing.
+    // creationTimestamp is rounded down to whole seconds, so add the average error of 500 ms.
     serverNow: clock.text === undefined ? undefined : Date.parse(clock.text) + 500,
     nodeLeases: leases?.flatMap(({ metadata, spec }) =>
       spec?.renewTime === undefined ? [] : [{ node: metadata?.name ?? "?", renewTime: spec.renewTime }],

@@ -86,15 +86,15 @@ export const injection: Check = ({ pods }) =>
   );
 
 /**
- * An Event that counts this many repairs shows that another program writes the selector. The counts of several Events
- * are not added up, because both replicas of the handlers may report the same repair.
+ * If one Event counts this many repairs, another program keeps writing the selector. The counts of several Events are
+ * not added up, because both replicas of the handlers may report the same repair.
  */
 const OFTEN = 3;
 
 export const selectors: Check = ({ events, now }) => {
   const count = new Map<string, number>();
   for (const event of events) {
-    // The workload gets the same Event.
+    // Count only the Event on the Service, because the workload gets a copy.
     if (event.reason !== REASON.SelectorRepaired || event.involvedObject.kind !== "Service") continue;
     if (now - Date.parse(event.lastTimestamp ?? "") > 3_600_000) continue;
     const key = `${event.metadata?.namespace}/${event.involvedObject.name}`;

@@ -1,4 +1,6 @@
-/** What leads connections to the endpoints of a Service in this cluster, and doctor's check of it. */
+/**
+ * Finds what routes Service traffic in this cluster (kube-proxy or a replacement), and checks whether it was tested.
+ */
 import type { Kube } from "../../kube/client.ts";
 import type { Pod } from "../../kube/types.ts";
 import { shell } from "../../model/shell.ts";

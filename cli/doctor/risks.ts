@@ -97,7 +97,7 @@ function shape({ name, redis, sentinels }: GroupPods): Finding[] {
   return found;
 }
 
-/** The webhook refuses such a workload, but it is not called for `kubectl scale`. */
+/** Finds pods that share a PersistentVolumeClaim. The webhook refuses that, but is not called for `kubectl scale`. */
 function sharedClaim({ name, redis }: GroupPods): Finding[] {
   const hasOwnFolder = ({ spec }: Pod): boolean =>
     spec?.containers.some(({ volumeMounts = [] }) => volumeMounts.some(({ subPathExpr }) => subPathExpr !== undefined)) === true;
@@ -160,7 +160,7 @@ function settings({ name, redis }: GroupPods): Finding[] {
 
 function disruption({ name, namespace, cluster, redis }: GroupPods, { budgets }: Facts): Finding[] {
   if (budgets === undefined) return [];
-  // Most budgets name another group.
+  // Skip the budgets of other groups first, because most budgets belong to another group.
   const near = budgets.filter(({ selector }) => (selector?.matchLabels?.[LABEL.cluster] ?? cluster) === cluster);
   const over = (pod: Pod): string[] =>
     near

@@ -10,7 +10,7 @@ import type { Target } from "../target.ts";
 import { duration } from "../terminal.ts";
 import type { Check, Finding, TlsSecretSeen } from "./findings.ts";
 
-/** Warn 3 days before the end, so that a warning on Friday evening can wait until Monday. */
+/** Warn 3 days before a certificate expires, so that a warning on Friday evening can wait until Monday. */
 const SOON_MS = 3 * 86_400_000;
 
 type Wanted = Omit<TlsSecretSeen, "data">;

@@ -97,5 +97,5 @@ export function byPart(operations: readonly Operation[]): [Part, Operation[]][] 
   });
 }
 
-/** Marks that are created for each pod. In a template all its pods would share them. */
+/** Annotations whose value differs for each pod. They must not be in a template, where all pods would share them. */
 export const PER_POD = new Set<string>([MARK.status, MARK.sentinelSlot]);

@@ -109,8 +109,8 @@ function wantsInjection(object: JsonObject, podPath: readonly string[]): boolean
 }
 
 /**
- * What the webhook would inject, without the pod's own identity: the webhook gives each pod its own, but in a template
- * all pods would share it.
+ * The operations of the webhook, without the instance label and the status annotation. Each pod needs its own values
+ * for these two keys, so they must not be in a template.
  */
 function fullOperations(object: JsonObject, podPath: readonly string[], context: InjectContext): Operation[] {
   const { operations } = injectPod(asObject(at(object, ...podPath)), context);

@@ -83,8 +83,8 @@ function container(work: Work, object: JsonObject, index: number, port: number):
     );
     work.remove([...path, "command"]);
   } else if (given && args !== undefined) {
-    // The boundary between the command and the arguments is not recorded. The container runs the same command line
-    // either way.
+    // The injected pod does not record where `command` ended and `args` began. So put all words into `command`, which
+    // runs the same command line.
     work.replace([...path, "command"], args);
     work.remove([...path, "args"]);
   } else work.remove([...path, "command"]);

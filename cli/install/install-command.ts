@@ -70,7 +70,9 @@ const exists = ({ kube }: Target, object: KubeObject): Promise<boolean> =>
     (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)),
   );
 
-/** Asks first, so that an installation without this object needs no right to delete it. */
+/**
+ * Deletes the object if it exists. Checks first, so that a user needs the right to delete only if the object exists.
+ */
 async function removeIfPresent(target: Target, object: KubeObject): Promise<void> {
   if (await exists(target, object)) await target.kube.remove(pathOf(object));
 }
@@ -82,7 +84,7 @@ async function isLimited(target: Target): Promise<boolean> {
   );
 }
 
-/** Whether redis-ha is installed with this rule. An upgrade keeps it. */
+/** Whether redis-ha is installed with this rule. An upgrade keeps an installed rule. */
 async function hasRule(target: Target, rule: NamespaceRule): Promise<boolean> {
   return (await Promise.all(objectsOf(rule).map((object) => exists(target, object)))).includes(true);
 }

@@ -44,7 +44,8 @@ export function manifests(wish: InstallWish = {}): KubeObject[] {
   }
   const [configuration, rules] = [webhookConfiguration(objects), rulesOf(wish)];
   return objects.flatMap((object) => {
-    // The policies come first, so that they refuse the pods that the webhook no longer gets.
+    // Apply the policies first. Otherwise, for a moment, pods in excluded namespaces would be neither injected nor
+    // refused.
     if (object === configuration)
       return [...rules.flatMap((rule) => refusalOf(configuration, rule)), rules.reduce(withRule, configuration)];
     if (wish.onlyNamespaces === undefined || pathOf(object) !== pathOf(CLUSTER_WIDE_BINDING)) return [object];

@@ -18,7 +18,7 @@ export interface NamespaceRule {
   readonly message: string;
 }
 
-/** Pod Security checks a pod after all mutating webhooks, so it also limits what a captured webhook adds. */
+/** Pod Security checks a pod after all mutating webhooks, so it also limits what a compromised webhook could add. */
 export const POD_SECURITY_RULE: NamespaceRule = {
   name: "pod-security",
   label: { key: POD_SECURITY.label, operator: "In", values: [...POD_SECURITY.levels] },
@@ -27,7 +27,10 @@ export const POD_SECURITY_RULE: NamespaceRule = {
     `An administrator can enforce it: kubectl label namespace NAMESPACE ${POD_SECURITY.label}=baseline --overwrite`,
 };
 
-/** A namespace is chosen if the handlers have their rights there. So one RoleBinding decides for both Deployments. */
+/**
+ * A namespace is chosen if the handlers have their rights there. So one RoleBinding enables the handlers and the
+ * webhook.
+ */
 export const CHOSEN_RULE: NamespaceRule = {
   name: "chosen-namespaces",
   condition: {
@@ -71,7 +74,7 @@ const LABELLING = {
 
 /**
  * A CEL expression for requests that set a label by which the handlers watch pods and Services. The handlers are
- * exempt: they keep the Services of a group that ran before the rule.
+ * exempt, because they still maintain the Services of groups that existed before the rule was installed.
  */
 const SETS_WATCHED_LABEL = [
   "request.resource.resource in ['pods', 'services']",
@@ -81,12 +84,12 @@ const SETS_WATCHED_LABEL = [
 ].join(" && ");
 
 /**
- * The policy and its binding. In a namespace that does not meet the rule, they refuse the pods and workloads that the
- * webhook would otherwise get, and the labels by which a user could make a group without the webhook.
+ * The policy and its binding for namespaces that do not meet the rule. They refuse the pods and workloads that the
+ * webhook would otherwise get. They also refuse the labels with which a user could make a group without the webhook.
  * @param configuration the webhooks without any rule
  */
 export function refusalOf(configuration: MutatingWebhookConfiguration, rule: NamespaceRule): KubeObject[] {
-  // Services are left out: the handlers restore a selector that the webhook has not kept.
+  // Leave out the webhook for Services: if a selector is changed without it, the handlers restore the selector.
   const webhooks = (configuration.webhooks ?? []).filter(({ failurePolicy }) => failurePolicy === "Fail");
   const name = `redis-ha-${rule.name}`;
   const otherNamespaces = rule.label === undefined ? undefined : { ...rule.label, operator: "NotIn" };

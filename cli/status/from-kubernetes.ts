@@ -29,10 +29,7 @@ const inGroup =
   (object: Pod | Service): boolean =>
     object.metadata?.namespace === namespace && object.metadata.labels?.[LABEL.cluster] === cluster;
 
-/**
- * The master Service is the one that selects by instance. It can have any name, because a user's Service can be taken
- * over.
- */
+/** The master Service selects the instance label of one pod. Its name can be anything, because a user can supply it. */
 export const masterServiceOf = ({ services }: Objects, group: GroupName): Service | undefined =>
   services.filter(inGroup(group)).find(({ spec }) => spec?.selector?.[LABEL.instance] !== undefined);
 
@@ -85,7 +82,7 @@ function printedPod(pod: Pod, routed: readonly string[]): PrintedPod {
     lagBytes: undefined,
     keys: undefined,
     sentinel: labels[LABEL.sentinel] === "true" ? "not asked" : "",
-    // While the handlers are down, the condition of a crashed pod stays true.
+    // Check ContainersReady too: while the handlers are down, the readiness gate of a crashed pod stays true.
     ready: (statusOf(IN_SYNC_GATE) ?? statusOf("Ready")) === "True" && statusOf("ContainersReady") !== "False",
     note: [
       ...(asked && !injected ? ["not injected"] : []),

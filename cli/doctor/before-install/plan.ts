@@ -19,7 +19,7 @@ interface Rule {
 /** A rule that a ServiceAccount gets. Without a namespace, it applies to the whole cluster. */
 export interface Grant extends Rule {
   readonly account: string;
-  /** the account binds the role itself, in each namespace with a group (ADR 0090) */
+  /** the account creates the RoleBinding for itself, in each namespace that has a group (ADR 0090) */
   readonly withGroups?: boolean;
   readonly namespace: string | undefined;
 }
