@@ -1,4 +1,4 @@
-/** The latest changes of master: the newest with its steps, the others folded; and the former masters. */
+/** Shows the latest changes of master and the former masters. Only the steps of the newest change are expanded. */
 import type { Timeline } from "../../model/timeline.ts";
 import { chartOf, meaningOf, type StepChart } from "../model/steps.ts";
 import { absolute, stepTime } from "../model/text.ts";
@@ -22,7 +22,7 @@ function changeView(change: Timeline, open: boolean, now: number): Piece {
   const chart = chartOf(change);
   return h(
     "details",
-    // `open` is written only when its value changes, so the user's own folding stays.
+    // render() writes `open` only when its value changes, so an entry that the user opened or closed stays so.
     { class: "change", open, key: `${change.startedAt}${change.to}`, "data-kind": change.kind },
     h(
       "summary",

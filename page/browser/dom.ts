@@ -38,7 +38,7 @@ const kept = new WeakMap<Element, Kept>();
 
 const keyOf = ({ tag, attributes }: Piece): string => `${tag}#${attributes.key ?? ""}`;
 
-/** Updates the children of `parent`. Attributes that only other code sets stay. */
+/** Updates the children of `parent`. Attributes that were set outside of this module are kept. */
 export function render(parent: Element, wanted: readonly (Piece | string)[]): void {
   const reusable = new Map<string, Element[]>();
   for (const element of parent.children) {

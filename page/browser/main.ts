@@ -179,7 +179,7 @@ addEventListener("input", ({ target }) => {
 addEventListener("resize", draw);
 document.addEventListener("visibilitychange", draw);
 byId("skip").addEventListener("click", (event) => {
-  // Do not follow the link: the address holds the selected group.
+  // Do not follow the link: it would replace the URL fragment, which names the selected group.
   event.preventDefault();
   byId("main").focus();
 });

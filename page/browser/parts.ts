@@ -14,7 +14,7 @@ export const when = (at: number, now: number): Piece =>
 export const badge = ({ word, tone, shape }: StateWord): Piece =>
   h("span", { class: `state ${tone}` }, glyph(shape, tone), h("span", {}, word));
 
-/** The last characters distinguish the pods of one workload. */
+/** How many characters at the end of a pod's name are always shown. They distinguish the pods of one workload. */
 const TAIL = 6;
 
 /** A pod's name. If space is short, the middle is cut out, never the end. */

@@ -69,8 +69,8 @@ function halted(group: GroupDetail): Advice {
 }
 
 /**
- * The command is part of the message that this process of redis-ha has made. Other processes only know the text on the
- * master Service, which a tenant can write.
+ * The advice for a missing Secret, with the restore command from `message`. Pass only a message that this process made.
+ * Other processes read the message from the master Service, where a tenant could insert a command.
  */
 function secretMissing(message: string): Advice {
   // Take the text after the last `put it back with`: the text before it contains names that a tenant chose.

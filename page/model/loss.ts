@@ -16,7 +16,7 @@ export interface Loss {
 }
 
 const NONE = "None";
-/** The record and the notice of a loss may come from two clocks, which can differ this much. */
+/** The master record and the notice of a loss may be stamped by different clocks, which can differ by this many ms. */
 const CLOCKS_MS = 2000;
 
 /** @param record the current master record */
@@ -35,7 +35,7 @@ export function lossOf(group: GroupDetail, record: MasterPeriod, news: readonly 
       text: reported.map(({ message }) => `${message}.`).join(" "),
     };
   }
-  // The change itself is of the kind failover.
+  // Check the reason first, because the timeline of a promotion by a user has the kind `failover`.
   if (record.reason === REASON.PromotedByPerson) return lossByKind("person");
   return lossByKind(changeOf(record, group.changes)?.kind ?? kindOfReason(record.reason));
 }

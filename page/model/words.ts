@@ -4,7 +4,7 @@ import type { Down, GroupState } from "../../model/status.ts";
 import type { GroupRow } from "../wire.ts";
 
 export type Tone = "ok" | "busy" | "warn" | "bad" | "mute";
-/** Each state has its own symbol, so it can be recognised without colour. Only `STALE` has the same as `unknown`. */
+/** Each state has its own symbol, so it can be recognised without colour. Only `STALE` and `unknown` share a symbol. */
 export type Shape = "check" | "arrows" | "triangle" | "clock" | "cross" | "stop" | "question";
 
 export interface StateWord {

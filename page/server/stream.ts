@@ -1,7 +1,7 @@
 /**
- * Sends server-sent events to the readers of the page. While there are readers, it compares the views ten times a
- * second and sends the changes. It must not affect the handlers: slow readers are disconnected, and too many readers
- * are refused.
+ * Sends server-sent events to the readers of the page. While there are readers, it compares the groups' states ten
+ * times a second and sends the changes. To protect the handlers, it disconnects slow readers and limits the number of
+ * readers.
  */
 import type { GroupView } from "../../handlers/group.ts";
 import type { GroupId } from "../../model/facts.ts";
@@ -62,7 +62,7 @@ export function createStreams(source: PageSource, now: () => number = Date.now):
 
   const reportedErrors = new Set<string>();
   let overview = "";
-  /** when the overview may be made again; the next look comes up to LOOK_MS later */
+  /** when the overview may be computed again; the next call of look() comes up to LOOK_MS later */
   let overviewDueAt = Number.NEGATIVE_INFINITY;
 
   /** @param only send to this new reader alone. Otherwise each new reader would cause work for all readers. */

@@ -3,12 +3,14 @@ import { groupStatus } from "../../handlers/status/group-status.ts";
 import { groupSummary, type Seen } from "../../handlers/status/group-summary.ts";
 import type { GroupDetail, GroupRow } from "../wire.ts";
 
-/** Facts older than this (in ms) are out of date, unless the group waits for its turn among many groups. */
+/**
+ * Facts older than this (in ms) are out of date, unless the handlers delay the group because many groups are queued.
+ */
 export const STALE_MS = 5000;
 
 /** @param now ms since 1970 */
 export function rowOf(seen: Seen, now: number): GroupRow {
-  // Without the values that change each second in a calm group: the overview is sent when it has changed.
+  // Leave out the values that change every second. Otherwise the overview would be sent again every second.
   const { readAt, lagSeconds, ...row } = groupSummary(seen);
   return { ...row, ...staleness(seen, readAt, now) };
 }
