@@ -20,7 +20,7 @@ const LEFT_OUT = ["namespace.yaml"];
 
 type Change = readonly [place: string, template: string];
 
-/** Quoted, because a line break in a value could otherwise add fields to the pod. */
+/** The template for an image name. It is quoted, because a line break in a value could add fields to the pod. */
 const imageOf = (key: string): string =>
   `{{ print .Values.${key}.repository ":" (.Values.${key}.tag | default .Chart.AppVersion) | quote }}`;
 
@@ -170,7 +170,7 @@ function refusal(rule: NamespaceRule, condition: string): Template {
   return { name: `${rule.name}-policy.yaml`, text: `${HEAD}${condition}\n${inRelease(refusalYaml(rule))}{{- end }}\n` };
 }
 
-/** Helm must not interpret the templates of Prometheus. */
+/** The monitoring objects. Their `{{ }}` belong to Prometheus, so they are escaped for Helm. */
 function monitoring(): Template {
   const files = ["pod-monitor.yaml", "prometheus-rule.yaml"].map((name) =>
     readFileSync(join(OVERLAYS, "monitoring", name), "utf8"),

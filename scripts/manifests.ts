@@ -68,7 +68,7 @@ export function installText(images?: Images): string {
   const text = read("install.yaml");
   if (images === undefined) return text;
   const { server, boot } = defaultImages();
-  // The comment in the first line is about the file in the repository.
+  // Remove the comment in the first line, which applies only to the file in the repository.
   return text
     .replace(/^#.*\n/, "")
     .replaceAll(server, images.server)

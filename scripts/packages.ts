@@ -15,7 +15,7 @@ export interface BundledPackage {
 
 const FOLDER = /^.*node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/;
 
-/** Returns the packages whose files esbuild has read for a bundle, by name. */
+/** Returns the packages whose files esbuild has read for a bundle, sorted by name. */
 export function packagesIn({ inputs }: Pick<Metafile, "inputs">): BundledPackage[] {
   const folders = new Set(Object.keys(inputs).flatMap((file) => FOLDER.exec(file) ?? []));
   return [...folders].map(read).sort((a, b) => (idOf(a) < idOf(b) ? -1 : 1));

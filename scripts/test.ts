@@ -27,7 +27,7 @@ const ROOT = join(import.meta.dirname, "..");
 const TSC = "node_modules/typescript/bin/tsc";
 const STILL_RUNNING_MS = 10_000;
 const REASON_LINES = 12;
-/** For machines: the numbers and the duration in seconds of each stage. */
+/** A machine-readable file with the test counts and the duration in seconds of each stage. */
 const RESULTS = join(ROOT, "results", "test.json");
 
 const STAGES: Readonly<Record<string, Stage>> = {

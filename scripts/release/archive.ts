@@ -50,7 +50,7 @@ export async function pack(entries: readonly Entry[]): Promise<Archive> {
     for (const entry of entries) await write(root, entry);
     await run("tar", ["--create", ...FIXED, "--file", file, ...readdirSync(root).sort()], { cwd: root });
     const tar = await readFile(file);
-    // Node's zlib, because the lock file pins its version.
+    // Use Node's zlib instead of the system's gzip: the lock file pins Node, so the bytes are reproducible.
     return { compressed: await promisify(gzip)(tar), diffId: `sha256:${hash("sha256", tar)}` };
   });
 }

@@ -23,7 +23,10 @@ const INJECT = `require(process.argv[1]).inject("redis-ha", "NODE_SEA_BLOB", fs.
   machoSegmentName: "NODE_SEA",
 })`;
 
-/** The folder of the system's Node, and a Node of the same version that runs here. Node needs it to prepare the program. */
+/**
+ * `node` is the folder of the target system's Node. `builder` is a Node of the same version that runs on this machine.
+ * The blob of the executable must be prepared by the same version that runs it.
+ */
 async function nodesFor({ os, arch }: System): Promise<{ node: string; builder: string }> {
   if (os === "linux") return { node: await nodePackage(arch), builder: execPath };
   const node = await npmPackage(nodes[os].name, nodes[os]);

@@ -1,4 +1,4 @@
-/** The content of both images. It is that of docker/Dockerfile, but needs no container engine (ADR 0085). */
+/** Builds the same content for both images as docker/Dockerfile, but without a container engine (ADR 0085). */
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { installPackage } from "../../test/cluster/build/debian.ts";
@@ -81,7 +81,7 @@ export async function bootImage(architecture: Architecture): Promise<Image> {
   return { architecture, config: { User: USER, Env: [PATH], Entrypoint: ["/install"] }, layers: [layer] };
 }
 
-/** Does what musl-gcc does. That script works only for the architecture of the machine. */
+/** Compiles a static program as musl-gcc does. musl-gcc itself cannot compile for another architecture. */
 async function compile(program: string, architecture: Architecture): Promise<Buffer> {
   const { cpu, node } = PLATFORM[architecture];
   const compiler = `/usr/bin/${cpu}-linux-gnu-gcc-12`;

@@ -42,7 +42,8 @@ export function writeImage(folder: string, tag: string, images: readonly Image[]
 }
 
 /**
- * Writes a layout with a Helm chart, and returns its digest. `helm push` would add a time to the manifest.
+ * Writes a layout with a Helm chart, and returns its digest. `helm push` is not used, because it adds a timestamp that
+ * would change the digest.
  * @param metadata the content of Chart.yaml
  */
 export function writeChart(folder: string, tag: string, metadata: object, chart: Buffer): string {

@@ -24,7 +24,7 @@ export const sitePath = (path: string): string => path.replace(/README\.md$/, "i
  * @throws Error if a link has no target
  */
 export function sitePage(path: string, markdown: string, { onSite, exists, sources }: Files): string {
-  // The comments contain commands for the tests, which the search must not find.
+  // Remove HTML comments: they contain commands for the tests, which the site's search must not find.
   return markdown
     .replaceAll(/^<!--.*?-->/gms, "")
     .replaceAll(RELATIVE_LINK, (_, text: string, link: string, anchor: string = "") => {
