@@ -1,4 +1,4 @@
-/** The ways that start a cluster in Docker: kind and minikube. */
+/** Gets the demo's cluster from kind or minikube, which run it in Docker. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { env } from "node:process";

@@ -1,4 +1,4 @@
-/** The ways that start a cluster of test/cluster. They differ in the origin of its programs. */
+/** Gets the demo's cluster from test/cluster. Each `Way` gets the Kubernetes binaries from a different source. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Binaries, buildBinaries } from "../test/cluster/build/all.ts";

@@ -1,4 +1,4 @@
-/** The way for a cluster that the user names. */
+/** Runs the demo on a cluster that the user names with --context. */
 import { projectImageName } from "../test/cluster/cluster.ts";
 import { connectK8s, install, isInstalled, type K8s } from "../test/e2e/lib/k8s.ts";
 import { messageOf } from "../test/e2e/lib/wait.ts";

@@ -13,7 +13,7 @@ export const green = paint(32);
 export const red = paint(31);
 
 const TIME_WIDTH = 9;
-/** Whole words up to 100 characters. */
+/** Matches one output line: as many whole words as fit into 100 characters. */
 const WRAPPED = /\S.{0,99}(?= |$)|\S+/g;
 
 export function headline(text: string): void {

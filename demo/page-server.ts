@@ -1,4 +1,4 @@
-/** The process that page.ts starts. It is `redis-ha dashboard`, but ends with the demo's namespace or cluster. */
+/** The process that page.ts starts. It works like `redis-ha dashboard`, but exits when the demo's namespace is gone. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createPodProxy } from "../cli/dashboard-proxy.ts";
 import { startDashboard } from "../cli/dashboard-server.ts";

@@ -10,7 +10,7 @@ export interface Printed {
 
 const PX = { font: 13, column: 7.9, row: 17, margin: 16 };
 const LONGEST_PAUSE_MS = 700;
-/** A class has the number of its terminal code. A viewer without animations shows all lines. */
+/** Each CSS class is named after its ANSI colour code. A viewer without animations shows all lines at once. */
 const STYLE = `text{font:${PX.font}px ui-monospace,Menlo,Consolas,"DejaVu Sans Mono",monospace;fill:#d0d7de;white-space:pre}
 .c1{font-weight:bold;fill:#fff}.c2{fill:#9198a1}.c31{fill:#ff7b72}.c32{fill:#56d364}
 @keyframes print{from{opacity:0}}

@@ -1,4 +1,4 @@
-/** Chooses how the demo gets its cluster (ADR 0086). */
+/** Chooses how the demo gets its cluster (ADR 0086). Each method, such as kind or --context, is a `Way`. */
 import type { K8s } from "../test/e2e/lib/k8s.ts";
 
 export interface DemoCluster {
