@@ -1,7 +1,7 @@
 /**
- * Failovers in quick succession: kill -9 of the master, each time when the group is whole again. `master_replid2` of
- * the new master names the replication history that it continues. If this is the history of the killed master, there
- * was exactly one promotion.
+ * Causes failovers in quick succession: kill -9 of the master, as soon as the group is healthy again. `master_replid2`
+ * of the new master is the replication ID of its previous master. If that is the ID of the killed master, there was
+ * exactly one promotion.
  */
 import { messageOf, say, waitUntil } from "../../test/e2e/lib/wait.ts";
 import { quantile } from "../quantile.ts";

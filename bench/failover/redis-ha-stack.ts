@@ -36,8 +36,8 @@ export interface Variant {
 }
 
 /**
- * The quickstart with one pod per node. Pods of another revision do not count, or a roll-out would find no node for its
- * first pod.
+ * The quickstart with one pod per node. The anti-affinity ignores pods of another revision. Otherwise a roll-out would
+ * find no node for its first pod.
  */
 export function manifestOf(image: string, { smallDisk = false, durable = false, debug = false }: Variant = {}): string {
   const manifest = parse(readFileSync(join(EXAMPLES, "quickstart.yaml"), "utf8")) as Manifest;
@@ -117,10 +117,7 @@ export class RedisHaStack implements Stack {
     return Math.max(...epochs);
   }
 
-  /**
-   * Waits for the timeline: the handlers store it when the change has ended, half a second or more after the clients
-   * are served.
-   */
+  /** Waits for the timeline. The handlers store it at least 0.5 s after the clients can write again. */
   async steps(since: string): Promise<Timeline | undefined> {
     return await waitUntil("the timeline", STEPS_MS, async () => {
       const all = await timelines(this.k8s, this.namespace, this.group.cluster);

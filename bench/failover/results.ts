@@ -100,9 +100,9 @@ export function routingTimes(samples: readonly Sample[]): number[] {
 const FIRST_WRITE = "first write";
 
 /**
- * The mean time between the steps of a gap, in ms. The first part begins at the last acknowledged write, and is
- * negative if the first step came before that write. The last part ends at the next acknowledged write. The sum of all
- * parts is the mean gap.
+ * The mean time between the steps of a gap (the time without an acknowledged write), in ms. The first part begins at
+ * the last acknowledged write, and is negative if the first step came before that write. The last part ends at the next
+ * acknowledged write. The sum of all parts is the mean gap.
  */
 export function partMeans(samples: readonly Sample[]): { step: string; ms: number }[] {
   const sums = new Map<string, number>();

@@ -102,9 +102,9 @@ async function startTraffic(stack: Stack, writers: number): Promise<void> {
 }
 
 /**
- * Empties the database. Tries again with a new connection: after a partition or a stall, the reply was READONLY in
- * about one of twenty runs, although the group had been whole for seconds. The reason is not known, so the message
- * names the server that answered.
+ * Empties the database, and retries with a new connection. After a partition or a stall, about one run in twenty got
+ * READONLY although the group had been healthy for seconds. The reason is not known, so the error names the server that
+ * answered.
  */
 async function flush(stack: Stack): Promise<void> {
   for (const { client, where } of stack.paths) {

@@ -16,9 +16,9 @@ export interface Scene {
 }
 
 /**
- * The most that asynchronous replication may lose. death: writes that a dying master had not sent. isolated: writes of
- * a master without replicas, until min-replicas-max-lag stops them. mute: writes of a master whose packets are lost but
- * whose replicas still report, until it is demoted.
+ * Which writes a fault may lose. death: writes that a dying master had not sent. isolated: writes of a master without
+ * replicas, until min-replicas-max-lag stops them. mute: writes of a master whose outgoing packets are lost while it
+ * still gets the replicas' acknowledgements, until it is demoted.
  */
 export type Allowed = "none" | "death" | "isolated" | "mute";
 

@@ -122,7 +122,7 @@ function logsOf(name: string): string | undefined {
   return join(values.logs, `${name}-${new Date().toISOString().replace(/[:.]/g, "")}.log`);
 }
 
-/** Returns a complete group. Creates a new one if there is none, or if the fault needs another kind of disk. */
+/** Returns the group under test. Creates a new group if there is none, or if the fault needs another kind of disk. */
 async function groupFor(fault: MatrixFault): Promise<{ stack: RedisHaStack; clients: Map<string, ClientPod> }> {
   const smallDisk = fault.smallDisk === true;
   if (group !== undefined && group.smallDisk !== smallDisk) {

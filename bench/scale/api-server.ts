@@ -36,7 +36,7 @@ export async function startApi(name: string, stored?: string): Promise<{ layout:
   makeCgroup(machine.cgroup);
   await Promise.all([makeNetwork(layout), makeCertificates(layout)]);
   const route = (...words: string[]) => run("nsenter", [`--net=${machine.netns}`, "ip", "route", ...words]);
-  // makeNetwork has routed some of these addresses to nodes.
+  // Remove the routes to nodes that makeNetwork added, so that all pod addresses become local.
   await route("flush", "root", POD_NETWORK);
   await route("add", "local", POD_NETWORK, "dev", "lo");
   writeKubeconfig(layout, "admin", hostServer(layout), layout.kubeconfig);
@@ -47,7 +47,7 @@ export async function startApi(name: string, stored?: string): Promise<{ layout:
     (await api.call("GET", "/readyz")).status === 200 ? true : undefined,
   );
   const kubeconfig = join(machine.dir, "controller-manager.kubeconfig");
-  // The user `controller-manager` may not write EndpointSlices: each controller has an account of its own for that.
+  // Use `admin`: the user `controller-manager` may not write EndpointSlices, only the controller's own account may.
   writeKubeconfig(layout, "admin", innerServer(layout), kubeconfig);
   await startInside(layout, machine, [
     join(kubernetes, "kube-controller-manager"),

@@ -1,4 +1,4 @@
-/** Sets up an API server with the objects of settled groups. */
+/** Sets up the test bed: an API server with the objects of groups that redis-ha has already set up. */
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

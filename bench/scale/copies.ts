@@ -1,6 +1,6 @@
 /**
- * Makes many settled groups as copies of one. If redis-ha set up 1,000 new groups, the API server would need several
- * times as many writes, and the start of redis-ha could not be measured.
+ * Makes many groups by copying the objects of one group that redis-ha has set up. If redis-ha set up 1,000 new groups,
+ * the API server would need several times as many writes, and the start of redis-ha could not be measured.
  */
 import { PATH } from "../../kube/paths.ts";
 import type { KubeList, Pod, Service } from "../../kube/types.ts";
@@ -10,7 +10,7 @@ import { say } from "../../test/cluster/progress.ts";
 import type { GroupPlan } from "./model-group.ts";
 import { createObject, NAMESPACE, podIp, writeStatus } from "./objects.ts";
 
-/** An object comes after those whose UID it contains. */
+/** The order of creation: an object that refers to another object's UID comes after that object. */
 const KINDS = ["deployments", "replicaSets", "secrets", "pods", "services", "podDisruptionBudgets"] as const;
 const AT_ONCE = 16;
 
@@ -45,7 +45,7 @@ export async function copyGroup(api: Api, plan: GroupPlan, [from = "", ...names]
   return plans;
 }
 
-/** The API server has added these keys to the selectors of a pod, and refuses a new pod that has both. */
+/** Drops matchLabelKeys. The API server has merged these keys into the selectors, and refuses a pod that has both. */
 const withoutLabelKeys = (key: string, value: unknown): unknown => (key === "matchLabelKeys" ? undefined : value);
 
 async function objectsOf(api: Api, group: string): Promise<Original[]> {

@@ -24,7 +24,7 @@ export interface ProcessOptions {
   readonly "watch-secrets"?: boolean | undefined;
 }
 
-/** The variables of the manifests. There is no container here, so this function computes the size of the heap. */
+/** The variables of the manifests. There is no container limit here, so the heap percentage is converted to MiB. */
 function environment(memory = "256"): Record<string, string> {
   const { NODE_OPTIONS = "", ...others } = manifestEnv("handlers.yaml");
   const inMiB = (_: string, percent: string): string => `=${Math.floor((Number(memory) * Number(percent)) / 100)}`;
@@ -81,7 +81,7 @@ export class HandlersProcess {
     throw new Error("the page sent no list of groups");
   }
 
-  /** Waits until this replica sees so many groups in the state `ok`. */
+  /** Waits until this replica sees `count` groups in the state `ok`. */
   async untilOk(count: number): Promise<void> {
     const keepWaiting = (): boolean => this.#child.exitCode === null && this.#child.signalCode === null;
     await waitFor({ what: "all groups to be ok", timeoutMs: 120_000, everyMs: Math.max(100, count), keepWaiting }, async () => {

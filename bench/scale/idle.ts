@@ -52,7 +52,7 @@ function requestsOf(layout: Layout, from: number, until: number): string[] {
 }
 
 const TRIES = 3;
-/** The handlers reuse an answer for a while. */
+/** The pause between two tries, so that the handlers do not answer from their cache. */
 const PAUSE_MS = 2000;
 
 /** Measures the page's list of groups, and the commands from their start to their end. */

@@ -29,8 +29,8 @@ const SENTINEL_FIELDS = [
 /** Each group has its own clock. */
 const groups = new Map<string, { readonly group: ModelGroup; readonly world: World }>();
 /**
- * The clocks that run, each with the time at which it stops. The other groups only answer commands: the pings of 3,000
- * sentinels would need a whole core.
+ * The simulated clocks that are running, each with the time at which it stops. Groups with a stopped clock only answer
+ * commands, because the pings of 3,000 sentinels would need a whole core.
  */
 const running = new Map<World, number>();
 
@@ -78,7 +78,7 @@ async function obey(order: Order): Promise<void> {
   if (order.kind === "repair") await group.repair();
   else if (order.kind === "lost node") group.stopMaster();
   else group.killMaster();
-  // The other servers notice a closed connection at once, not at the next step.
+  // Advance the clock now, so that the other servers notice a closed connection before the next step.
   await world.run(world.now + 1);
 }
 

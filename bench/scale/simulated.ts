@@ -1,4 +1,7 @@
-/** Many groups in simulated time, for growth.ts. Import this module only after the runtime is replaced. */
+/**
+ * Runs many groups in simulated time, for growth.ts. Import this module only after the simulator has replaced the
+ * runtime.
+ */
 import { groupSummary } from "../../handlers/status/group-summary.ts";
 import { LABEL, masterName, masterServiceName } from "../../model/names.ts";
 import { ROUTINE } from "../../model/timing.ts";
@@ -16,7 +19,7 @@ import { ModelGroup } from "./model-group.ts";
 import { createGroups, NAMESPACE } from "./objects.ts";
 
 const WHOLE_MS = 60_000;
-/** The first rounds write Services and budgets. */
+/** How long to wait before measuring, because the first rounds still write Services and PodDisruptionBudgets. */
 const SETTLE_MS = ROUTINE.calmAfterMs + 6000;
 const MEASURED_MS = 5000;
 const FAILOVERS = 5;

@@ -38,8 +38,8 @@ const BETWEEN_MS = { least: 5000, most: 20_000 };
 const WRITERS = { writers: 4, pauseMs: 20 };
 const PROBE_MS = 200;
 /**
- * The shortest time between two faults that each end a Redis of the same group, in ms. A killed Redis is reported as in
- * sync for some seconds.
+ * The shortest time between two faults that each end a Redis of the same group, in ms. The pause is needed because a
+ * killed Redis is still reported as in sync for some seconds.
  */
 const DEADLY_APART_MS = 8000;
 

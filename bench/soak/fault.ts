@@ -29,7 +29,9 @@ export interface SoakFault {
   readonly what: string;
   /** what each affected group may lose. With the scope `group` this is one group, otherwise all groups */
   readonly cost: Cost;
-  /** the fault ends a copy of the data, so it begins only while all replicas are in sync and no network fault runs */
+  /**
+   * the fault destroys a copy of the data, so it begins only while all replicas are in sync and no network fault runs
+   */
   readonly deadly: boolean;
   /**
    * group: processes or pods of one group. network: a node or its packets. system: the handlers or the API server. At

@@ -43,8 +43,8 @@ export interface GroupVerdict extends Omit<Measured, "faults" | "writable"> {
 }
 
 /**
- * Replaces DEATH_MS in an episode in which packets were lost or delayed. There a dying master can have more
- * acknowledged writes that no replica has received.
+ * In an episode with lost or delayed packets, a dying master may lose the writes of this many ms, instead of DEATH_MS.
+ * Replication is then further behind.
  */
 const LATE_MS = 2000;
 

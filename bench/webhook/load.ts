@@ -82,7 +82,7 @@ export interface Run {
   readonly seconds: number;
   readonly rate: number | undefined;
   readonly latenciesMs: readonly number[];
-  /** by how much this process sent later than planned, if a connection was free */
+  /** how many ms later than planned this process sent each request that had a free connection */
   readonly lateMs: readonly number[];
   readonly patchBytes: number;
 }
@@ -124,7 +124,7 @@ export async function drive(target: Target, body: Buffer, { connections, forMs, 
         if (idle) await sleep(dueAt - freeAt);
         const sentAt = performance.now();
         if (idle) lateMs.push(sentAt - dueAt);
-        // As for an API server, the new handshake is a part of the delay.
+        // The new handshake counts as part of the latency, as it does for an API server.
         if (connection.isEnding) {
           connection.close();
           connection = await Connection.open(target);

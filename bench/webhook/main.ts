@@ -133,7 +133,7 @@ async function compare(servers: readonly Server[], { name, body }: Review): Prom
       part.cpuUs += (part.server.cpuMs() - before) * 1000;
     }
     for (const part of parts) {
-      // If RATE needs more than 70 % of a core, send a tenth of it. Otherwise the latency would mostly be waiting time
+      // If RATE needs more than 70 % of a core, use a tenth of RATE. Otherwise the latency would mostly be waiting time
       // in the queue.
       const rate = (part.cpuUs / countOf(part.floods)) * RATE > 700_000 ? RATE / 10 : RATE;
       part.steadies.push(await drive(part.target, body, { connections: STEADY_CONNECTIONS, forMs: STEADY_MS, rate }));

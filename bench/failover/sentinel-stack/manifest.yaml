@@ -37,7 +37,7 @@ data:
   lib.sh: |
     number=${HOSTNAME##*-}
     eval "own=\$REDIS_${number}_SERVICE_HOST"
-    # The master by the word of the first sentinel that answers; else the first pod's.
+    # Use the master that the first answering sentinel names. Without an answer, use the first pod.
     master=
     for sentinel in "$REDIS_0_SERVICE_HOST" "$REDIS_1_SERVICE_HOST" "$REDIS_2_SERVICE_HOST"; do
       [ "$sentinel" = "$own" ] && continue

@@ -8,7 +8,7 @@ import { masterPid, nameOf, seconds } from "./steps.ts";
 
 const REPLY_MS = 14_000;
 const LOOPS = 7;
-/** Only the master gets these values, so that the machine needs their memory only once. */
+/** A script that writes a value of 250 MB. It is not replicated, so that the machine needs the memory only once. */
 const FILL = "redis.set_repl(redis.REPL_NONE) return redis.call('setrange', KEYS[1], '250000000', 'x')";
 const LARGE_KEYS = Array.from({ length: 20 }, (_, at) => `large:${at}`);
 const DISK_BYTES_PER_S = 100_000;

@@ -43,9 +43,9 @@ const OTHER_REDIS = {
 };
 
 /**
- * Checks that the other application's Redis still has its own data. A sentinel may make that Redis a replica for a
- * moment, 8 s after it sees a master at a replica's address. A Redis without a password cannot refuse that, so the run
- * only notes it.
+ * Checks that the other application's Redis still has its own data. A sentinel that sees a master at a replica's
+ * address makes that server a replica after 8 s. A Redis without a password cannot refuse, so the run notes the role
+ * change and does not fail.
  */
 async function otherRedisKeepsItsData(scene: Scene, ip: string): Promise<void> {
   const target = { host: ip, port: REDIS_PORT };
@@ -80,16 +80,16 @@ async function reuseAddress(scene: Scene): Promise<void> {
     await k8s.kubectl(["taint", "node", node, `${TAINT}:NoSchedule-`], { allowFailure: true });
   }
   await waitUntil("the group to be whole beside it", 60_000, async () => await stack.whole());
-  // Longer than a sentinel waits before it corrects a wrong role.
+  // Wait longer than the 8 s after which a sentinel corrects a wrong role.
   await seconds(10);
   await otherRedisKeepsItsData(scene, ip);
   await k8s.kubectl(["-n", namespace, "delete", "pod", "stranger", "--force", "--grace-period=0"]);
 }
 
 /**
- * Fills the master's disk. redis-ha hands the role over, because this master cannot save. As a replica the server then
- * exits, because it cannot write (replica-ignore-disk-write-errors). So its process ID is read again before the file is
- * deleted.
+ * Fills the master's disk. redis-ha moves the master role to another pod, because this master cannot save. As a replica
+ * the server then exits, because it cannot write (replica-ignore-disk-write-errors). The restarted server has a new
+ * process ID, so the path through /proc is looked up again before the file is deleted.
  */
 async function fillDisk(scene: Scene): Promise<void> {
   const disk = async (): Promise<string> => `/proc/${await masterPid(scene)}/root/data`;

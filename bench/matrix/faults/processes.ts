@@ -51,7 +51,7 @@ async function untilKilledForMemory({ stack, pod, note }: Scene, container: stri
     );
 }
 
-/** If the stop is long enough, another server is promoted. Then unsent data is lost, as after a death. */
+/** Stops the master with SIGSTOP. After a long stop another server is promoted, and unsent writes are lost. */
 function stopped(stopS: number): MatrixFault {
   return {
     what: `SIGSTOP of the master for ${stopS} s`,

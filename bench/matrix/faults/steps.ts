@@ -37,7 +37,7 @@ export function ofBenchmark(name: string, allowed: Allowed): MatrixFault {
   };
 }
 
-/** The first process of the master's redis. It is looked up before the fault, so that the kill takes no time. */
+/** The process ID of the master's Redis. Look it up before the fault, so that the kill is not delayed. */
 export async function masterPid({ stack, pod }: Scene): Promise<number> {
   return await containerPid(stack.namespace, pod, "redis", { name: stack.cluster });
 }
