@@ -13,7 +13,7 @@ const PROCESSES = "test/unit/**/*process.test.ts";
  */
 export default defineConfig({
   test: {
-    // Unit tests mostly wait. Most other projects run one file at a time.
+    // Unit tests mostly wait, so three can run in parallel. Most other projects run one file at a time.
     maxWorkers: 3,
     sequence: { sequencer: RightsLast },
     projects: [
@@ -52,7 +52,7 @@ export default defineConfig({
         test: {
           name: "hostile",
           include: ["test/hostile/**/*.test.ts"],
-          // One test compares how fast servers answer.
+          // One test compares how fast servers answer, so no other file may run beside it.
           fileParallelism: false,
           testTimeout: 300_000,
         },

@@ -19,7 +19,7 @@ export default {
   description: "Highly available Redis and Valkey on Kubernetes",
   // The same anchors as on GitHub, so that a link works in both places.
   markdown: { anchor: { slugify: slug }, config: diagrams },
-  // Mermaid measures its labels without the theme's line height.
+  // Mermaid measures its labels without the theme's line height, so the labels must be drawn without it too.
   head: [["style", {}, ".vp-doc .diagram p { line-height: inherit }"]],
   themeConfig: {
     sidebar,
