@@ -20,6 +20,7 @@ test.each([
   ["hidden text", "\u001b[8m", "?[8m"],
   ["8-bit escape", "\u009b2J", "?2J"],
   ["text from right to left", "\u202eko", "?ko"],
+  ["an invisible character above U+FFFF", "a\u{E0041}b", "a?b"],
   ["a line of its own", "\nall groups ok", "?all groups ok"],
   ["start of the line", "\rok", "?ok"],
   ["the end of the line, after which the terminal begins a new one", "\t\tall groups ok", "??all groups ok"],
