@@ -26,14 +26,14 @@ export interface AnnotationRow<T> {
   readonly parse: (text: string) => T | undefined;
   /** the allowed values; the text follows "use " */
   readonly allowed: string;
-  /** what holds without the annotation */
+  /** the value that applies without the annotation */
   readonly defaultText: string;
   readonly description: string;
 }
 
 /**
- * Below this value failovers repeat for ever: stock Sentinel reconnects to a new master up to 1 s late and sees it as
- * down.
+ * With a shorter down-after, failovers repeat for ever. Sentinel connects to a new master up to 1 s late, and would
+ * report the new master as down before that.
  */
 export const DOWN_AFTER_FLOOR_MS = 2_000;
 export const DOWN_AFTER_DEFAULT_MS = 5_000;
@@ -157,8 +157,8 @@ export const TABLE = {
   },
   port: {
     key: ANNOTATION.port,
-    // A server that waits for a master follows PLACEHOLDER, a port of its own pod. If it listened there, it would
-    // follow itself.
+    // A server that waits for a master replicates from PLACEHOLDER, a port of its own pod. If Redis listened on that
+    // port, the server would replicate from itself.
     parse: (text: string) => (text === String(PLACEHOLDER.port) ? undefined : wholeNumber(1, 65_535)(text)),
     allowed: `a port number from 1 to 65535, other than ${PLACEHOLDER.port}`,
     defaultText: String(REDIS_PORT),

@@ -56,8 +56,8 @@ export function parseAuth(text: string): Auth | undefined {
 }
 
 /**
- * A name of a master in Sentinel, which allows letters, digits and ".-_" (sentinelIsValidMasterName in sentinel.c). The
- * default names of groups contain a dot, so a name without a dot differs from all of them.
+ * Reads the name of a master in Sentinel. Sentinel allows letters, digits and ".-_" (sentinelIsValidMasterName in
+ * sentinel.c). This function refuses the dot: every default name contains a dot, so a chosen name never equals one.
  */
 export const sentinelMasterName = (text: string): string | undefined => (/^[\w-]{1,63}$/.test(text) ? text : undefined);
 

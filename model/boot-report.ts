@@ -14,10 +14,10 @@ export interface BootReport {
   readonly aofBytes: number;
   /** the value of replica-serve-stale-data in the user's configuration, to be restored when a master is known */
   readonly serveStaleData: boolean;
-  /** whether the server started with `appendonly yes`, so it loaded the append-only file and not the snapshot */
+  /** whether the server started with `appendonly yes`: then it loaded the append-only file, not the snapshot */
   readonly appendonly: boolean;
   readonly defaultUser: DefaultUser;
-  /** true: the files to load contain keys. If the server has no keys after its start, it did not load them. */
+  /** true: the data files contain keys. If the server has no keys after its start, it did not load the files. */
   readonly holdsKeys: boolean;
   /** a checksum of the user's configuration; undefined: an older boot script, which does not report it */
   readonly configuration: string | undefined;
@@ -74,8 +74,8 @@ function numbers(text: string | undefined): [number, number] {
 }
 
 /**
- * The latest time that a Date can hold, in ms since 1970. A hostile server may send a later one, which would throw when
- * it is shown.
+ * The latest time that a Date can hold, in ms since 1970. A hostile server may send a later time, and formatting that
+ * time would throw.
  */
 const LATEST = 8.64e15;
 

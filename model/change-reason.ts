@@ -11,16 +11,16 @@ const REASON_OF_KIND: Readonly<Record<string, Reason>> = {
 };
 
 /**
- * MasterRouted in the record only says that a handler moved the Service. The kind of the change, if known, gives the
- * reason.
+ * The reason to show for a change of master. The recorded reason MasterRouted only says that redis-ha changed the
+ * selector of the Service. In that case the kind of the change, if known, gives a more exact reason.
  */
 export function reasonOfChange(recorded: string, kind: string | undefined): string {
   return recorded === REASON.MasterRouted && kind !== undefined ? (REASON_OF_KIND[kind] ?? recorded) : recorded;
 }
 
 /**
- * How long before or after its master record a change can begin, in ms. The record is written during the change. A
- * hand-over can begin much earlier, while it waits for its conditions. The clocks of two writers may differ a little.
+ * The longest time in ms between the start of a change of master and the time in its master record. `before`: a
+ * hand-over can wait long for its conditions. `after`: the clocks of two processes of redis-ha may differ a little.
  */
 const NEAR_MS = { before: 30_000, after: 2_000 } as const;
 

@@ -5,9 +5,7 @@
 
 const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const;
 
-/**
- * The longest duration that a setting accepts. A longer one is probably a wrong unit, and Redis' own limits are higher.
- */
+/** The longest duration that a setting accepts. A longer duration probably has the wrong unit. */
 export const LONGEST_MS = 24 * UNIT_MS.h;
 
 /**

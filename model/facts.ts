@@ -41,7 +41,7 @@ export interface PodFact {
   readonly orphan: boolean;
   /** the kubelet reports that the Redis container is not running but has run before */
   readonly containerEnded: boolean;
-  /** its Redis or sentinel has run at least once: if it uses a password, the Secret existed then */
+  /** its Redis or sentinel has run at least once, so the Secret with the password (if any) existed at that time */
   readonly started: boolean;
   readonly restarts: number;
   /** the last error message of the container that runs Redis, or Sentinel for role sentinel (model/last-error.ts) */
@@ -57,7 +57,7 @@ export interface PodFact {
   readonly settings: GroupSettings;
   /** the errors that `parseSettings` found in the annotations */
   readonly settingErrors: readonly string[];
-  /** no valid settings of this pod are known, so `settings` must not become those of the group */
+  /** no valid settings of this pod are known, so `settings` must not be used as the group's settings */
   readonly settingsInvalid?: boolean;
 }
 
@@ -82,7 +82,7 @@ export interface RedisUp {
   readonly loading: boolean;
   /** it could not write its snapshot or its append-only file, and refuses writes (MISCONF) until it can */
   readonly cannotSave: boolean;
-  /** it has save points or an append-only file, so its data is saved without a command */
+  /** it has save points or an append-only file, so it saves its data automatically */
   readonly saves: boolean;
   /** bytes of the replication stream that it has processed (replica) or written (master) */
   readonly offset: number;
@@ -106,7 +106,8 @@ export interface RedisUp {
   /** undefined: the boot script did not start it */
   readonly report: BootReport | undefined;
   /**
-   * how long its link to the master has been down; 0 when up, MAX_SAFE_INTEGER when never up since the process started
+   * how long its link to the master has been down; 0: the link is up; MAX_SAFE_INTEGER: the link was never up since the
+   * process started
    */
   readonly linkDownMs: number;
 }
@@ -201,10 +202,10 @@ export interface ServiceFact {
   /** the selector that a Service had before it was taken over */
   readonly originalSelector: Readonly<Record<string, string>> | undefined;
   readonly halted: string | undefined;
-  /** the first characters of the encrypted passwords (MARK.passwords), which are random and change with each write */
+  /** the first characters of the encrypted passwords (MARK.passwords); they are random, and change with each write */
   readonly passwordsVersion?: string;
   readonly type?: string;
-  /** the type that redis-ha gave it; absent: none */
+  /** the Service type that redis-ha set (annotation `expose`); absent: redis-ha did not set the type */
   readonly exposedByUs?: string;
   /** where clients outside the cluster connect, for messages; absent: they cannot */
   readonly outside?: string;
@@ -224,8 +225,8 @@ export interface PromotionHint {
 }
 
 /**
- * A plain Redis, without redis-ha, of the same workload or behind the Service to be taken over. The group copies its
- * data from there (adoption), or gives its data back when the annotation was removed (release).
+ * A plain Redis: a server that runs without redis-ha, in the same workload or behind the Service to be taken over. The
+ * group copies its data from this server (adoption), or gives its data back to it (release).
  */
 export interface OutsiderFact {
   readonly pod: string;
@@ -248,7 +249,7 @@ export interface GroupFacts {
   readonly leading: boolean;
   readonly settings: GroupSettings;
   readonly members: readonly MemberFact[];
-  /** only read where they matter (handlers/group/outsiders.ts) */
+  /** plain Redis servers; read only in the rounds that need them (handlers/group/outsiders.ts) */
   readonly outsiders: readonly OutsiderFact[];
   /**
    * If true, `outsiders` may be incomplete: the list was not read in this round, the API server did not answer, or a

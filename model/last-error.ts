@@ -3,16 +3,16 @@
  * program. Pure.
  */
 
-/** An Event's message may have 1024 bytes. The rest is for the pod's name and our own text. */
+/** An Event's message may have 1024 bytes. This limit leaves room for the pod's name and the text of redis-ha. */
 const MAX_CHARACTERS = 850;
 
 /** The beginning of each line in a server's log, such as `17:S 17 Dec 2026 18:32:33.088 # `. */
 const LOG_PREFIX = /^\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ [*#.-] /;
 
 /**
- * The reason in a termination message: the refusal of the boot script, or else the last three lines, which are usually
- * from the server's log (terminationMessagePolicy FallbackToLogsOnError). Lines that repeat the configuration (`>>> …`)
- * are left out, because they may contain a password.
+ * Finds the reason in a termination message: the refusal of the boot script, or else the last three lines. Those lines
+ * usually come from the server's log (terminationMessagePolicy FallbackToLogsOnError). Lines that quote the
+ * configuration (`>>> …`) are left out, because they may contain a password.
  * @returns "" if there is no reason
  */
 export function lastError(message: string): string {

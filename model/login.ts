@@ -14,7 +14,7 @@ export interface Login {
   readonly accepts: readonly string[];
   /** the password with which it logs in to the others */
   readonly uses: string | undefined;
-  /** it logs in to the others as a user of redis-ha (`redis-ha.io/users`): a new password does not concern it */
+  /** it logs in to the others as a user of redis-ha (`redis-ha.io/users`), so it never uses the group's password */
   readonly hasOwnUser: boolean;
   /** a person's configuration sets the rules of the Redis user `default`, and redis-ha does not change them */
   readonly userDecides: boolean;

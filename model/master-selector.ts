@@ -11,8 +11,8 @@ export const masterSelector = (cluster: string, instance: string): Record<string
 });
 
 /**
- * How `selector` differs from the selector for this pod, for messages; undefined: it does not. An additional key counts
- * too: Kubernetes selects only pods that have every label, so the Service may then select no pod.
+ * Describes how `selector` differs from the selector for this pod; undefined: they are equal. An additional key is a
+ * difference too: Kubernetes selects only pods that have every label, so the Service may then select no pod.
  */
 export function selectorDifference(selector: Labels, cluster: string, instance: string): string | undefined {
   const isComplete = selector[LABEL.cluster] === cluster && selector[LABEL.instance] === instance;
@@ -32,8 +32,8 @@ export function selectorDifference(selector: Labels, cluster: string, instance: 
 const MOST_SHOWN = 4;
 
 /**
- * What keeps clients from this pod or sends them to another one, for messages. undefined: the Service selects this pod
- * only.
+ * Describes what is wrong with the Service if it should send clients to this pod. undefined: the Service selects this
+ * pod only, also while the pod is not Ready.
  */
 export function astray(service: ServiceFact, { cluster }: GroupId, { instance }: PodFact): string | undefined {
   const difference = selectorDifference(service.selector, cluster, instance);

@@ -32,9 +32,8 @@ export function addressOf(member: MemberFact): Address | undefined {
 const isOver = ({ ended, orphan }: PodFact): boolean => ended || orphan;
 
 /**
- * The answer at a member's address, if it comes from the member's own process. The boot report has the pod's UID, so an
- * address that now belongs to another pod does not count. A server without a boot report counts only while its pod
- * lives.
+ * The answer from a member's address, if it comes from the member's own process. The address may belong to another pod
+ * by now, so the pod UID in the boot report must match. A server without a boot report counts unless `isOver` is true.
  */
 export function ownRedis({ pod, redis }: MemberFact): RedisUp | undefined {
   if (redis?.state !== "up") return undefined;
@@ -61,9 +60,9 @@ export const sentinelMembers = readLast((facts: GroupFacts): readonly MemberFact
 });
 
 /**
- * Sentinels that answered and are not in TILT. A sentinel without a master stays in TILT until it gets one (sentinel.c,
- * sentinelHandleRedisInstance), so it counts too. It does not count if its pod `isOver`: the address may belong to
- * another pod.
+ * Sentinels that answered and are not in TILT mode. A sentinel that monitors no master cannot leave TILT (sentinel.c,
+ * sentinelHandleRedisInstance), so it counts even in TILT. But it does not count if its pod `isOver`, because the
+ * answer may then come from another pod.
  */
 export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember[] => {
   const found: SentinelMember[] = [];
@@ -97,9 +96,9 @@ export const monitoring = readLast((facts: GroupFacts): readonly MonitoringMembe
 });
 
 /**
- * Sentinels that can vote on replacing the master at `address`: those that watch the group, and those in TILT that name
- * this master. For 30 s TILT stops a sentinel from acting, not from voting or taking a new configuration (sentinel.c,
- * is-master-down-by-addr, sentinelProcessHelloMessage).
+ * Sentinels that can vote on replacing the master at `address`: those in `monitoring`, and those in TILT mode that name
+ * this master. TILT stops a sentinel from acting for 30 s. The sentinel still votes and accepts a new configuration
+ * (sentinel.c, is-master-down-by-addr, sentinelProcessHelloMessage).
  */
 export function electors(facts: GroupFacts, address: Address): MonitoringMember[] {
   const tilted = facts.members.flatMap((member): MonitoringMember[] => {
@@ -136,8 +135,9 @@ export function livingMajority(facts: GroupFacts): number {
 }
 
 /**
- * Whether so many sentinels answer that the living ones cannot have won an election without one of them. A demotion
- * needs this. Always true in a group without sentinels, where the master record decides.
+ * Whether a majority of the living sentinels answers. Then every election that they have won includes a sentinel that
+ * answers, so redis-ha knows its result. A demotion requires this. Always true in a group without sentinels, where the
+ * master record decides.
  */
 export function quorumReached(facts: GroupFacts): boolean {
   return sentinelMembers(facts).length === 0 || sentinelsUp(facts).length >= livingMajority(facts);
@@ -155,8 +155,9 @@ export function sentinelElecting(facts: GroupFacts): boolean {
 }
 
 /**
- * Whether the sentinels may be replacing the master, or may have replaced it unnoticed: an election runs, or fewer than
- * a majority of them answer without reporting the master as down. Its writes may then be lost (ADR 0079).
+ * Whether the sentinels may be replacing the master, or may have replaced it unnoticed. Writes to that master may then
+ * be lost (ADR 0079). True during an election or a promotion. Also true unless a majority of the living sentinels
+ * answers and does not report the master as down.
  */
 export function mayBeReplaced(facts: GroupFacts): boolean {
   if (sentinelMembers(facts).length === 0) return false;
@@ -183,7 +184,8 @@ export function memberAt(facts: GroupFacts, address: Address): MemberFact | unde
 }
 
 /**
- * The name of the pod that has, or had, this address: from the record, else from the members, else the address itself.
+ * The name of the pod that has, or had, this address. Looks in the master record first, then in the members. Returns
+ * the IP address if neither knows a pod.
  */
 export function nameAt(facts: GroupFacts, address: Address): string {
   const record = facts.masterService?.record;
@@ -191,8 +193,8 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * How long this process could have chosen a master while there was none, in ms (`Memory.majority`). 0: too few servers
- * have answered, or there is a master.
+ * For how many ms the group has had no master while enough servers answered to choose one (`Memory.majority`). 0: too
+ * few servers have answered, or there is a master.
  */
 export const couldChooseForMs = (facts: GroupFacts, { majority: seen }: Memory): number => facts.at - (seen?.since ?? facts.at);
 

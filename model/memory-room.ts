@@ -1,8 +1,9 @@
-/** Divides an amount of memory among namespaces and their groups (ADR 0083). All sizes are in bytes. Pure. */
+/** Divides an amount of memory (the room) among namespaces and their groups (ADR 0083). Sizes are in bytes. Pure. */
 
 /**
- * A namespace may reserve `ofRest` of what the others leave, and `small` even beyond the room, up to `forSmall` of it.
- * Its running groups may exceed their reservations by `growth` of them plus `small`, whatever the others use.
+ * A namespace may reserve the fraction `ofRest` of the memory that the other namespaces leave, and at least `small`
+ * bytes. All reservations together may exceed the room by the fraction `forSmall`. The running groups of a namespace
+ * may always exceed their reservations by the fraction `growth` plus `small` bytes.
  */
 const SHARE = { ofRest: 0.8, small: 1024 * 1024, forSmall: 0.15, growth: 0.25 } as const;
 
@@ -12,7 +13,7 @@ interface Sums {
   beyond: number;
 }
 
-/** What one group, or one other user of memory, has. */
+/** The memory that one group, or one other consumer, uses and has reserved. */
 export interface Holding {
   readonly namespace: string;
   used: number;
@@ -31,8 +32,8 @@ export class MemoryRoom {
   }
 
   /**
-   * Changes what a holding uses. Returns false, and changes nothing, if there is no room.
-   * @param isRunning it keeps its reservation, and may exceed it
+   * Changes how many bytes a holding uses. Returns false, and changes nothing, if there is no room.
+   * @param isRunning true: the holding keeps its reservation, and may exceed it
    * @param least the smallest reservation
    */
   resize(holding: Holding, used: number, isRunning = false, least = 0): boolean {

@@ -18,8 +18,8 @@ export interface Memory {
   readonly confirmedSince?: number | undefined;
   /**
    * Set only while there is no confirmed master. `since`: when a majority of the sentinels and at least one Redis began
-   * to answer. `missingSince`: when that ended. Waits for missing data start at `since`, so they exclude the time in
-   * which this process could not choose a master.
+   * to answer. `missingSince`: when they stopped answering. Waits for missing data start at `since`, because this
+   * process could not choose a master before then.
    */
   readonly majority: { readonly since: number; readonly missingSince: number | undefined } | undefined;
   /** when the group was first seen */
@@ -48,17 +48,17 @@ export interface Memory {
   readonly slotsGiven: ReadonlyMap<string, { readonly slot: number; readonly at: number }>;
   /** the master before the present one */
   readonly previous: Address | undefined;
-  /** the leadership (leadingSince) in which `inherit` has finished the work of the previous leader */
+  /** the value of `leadingSince` for which the policy `inherit` has finished the work of the previous leader */
   readonly inheritedFor: number | undefined;
   /** a refused or failed promotion is not tried again before this time */
   readonly promoteNotBefore: number;
   /** promotions tried since the group last had a master */
   readonly promotionsTried: number;
-  /** since when the EndpointSlices have not led to this master, which the Service selects; undefined while they do */
+  /** since when the EndpointSlices have lacked the master (`uid`) that the Service selects; undefined: they have it */
   readonly endpointsLate: { readonly uid: string; readonly since: number } | undefined;
   /**
-   * how often, and when last, the Service was moved to the present master; more than once means that another program
-   * resets its selector
+   * how often, and when last, redis-ha set the selector of the Service to the present master; a count above 1 means
+   * that another program resets the selector
    */
   readonly moved:
     | {

@@ -40,8 +40,8 @@ export const ANNOTATION = {
 } as const;
 
 /**
- * Annotations that a person writes on the master Service to request an action. The handlers check them, act and remove
- * them.
+ * Annotations that a person writes on the master Service to request an action. The handlers check the request, carry it
+ * out and remove the annotation.
  */
 export const REQUEST = {
   handover: `${PREFIX}handover`,
@@ -58,8 +58,8 @@ export const MARK = {
    */
   sentinelSlot: `${PREFIX}sentinel-slot`,
   /**
-   * On the master Service, by the handlers: the last confirmed master (JSON MasterRecord). In a new group it is only a
-   * claim at first (`isClaim` in reasons.ts).
+   * On the master Service, by the handlers: the last confirmed master (JSON MasterRecord). In a new group the record
+   * first names a pod that is chosen but not confirmed yet (`isClaim` in reasons.ts).
    */
   master: `${PREFIX}master`,
   /** On the master Service, by the handlers: JSON MasterRecord[], newest first, at most 20. */
@@ -92,8 +92,8 @@ export const LABEL = {
   /** Random and unique for each pod. The master Service selects the master by this label. */
   instance: `${PREFIX}instance`,
   /**
-   * master or replica: the handlers write it on running pods, for people and for the -replicas Service. In a template a
-   * person may write it instead of the annotation `role`.
+   * "master" or "replica". The handlers write this label on running pods, for people and for the -replicas Service. In
+   * a pod template, a person may write the label instead of the annotation `role`.
    */
   role: `${PREFIX}role`,
   /** "true" on every pod with a sentinel. The -sentinel Service selects it. */
@@ -134,8 +134,8 @@ export const SERVICES_WEBHOOK = "services.redis-ha.io";
 export const ADMIN_PORT = 8080;
 
 /**
- * The readiness gate. True for the master, and for a replica that is connected and has caught up. Also true for a
- * waiting pod with a volume, because a StatefulSet may start the next pod only then.
+ * The readiness gate. True for the master, and for a replica that is connected and has caught up. Also true for a pod
+ * with a volume that waits for a master, because a StatefulSet may start its next pod only when this pod is Ready.
  */
 export const IN_SYNC_GATE = `${PREFIX}in-sync`;
 
@@ -159,8 +159,8 @@ export const INJECTED = {
   sentinelCommand: "/redis-ha/bin/sentinel",
   preStopCommand: "/redis-ha/bin/prestop",
   /**
-   * `alive PORT [COMMAND…]` exits with 0 if the server replies: the probe of groups with TLS, and the wrapper of the
-   * user's own startup and liveness probes
+   * `alive PORT [COMMAND…]` exits with 0 if the server replies. It is the probe of groups with TLS. It also wraps the
+   * user's own startup and liveness probes.
    */
   aliveCommand: "/redis-ha/bin/alive",
 } as const;
@@ -239,8 +239,8 @@ export const systemSecretName = (cluster: string): string => `${cluster}-redis-h
 export const networkPolicyName = (cluster: string): string => `${cluster}-redis-ha`;
 
 /**
- * The names by which a TLS client may verify the group's master. redis-ha accepts any of them, and sends the first one
- * as SNI. They are names of a Service, because pods come and go. Every server of the group has the same certificate.
+ * The host names that a TLS client may expect in the master's certificate. redis-ha accepts any of them, and sends the
+ * first as SNI. They name the Service, because pod names change. Every server of the group has the same certificate.
  */
 export const masterNames = (namespace: string, service: string): readonly [string, ...string[]] => [
   `${service}.${namespace}.svc`,
@@ -253,14 +253,14 @@ export const budgetName = (cluster: string): string => `${cluster}-redis-ha`;
 export const sentinelBudgetName = (cluster: string): string => `${cluster}-redis-ha-sentinel`;
 
 /**
- * The default name of the group in Sentinel. It is unique in the Kubernetes cluster: after the reuse of an address, two
- * groups with one name could merge.
+ * The default name of the group in Sentinel. The name is unique in the Kubernetes cluster, because two groups with the
+ * same name could merge when a pod of one group gets a former IP address of the other.
  */
 export const masterName = (namespace: string, cluster: string): string => `${namespace}.${cluster}`;
 
 /**
- * The address that a Redis without a master follows. A stopped process listens there and never answers, so the Redis
- * waits quietly (ADR 0006).
+ * The address that a Redis replicates from while it has no master. A stopped process listens there and never answers.
+ * With a closed port instead, Redis would log three lines a second (ADR 0006).
  */
 export const PLACEHOLDER = { host: "127.0.0.1", port: 6378 } as const;
 
@@ -268,7 +268,7 @@ export const PLACEHOLDER = { host: "127.0.0.1", port: 6378 } as const;
 export const TLS_REPLICATION = "tls-replication";
 
 /**
- * The Redis parameter with the boot report (parseBootReport in model/boot-report.ts). It is free text, unused unless
- * syslog is on, can be read with CONFIG GET, and is written anew at every start of the process.
+ * The Redis parameter that carries the boot report (model/boot-report.ts). This parameter takes any text, has no effect
+ * unless syslog is on, and can be read with CONFIG GET. The boot script sets it at every start of the process.
  */
 export const BOOT_REPORT_PARAMETER = "syslog-ident";

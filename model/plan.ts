@@ -14,7 +14,7 @@ export interface RouteAction {
   readonly recordOnly: boolean;
   /** the address of the old master, whose clients are disconnected after the Service has moved */
   readonly previous: Address | undefined;
-  /** since when there was no master, in ms since 1970; the timeline starts there; absent: it starts with the action */
+  /** since when there was no master, in ms since 1970: the start of the timeline. Default: the start of the action */
   readonly since?: number;
 }
 
@@ -37,7 +37,7 @@ export interface RestoreRecordAction {
 export interface PromoteAction {
   readonly kind: "promote";
   readonly cause: "bootstrap" | "recovery" | "failover" | "person";
-  /** best first; the action reads their offsets again and takes the freshest */
+  /** best first; the action reads their offsets again and promotes the candidate with the highest offset */
   readonly candidates: readonly MemberFact[];
   /** the master that is replaced, as the sentinels know it */
   readonly old: Address | undefined;
@@ -47,9 +47,9 @@ export interface PromoteAction {
   /** the other replicas, which will follow the new master */
   readonly others: readonly MemberFact[];
   readonly sentinels: readonly MemberFact[];
-  /** announce it by REMOVE and MONITOR on all sentinels at once, instead of by hello */
+  /** announce the new master by SENTINEL REMOVE and MONITOR on all sentinels at once, instead of by a hello message */
   readonly byMonitor?: boolean;
-  /** since when there is no master, in ms since 1970; the timeline starts there; absent: it starts with the action */
+  /** since when there is no master, in ms since 1970: the start of the timeline. Default: the start of the action */
   readonly since?: number;
   readonly reason: Reason;
   readonly message: string;
@@ -69,8 +69,8 @@ export interface SentinelFailoverAction {
 export interface HandoverAction {
   readonly kind: "handover";
   /**
-   * `votes`: redis-ha promotes. `sentinel`: SENTINEL FAILOVER on the first of `sentinels`, which may choose any of
-   * `candidates`
+   * `votes`: redis-ha promotes a candidate. `sentinel`: redis-ha sends SENTINEL FAILOVER to the first of `sentinels`,
+   * and that sentinel may choose any of `candidates`.
    */
   readonly by: "votes" | "sentinel";
   readonly from: MemberFact;
@@ -82,7 +82,10 @@ export interface HandoverAction {
   readonly cause: string;
 }
 
-/** Makes a server copy data: an injected Redis from a plain one (adoption), or the other way round (release). */
+/**
+ * Makes a server replicate from another. Adoption: a Redis of the group copies from a plain Redis, which runs without
+ * redis-ha. Release: a plain Redis copies from the group's master.
+ */
 export interface CopyAction {
   readonly kind: "copy";
   readonly from: Address;
@@ -229,7 +232,7 @@ export interface UnpauseAction {
   readonly member: MemberFact;
 }
 
-/** Disconnects the clients of a former master when the Service leads to the new one. */
+/** Disconnects the clients of a former master, as soon as the Service leads to the new master. */
 export interface CutAction {
   readonly kind: "cut";
   readonly previous: Address;

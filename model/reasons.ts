@@ -1,6 +1,6 @@
 /**
- * All reasons. The same word is the reason of the Event and of the log line, the label of the metric, and what `status`
- * prints. A reason that halts a group must also be in HALTED.
+ * All reasons. The same word appears in the Event, the log line, the label of the metric and the output of `status`. A
+ * reason that halts a group must also be in HALTED.
  */
 export const REASON = {
   // webhook and certificates
@@ -91,7 +91,7 @@ export const REASON = {
 
 export type Reason = (typeof REASON)[keyof typeof REASON];
 
-/** With these reasons a group changes nothing until a person or a new fact helps. */
+/** With these reasons, redis-ha changes nothing in a group until a person acts or the cause goes away. */
 export const HALTED: ReadonlySet<Reason> = new Set<Reason>([
   REASON.HaltedManualRecovery,
   REASON.HaltedDataMissing,
@@ -156,8 +156,8 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
 export type Level = "info" | "warning" | "halted";
 
 /**
- * The level of a reason. In the log the same levels are called info, warn and error. A reason of another version counts
- * as "info".
+ * The level of a reason. In the log the same levels are called info, warn and error. An unknown reason, written by
+ * another version of redis-ha, counts as "info".
  */
 export function levelOf(reason: string): Level {
   const word = reason as Reason;

@@ -3,8 +3,8 @@ import { redisMembers, sentinelMembers } from "./members.ts";
 import type { SentinelSettings } from "./plan.ts";
 
 /**
- * Sentinel's settings for the group: those of the annotations. The defaults are a majority as quorum, and all replicas
- * copying at once.
+ * The settings that the group's sentinels should have, from the annotations. By default the quorum is a majority of the
+ * sentinels, and parallel-syncs is the number of replicas.
  */
 export function wantedSettings(facts: GroupFacts): SentinelSettings {
   const replicas = redisMembers(facts).filter(({ pod }) => !pod.terminating && !pod.orphan).length - 1;
@@ -17,9 +17,9 @@ export function wantedSettings(facts: GroupFacts): SentinelSettings {
 }
 
 /**
- * How many sentinels have a vote now: the number of their slots, or of their pods while no slot is given. A new pod
- * takes the slot of the pod that it replaces. The slot of a pod that is being deleted counts until the pod has ended:
- * with a lower quorum one sentinel alone could replace a healthy master.
+ * How many sentinels have a vote now: the number of their slots (stable identities), or of their pods while no pod has
+ * a slot. A new pod takes the slot of the pod that it replaces. A terminating pod's slot counts until the pod has
+ * ended. Otherwise the quorum could drop so low that one sentinel alone could replace a healthy master.
  */
 function identities(facts: GroupFacts): number {
   const members = sentinelMembers(facts);

@@ -1,6 +1,6 @@
 /**
- * Reads a group's settings from the annotations of a pod. The webhook uses it at admission, the handlers on running
- * pods.
+ * Reads a group's settings from the annotations of a pod. The webhook calls this code at admission. The handlers call
+ * it for running pods.
  */
 import {
   type AnnotationRow,
@@ -28,7 +28,7 @@ export interface GroupSettings {
   readonly role: Role;
   /** "none" for role sentinel */
   readonly sentinel: "sidecar" | "none";
-  /** number of pods for a workload that has 1; absent: the workload's own number */
+  /** the number of pods to run if the workload asks for 1; absent: the workload's own number */
   readonly replicas?: number;
   readonly quorum?: number;
   readonly downAfterMs: number;
@@ -60,7 +60,7 @@ export interface GroupSettings {
   readonly disruptionBudget: number | "none";
   /** how the pods are spread over nodes and zones; the pod's own constraints take precedence */
   readonly spread: "prefer" | "require" | "none";
-  /** requests and limits of the injected containers; absent: those of the installation, adapted to the pod */
+  /** requests and limits of the injected containers; absent: the installation's defaults, adapted to the pod */
   readonly injectedResources?: Readonly<Record<string, string>>;
   /** absent: redis-ha does not change the type of the master Service */
   readonly expose?: "NodePort" | "LoadBalancer";
@@ -149,15 +149,16 @@ export function parseSettings(
   checkTogether(settings, given, errors, warnings);
   const refused = exposeErrors(settings);
   if (refused.length === 0) return { settings, errors, warnings };
-  // The webhook refuses a pod with these errors. A pod that was annotated while it ran must not open its group either.
+  // The webhook refuses a new pod with these errors, but does not see a pod that is annotated while it runs. Drop
+  // `expose`, so that such a pod cannot expose its group.
   const { expose: _, ...others } = settings;
   return { settings: others, errors: [...errors, ...refused], warnings };
 }
 
 /**
- * The value of min-replicas-to-write for a group with this many Redis pods. By default a master and this many replicas
- * are at least half of the pods, so no majority is left to elect another master (ADR 0069). A value that a person has
- * set stays.
+ * The value of min-replicas-to-write for a group with this many Redis pods. By default, a master and this many replicas
+ * are at least half of the pods. So the remaining pods are no majority, and cannot elect another master (ADR 0069). A
+ * value from the annotation `min-replicas-to-write` is used unchanged.
  */
 export function minReplicasFor(
   redisPods: number,
@@ -178,9 +179,9 @@ export function minReplicasFor(
 export const COUNTED_LATE_MS = 2000;
 
 /**
- * The default of min-replicas-max-lag (ADR 0036). If down-after is at least 4 s, a master that is cut off stops taking
- * writes by the end of down-after. The value is always between 2 s and 10 s: a late report must not stop healthy
- * writes.
+ * The default of min-replicas-max-lag in seconds (ADR 0036). If down-after is at least 4 s, a master that is cut off
+ * stops taking writes by the end of down-after. The value is at most 10 s. It is at least 2 s, so that one late
+ * acknowledgement of a replica does not stop the writes of a healthy master.
  */
 export function maxLagDefaultS(downAfterMs: number): number {
   return Math.min(MAX_LAG_CEILING_S, Math.max(MAX_LAG_FLOOR_S, Math.floor((downAfterMs - COUNTED_LATE_MS) / 1000)));

@@ -1,7 +1,6 @@
 /**
- * The settings that applications and people change with CONFIG SET while a server runs, such as
- * notify-keyspace-events. The replicas get those of the master, so that the settings still hold after a change of
- * master.
+ * The settings that applications and people change with CONFIG SET while a server runs, such as notify-keyspace-events.
+ * redis-ha copies them from the master to the replicas, so that they still apply after a change of master.
  */
 
 /** The settings that belong to one server, to its role or to its files, or that redis-ha or the boot scripts set. */

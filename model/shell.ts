@@ -3,15 +3,14 @@
 /** A DNS name, an image, `key=value`, a number. No shell gives these characters a meaning. */
 const SAFE = /^([\w./:@][\w./:@=-]*)?$/;
 /**
- * Not even quotes make these safe in every shell: a quote (PowerShell also takes typographic ones), a last backslash
- * (fish), `!` (tcsh), control characters, and a first `-`, which makes the word an option.
+ * Characters that are unsafe in some shell even inside quotes: a quote (for PowerShell also a typographic one), a final
+ * backslash (fish), `!` (tcsh) and control characters. A leading `-` is unsafe too: it makes the word an option.
  */
 const NEVER_SAFE = /^-|['‘’‚‛!]|\\$|[\p{C}\p{Zl}\p{Zp}]/gu;
 
 /**
- * Builds a command from a template, such as shell`kubectl delete pod ${name}`. No value becomes more than one word,
- * whatever a tenant has written into it: a safe value stays as it is, another one is quoted, and characters that quotes
- * do not make safe become `?`.
+ * Builds a command from a template, such as shell`kubectl delete pod ${name}`. Each value stays one word, whatever a
+ * tenant has written into it. A value that does not match SAFE is quoted, and its NEVER_SAFE characters become `?`.
  */
 export const shell = (parts: TemplateStringsArray, ...values: readonly (string | number)[]): string =>
   String.raw({ raw: parts }, ...values.map((value) => wordOf(String(value))));

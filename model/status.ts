@@ -9,8 +9,8 @@ import type { Level } from "./reasons.ts";
 import type { Timeline } from "./timeline.ts";
 
 /**
- * The version of GroupStatus. Raise it when a field is removed or renamed, changes its meaning, or is added and needed
- * by the command line. An older program then says that it cannot read the answer.
+ * The version of GroupStatus. Raise it when you remove or rename a field, change its meaning, or add a field that the
+ * command line needs. An older command line then reports that it cannot read the answer.
  */
 export const STATUS_VERSION = 1;
 
@@ -49,11 +49,11 @@ export interface GroupSummary extends GroupId {
 
 /** Everything about one group. */
 export interface GroupStatus extends GroupSummary {
-  /** the replica of redis-ha that made this status holds the Lease: its notices are authoritative */
+  /** whether the replica of redis-ha that made this status holds the Lease; only then are the notes authoritative */
   readonly leading: boolean;
   /** why the group is halted, as `REASON: message`; absent if it is not */
   readonly halted?: string;
-  /** the group is halted because redis-ha cannot work with it, such as without its Secret: requests have no effect */
+  /** redis-ha cannot manage the group at all, for example because its Secret is missing; requests have no effect */
   readonly blocked: boolean;
   readonly notes: readonly Note[];
   readonly service: {
@@ -68,7 +68,7 @@ export interface GroupStatus extends GroupSummary {
   readonly lostAt?: number;
   /** the master record; absent: there is none, or it is only a claim */
   readonly record?: MasterPeriod;
-  /** the records before it, newest first */
+  /** the earlier master records, newest first */
   readonly history: readonly MasterPeriod[];
   readonly requests: { readonly handover?: string; readonly promote?: string };
   readonly settings: { readonly downAfterMs: number; readonly recovery: string; readonly port: number };
@@ -118,7 +118,7 @@ export interface MemberStatus {
   readonly volume?: string;
   /** the readiness gate that redis-ha sets: the server has the master's data; absent: the pod has no gate */
   readonly inSync?: boolean;
-  /** the group that its annotation names, if that is another one */
+  /** the group that the pod's annotation names, if that is not the group in which the pod runs */
   readonly otherGroup?: string;
   /** absent: this pod runs no Redis server */
   readonly redis?: RedisStatus | Down;
@@ -139,17 +139,17 @@ export interface Down {
 export interface RedisStatus {
   readonly state: "up";
   readonly role: "master" | "replica";
-  /** pod (else address) of its master; absent for a master, and for a server that waits for one */
+  /** the pod name (or else the address) of its master; absent for a master, and for a server that waits for a master */
   readonly of?: string;
   readonly linkUp: boolean;
-  /** how long its link has been down; absent: a master, or the link is up or was never up since the server started */
+  /** how long its link has been down; absent for a master, and if the link is up or was never up since the start */
   readonly linkDownMs?: number;
   readonly syncing: boolean;
   readonly loading: boolean;
   /** bytes of the replication stream */
   readonly offset: number;
   readonly keys: number;
-  /** bytes behind the confirmed master; absent: there is none, or it does not list this replica as online */
+  /** bytes behind the confirmed master; absent: no master is confirmed, or it does not list this replica as online */
   readonly lagBytes?: number;
   /** seconds since its last acknowledgement, as the master reports */
   readonly lagSeconds?: number;
@@ -159,7 +159,7 @@ export interface SentinelStatus {
   readonly state: "up";
   /** TILT mode: its clock has jumped, so it takes no part in decisions */
   readonly tilt: boolean;
-  /** pod (else address) that it names as the master; absent: it monitors no master */
+  /** the pod name (or else the address) of the master that it monitors; absent: it monitors no master */
   readonly names?: string;
   /** it reports the master as down */
   readonly suspects: boolean;

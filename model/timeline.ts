@@ -21,7 +21,9 @@ export interface Timeline {
 
 /** At most this many timelines are kept for a group. */
 export const TIMELINES = 20;
-/** The largest size of their annotation in bytes: every node receives the annotation with the Service. */
+/**
+ * The most bytes of timelines in the annotation. Every node receives the annotation with each change of the Service.
+ */
 export const TIMELINES_BYTES = 8192;
 const CAUSE_LENGTH = 240;
 

@@ -16,7 +16,9 @@ type StringMap = Readonly<Record<string, string>>;
 const LONGEST = 75;
 /** Only this many keys are checked: an object can have thousands. */
 const MOST = 100;
-/** A search for a similar name takes milliseconds, and the handlers read each changed pod. */
+/**
+ * The most searches for a similar name in one pod. Each takes milliseconds, and the handlers read every changed pod.
+ */
 const MOST_SEARCHES = 3;
 
 /** Returns one warning, of at most 120 characters, for each unknown or misplaced key. */

@@ -8,27 +8,27 @@ export const USER = {
   /** sentinels and redis-ha */
   system: "redis-ha",
   /**
-   * Replicas. `CONFIG GET masterauth` shows their password, and ACL rules cannot hide a single setting. So this user
-   * can only copy data.
+   * The user of the replicas. Applications can read its password with `CONFIG GET masterauth`, because ACL rules cannot
+   * hide a single setting. So this user may only replicate.
    */
   replica: "redis-ha-replica",
 } as const;
 
-/** The users that the servers and sentinels of a group know. */
+/** Which users the servers and sentinels of a group have. */
 export type Users =
-  /** those of redis-ha, and `default` with the rights of an application */
+  /** the users in USER, and `default` with the rights of an application */
   | "separate"
-  /** those of redis-ha, and `default` with all rights */
+  /** the users in USER, and `default` with all rights */
   | "both"
   /** only `default`, with all rights */
   | "shared";
 
-/** ACL rules, without passwords. To apply a rule again changes nothing. */
+/** ACL rules, without passwords. Applying a rule twice changes nothing. */
 export const RULES = {
   system: "~* &* +@all",
   replica: "-@all +ping +replconf +psync +sync",
   /**
-   * The user `default` in a Redis. Sentinels accept each message in the channel `__sentinel__:hello`, so this user may
+   * The user `default` in a Redis. Sentinels trust every message in the channel `__sentinel__:hello`, so this user may
    * not publish there. The selector in parentheses allows PUBLISH to all channels that do not begin with `__s`.
    */
   application:
