@@ -72,8 +72,8 @@ export function registerGroupMetrics(registry: Registry, views: () => readonly G
     help: `1 for the state that the group is in, 0 for the others (${STATES.join(", ")}).`,
     labelNames: ["namespace", "group", "state"],
     registers,
-    // A scrape collects the gauges in the order of their registration. So the first gauge sets the values of all, from
-    // one status for each group.
+    // A scrape collects the gauges in the order of their registration. This gauge is the first, so it sets the values
+    // of all gauges. The status of each group is then computed only once.
     collect: () => {
       for (const gauge of [states, ...numbers.map((one) => one.gauge)]) gauge.reset();
       for (const view of views()) {

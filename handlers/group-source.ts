@@ -56,8 +56,8 @@ export interface Watches {
   readonly readPod: (pod: Pod) => PodFact | undefined;
 }
 
-// Every round of every group needs these facts. Parsing all annotations each time took a third of the CPU time of an
-// idle process.
+// Cached, because every round of every group needs these facts. Parsing all annotations each time took a third of the
+// CPU time of an idle process.
 const readTimelines = readOnce(({ metadata }: Service) => unpackTimelines(metadata?.annotations?.[MARK.timelines]));
 const readService = readOnce(serviceFact);
 
@@ -73,7 +73,7 @@ function nodeGoing(nodes: ObjectWatch<Node> | undefined, name: string): boolean 
   return node === undefined || node.spec?.unschedulable === true;
 }
 
-/** The source of one group. Most results are kept until a watch has changed. */
+/** Returns the data that one group reads from the watches. Most results are cached until a watch has changed. */
 export function groupSource(watches: Watches, group: GroupId): GroupSource & { readonly endpoints: EndpointsView } {
   const { kube, log, leading, term, pods, services, slices, proxies, budgets, policies, nodes, workloads, indexes, readPod } =
     watches;
@@ -94,7 +94,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
   let askingEndpoints = false;
   const settings = readAgain(podsVersion, (): GroupSettings => {
     const newest = settingsPod(facts());
-    // Users can change the annotation `cluster` of a running pod. The pod's group comes from its spec (`groupOf`).
+    // Ignore the annotation `cluster`, which users can change on a running pod. The pod's spec decides (`groupOf`).
     if (newest !== undefined) lastSettings = { ...newest.settings, cluster };
     if (lastSettings === undefined) throw new Error(`group ${namespace}/${cluster} has no pod`);
     return lastSettings;

@@ -1,6 +1,6 @@
 /**
- * The serial loop of one group: observe, decide, act. It runs after each event, and regularly without one (law 2).
- * All I/O of the group starts here. The decisions are in policies/.
+ * The loop of one group: observe, decide, act. One round runs at a time: after each event, and also on a timer (law 2
+ * in docs/principles.md). All I/O of the group starts here. The decisions are in policies/.
  */
 import { steadyNow } from "../model/clock.ts";
 import type { GroupFacts, MemberFact, PodFact, ServiceFact } from "../model/facts.ts";
@@ -23,7 +23,7 @@ import { decide } from "./policies/decide.ts";
 
 export type { GroupOptions, GroupSource, GroupView } from "./group/source.ts";
 
-/** The pause between rounds while something happens that no event announces, such as a replica's new role. */
+/** The pause between rounds while Sentinel promotes a replica: no event announces the replica's new role in time. */
 const BUSY_MS = 20;
 /** Limits of the pause between rounds while a planned hand-over waits for kube-proxy. */
 const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
@@ -88,7 +88,7 @@ export class Group {
     this.#rounds.wake();
   }
 
-  /** Like `wake`, for an event that concerns all groups: calm groups take turns. */
+  /** Like `wake`, for an event that concerns all groups. Healthy, idle groups queue up instead of starting together. */
   wakeInTurn(): void {
     this.#rounds.wakeInTurn();
   }
@@ -112,7 +112,10 @@ export class Group {
     this.#links.close();
   }
 
-  /** The round after a failover only writes labels, so it waits for the failovers of other groups. */
+  /**
+   * Whether clients may be waiting for a master. Such a round starts before the rounds of other groups. The round after
+   * a failover is not urgent, because it only writes labels.
+   */
   #needsMaster(): boolean {
     const state = this.#plan?.state;
     if (state === "ok" || state === "degraded") return !this.#links.reachesMaster;
@@ -127,7 +130,7 @@ export class Group {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
     const { promoteNotBefore, handoverNotBefore, majority } = this.#memory;
-    // No event announces these times. At the third, `failover` stops waiting for a silent replica.
+    // No event marks these times, so a timer must. At the third time, `failover` stops waiting for a silent replica.
     const retries = [promoteNotBefore, handoverNotBefore, (majority?.since ?? 0) + FAILOVER.silentReplicaMs]
       .map((at) => at - now)
       .filter((wait) => wait > 0);
@@ -136,7 +139,7 @@ export class Group {
 
   async #round(): Promise<void> {
     const { source, metrics } = this.#options;
-    // The waits of a new group begin now: among many groups its first round may have waited for a long time.
+    // Start the group's timeouts now. With many groups, the first round may have been queued for a long time.
     if (!this.#hasBegun) this.#memory = freshMemory(steadyNow());
     this.#hasBegun = true;
     const pods = source.pods();
@@ -185,9 +188,9 @@ export class Group {
   }
 
   /**
-   * Handles a group without pods: creates nothing, since its namespace may be about to be deleted. If the master
-   * Service is gone too, later pods form a new group. The password is kept, because servers run on for a while if their
-   * pods were deleted by force.
+   * Handles a group without pods. Creates nothing, because the namespace may be about to be deleted. If the master
+   * Service is gone too, later pods form a new group. Keeps the password, because servers run on for a while after
+   * their pods were deleted by force.
    */
   #emptied(): void {
     const { source } = this.#options;

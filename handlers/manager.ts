@@ -41,13 +41,11 @@ export interface HandlersOptions {
   readonly namespace: string;
   readonly identity: string;
   /**
-   * whether the Lease's holder was an earlier process that has certainly ended: then this process takes the Lease at
-   * once; default: never
+   * whether the Lease's holder is an earlier process that has certainly ended. If so, this process takes the Lease at
+   * once. Default: never
    */
   readonly succeeds?: (holder: string) => boolean;
-  /**
-   * watch only this namespace, with the rights that a Role can grant: nodes are not watched; default: all namespaces
-   */
+  /** watch only this namespace, so that a Role is enough; nodes are then not watched. Default: all namespaces */
   readonly watchNamespace?: string;
   /** watch the metadata of Secrets, so that unchanged ones are not requested again; needs more rights */
   readonly watchSecrets?: boolean;
@@ -151,8 +149,8 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     ...(inNamespace === undefined ? {} : { namespace: inNamespace }),
     onRestart: restarted("ProxyEndpointSlice"),
   });
-  // Watch all budgets, not only those of redis-ha: Kubernetes evicts no pod that two budgets select. The start does not
-  // wait for the first list.
+  // Watch the budgets of all owners: Kubernetes evicts no pod that two budgets select, so redis-ha must not add a
+  // second one. The start of the handlers does not wait for this watch.
   const budgets = watchObjects<PodDisruptionBudget>({
     kube,
     log,
@@ -161,8 +159,8 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     used: usedOfBudget,
     onRestart: restarted("PodDisruptionBudget"),
   });
-  // Watch all policies, not only those of redis-ha: if a user's policy selects the same pods, the policy of redis-ha
-  // opens fewer ports. The start does not wait for the first list.
+  // Watch the policies of all owners: if a user's policy selects the same pods, the policy of redis-ha opens fewer
+  // ports. The start of the handlers does not wait for this watch.
   const policies = watchObjects<NetworkPolicy>({
     kube,
     log,

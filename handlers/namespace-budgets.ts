@@ -14,13 +14,13 @@ import { podRef } from "./watch/workloads.ts";
 /** How often to repeat a report, in ms. */
 const AGAIN_MS = 60_000;
 
-/** The parts of the heap for other watched objects than those of groups, and for large replies. */
+/** Fractions of the heap: for watched objects that a failover does not need, for Secrets, and for large replies. */
 const OF_HEAP = { others: 0.08, secrets: 0.04, replies: 0.08 } as const;
 /** The part of the heap that groups cannot use, in bytes: for the program itself and for parsing a page. */
 const OWN_BYTES = 70 * 1024 * 1024;
 /**
- * An object counts `factor` times its size, for the facts from it and for the garbage collector. A pod adds `pod` bytes
- * for its connections and facts. The first pod reserves `group` bytes, enough for a usual group of three.
+ * An object counts as `factor` times its size, which covers derived facts and garbage. Each pod adds `pod` bytes for
+ * its connections and facts. A group's first pod reserves `group` bytes, enough for a usual group of three.
  */
 const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
 
@@ -41,9 +41,9 @@ export interface BudgetOptions {
   /** the pods of all groups; one pod of the namespace gets the Event */
   readonly pods: () => Iterable<Pod>;
   readonly isRunning: (namespace: string, group: string) => boolean;
-  /** must stop the group at once: a pod that had no room would look deleted to it */
+  /** must stop the group at once: the group would treat a pod that did not fit in memory as deleted */
   readonly onRefused: (namespace: string, group: string) => void;
-  /** called when refused groups may be complete again */
+  /** called when memory was found for objects that did not fit before */
   readonly onRoom: () => void;
   /** the result of `started` in the first attempt to start */
   readonly fairLimit?: number | undefined;
@@ -61,7 +61,7 @@ export class NamespaceBudgets {
   readonly #cpu = new Map<string, CpuBudget>();
   readonly #exceeded = new Map<string, keyof typeof MESSAGE>();
   readonly #reportedAt = new Map<string, number>();
-  /** until the first lists have arrived: at least the bytes that each namespace needs */
+  /** for each namespace: an estimate of the bytes that it needs; undefined after the first lists have arrived */
   #demands: Map<string, number> | undefined = new Map();
 
   constructor(options: BudgetOptions) {
@@ -87,8 +87,9 @@ export class NamespaceBudgets {
   }
 
   /**
-   * Call it after the first lists. If objects had no room, it returns a limit for each namespace with which to start
-   * again, in bytes. Otherwise the first namespaces of the alphabet would keep all the room.
+   * Call this after the first lists. If some objects did not fit in memory, returns a limit in bytes for each
+   * namespace, and the handlers must start again with it. Lists are sorted by namespace, so without a limit the first
+   * namespaces would keep all the memory.
    */
   started(): number | undefined {
     const { room } = this.memory;
@@ -98,7 +99,7 @@ export class NamespaceBudgets {
     return limit;
   }
 
-  /** Returns a function that opens the account of one server of the namespace. */
+  /** Returns a function that creates the memory counter for the replies of one server of the namespace. */
   repliesOf(namespace: string): () => ReplyMemory {
     return () => new ReplyMemory(this.#replies, namespace);
   }

@@ -1,4 +1,4 @@
-/** The kinds of actions: what runs each of them, when, and what follows. The compiler asks for a row for every kind. */
+/** For each kind of action: the function that runs it, its phase, and when it is retried. Every kind needs a row. */
 import type { Action } from "../../model/plan.ts";
 import { adopt } from "./adopt.ts";
 import type { ActContext, ActResult } from "./context.ts";
@@ -20,19 +20,20 @@ type ActionOf<K extends Kind> = Extract<Action, { readonly kind: K }>;
 export interface ActionKind<A extends Action> {
   readonly run: (context: ActContext, action: A) => Promise<ActResult>;
   /**
-   * `first`: one by one, before all others. `parallel`: after those, all at once. `background`: the round does not wait
-   * for it, because it only writes to the API server.
+   * `first`: one by one, before all other actions. `parallel`: after the phase `first`, all at once. `background`: the
+   * round does not wait for the action, which only writes to the API server.
    */
   readonly phase: "first" | "parallel" | "background";
   /**
-   * Whether another round starts at once after a success, because the new roles need more actions. `route` and `claim`
-   * change only the Service, and its watch starts the next round: an earlier round could repeat them.
+   * Whether another round starts at once after a success, because the new roles need more actions. False for `route`
+   * and `claim`: the watch of the Service starts the next round. An earlier round could see the old Service and repeat
+   * them.
    */
   readonly changesRoles: boolean;
   /**
-   * When the action may be tried again. `next-round`: as soon as a round plans it. `handover`: it pauses writes, so it
-   * waits after each failure. `promotion`: it waits after each failure (`nextTryAfterMs`). `election`: also after a
-   * success, because a sentinel that accepted the command may still lose the election.
+   * When the action may be tried again. `next-round`: as soon as a round plans it. `handover`: after a wait if it
+   * failed, because it pauses writes. `promotion`: after a wait if it failed (`nextTryAfterMs`). `election`: after a
+   * wait even if it succeeded, because a sentinel that accepted the command may still lose the election.
    */
   readonly retry: "next-round" | "handover" | "promotion" | "election";
 }
@@ -45,7 +46,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   handover: { run: handover, phase: "first", changesRoles: true, retry: "handover" },
   fence: { run: fence, phase: "first", changesRoles: true, retry: "next-round" },
   pause: { run: pause, phase: "first", changesRoles: false, retry: "next-round" },
-  // Not `parallel`: it would run after a hand-over of the same plan, and end the pause of that hand-over.
+  // Not `parallel`: `unpause` would then run after a hand-over in the same plan, and end the pause of that hand-over.
   unpause: { run: unpause, phase: "first", changesRoles: false, retry: "next-round" },
   copy: { run: copy, phase: "first", changesRoles: false, retry: "next-round" },
   adopt: { run: adopt, phase: "first", changesRoles: true, retry: "handover" },
@@ -67,7 +68,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   "mark-service": { run: markService, phase: "background", changesRoles: false, retry: "next-round" },
 };
 
-/** Carries out one action. Returns failures of servers and of the API as a result. It rejects only because of a bug. */
+/** Carries out one action. Failures of servers and of the API server are results. Rejects only because of a bug. */
 export function act<K extends Kind>(context: ActContext, action: ActionOf<K>): Promise<ActResult> {
   return ACTIONS[action.kind].run(context, action);
 }

@@ -1,4 +1,7 @@
-/** Completes an adoption: a Redis of the group takes over from the plain one whose data it has copied. */
+/**
+ * Completes an adoption: a Redis of the group (`copy`) takes over from a plain Redis, which runs without redis-ha. The
+ * copy already has the data of the plain Redis.
+ */
 import type { AdoptAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { TRANSFER } from "../../model/timing.ts";
@@ -31,12 +34,12 @@ export async function adopt(context: ActContext, { member, outsider, epoch }: Ad
   });
   if (!end.done) return end.result;
   context.background(end.disconnected);
-  // The copy gets the password only now. If the adoption is undone, it copies from the plain server again, which may
-  // have no password.
+  // Set masterauth on the copy only now. An adoption that is undone makes the copy replicate from the plain server
+  // again, and that server may have no password.
   await copy.link.call(setMasterauth).catch(() => undefined);
   if (end.routed.outcome !== "done") {
-    // `bootstrap` and `route` move the Service later, but disconnect no clients of a plain server. So disconnect these
-    // clients here.
+    // The policies `bootstrap` and `route` move the Service later, but they do not disconnect the clients of a plain
+    // server. So disconnect these clients here.
     context.background(cutLate(context, { link, from: outsider.address.ip, to: copy.address.ip }));
     return failed(
       `${copy.name} has the data of ${outsider.pod}, but the selector of the Service could not be changed yet: ${end.routed.why}`,

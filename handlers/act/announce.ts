@@ -1,4 +1,4 @@
-/** Makes the sentinels agree on a new master: by hello, or by the public MONITOR where a hello is impossible. */
+/** Makes the sentinels agree on a new master: by a hello message (hello.ts), or else by SENTINEL MONITOR. */
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
 import type { PromoteAction } from "../../model/plan.ts";
@@ -10,8 +10,8 @@ import { makeAgree } from "./hello.ts";
 import { monitor } from "./sentinel-commands.ts";
 
 /**
- * Returns how many sentinels agree, which may be more than `needed`. A sentinel without peers cannot receive a hello,
- * so it gets REMOVE and MONITOR. It has no peer that could restore the old master.
+ * Returns how many sentinels agree, which may be more than `needed`. A hello must name a known peer as its sender, so a
+ * sentinel without peers gets REMOVE and MONITOR instead. That is safe, because no peer can tell it the old master.
  */
 export async function announceMaster(
   context: ActContext,
@@ -30,9 +30,9 @@ export async function announceMaster(
 }
 
 /**
- * Sends REMOVE and MONITOR. Returns how many sentinels watch the master now. Their epochs start again at 0, so a
- * sentinel that is left out would restore the old master everywhere (sentinel.c, sentinelProcessHelloMessage; ADR
- * 0018).
+ * Sends REMOVE and MONITOR. Returns how many sentinels watch the master now. MONITOR resets a sentinel's epoch to 0. A
+ * sentinel that is left out keeps a higher epoch, so its hellos would restore the old master on all others (sentinel.c,
+ * sentinelProcessHelloMessage; ADR 0018).
  */
 export async function remonitor(context: ActContext, sentinels: readonly MemberFact[], master: Address): Promise<number> {
   const settings = wantedSettings(context.facts);
@@ -46,9 +46,9 @@ export async function remonitor(context: ActContext, sentinels: readonly MemberF
 }
 
 /**
- * After a recovery: sends MONITOR to the sentinels that take no hello, because they watch nothing, list no peer, or
- * already have this epoch or a higher one. Also sends MONITOR to sentinels that still report the new master as down:
- * their attempt to connect may last 8 s more, and they would elect another master.
+ * After a recovery, sends MONITOR to the sentinels that ignore a hello: they watch nothing, list no peer, or already
+ * have this epoch or a higher one. Also sends MONITOR to sentinels that still report the new master as down. Their
+ * pending attempt to connect may last 8 s more, and meanwhile they would elect another master.
  */
 export async function announceRecoveredMaster(
   context: ActContext,

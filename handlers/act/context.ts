@@ -16,8 +16,8 @@ export interface ActContext {
   readonly log: Logger;
   readonly endpoints: Endpoints;
   /**
-   * Whether this process has held the Lease since the round began. If it lost the Lease and got it back meanwhile,
-   * another leader may have acted, and votes have expired.
+   * Whether this process has held the Lease without a break since the round began. During a break, another leader may
+   * have acted, and the sentinels' votes may have expired.
    */
   leading(): boolean;
   /** reports to people, with the same reason in the Event, the log and the metric */
@@ -26,15 +26,15 @@ export interface ActContext {
   learnService(service: Service): void;
   /** stores the steps of a change of master: in the histograms, in memory and on the master Service */
   recordTimeline(timeline: Timeline): void;
-  /** lets work continue after the action has returned; the work must limit its own time, and errors are logged */
+  /** lets `work` continue after the action has returned, and logs its errors; `work` must limit its own time */
   background(work: Promise<unknown>): void;
   /** the facts of the round in which the action runs */
   readonly facts: GroupFacts;
 }
 
 /**
- * done: the next facts show the change. refused: a condition is not met, for example because another process of
- * redis-ha or a sentinel acts. failed: an error, described in `why`.
+ * done: the next round sees the change. refused: a condition is not met, for example because another process of
+ * redis-ha or a sentinel is acting. failed: an error, described in `why`.
  */
 export type ActResult =
   | { readonly outcome: "done" }
@@ -57,7 +57,7 @@ export function addressOf(member: MemberFact): Address {
   return { ip: member.pod.ip ?? "", port: member.pod.port };
 }
 
-/** A Redis server of the group, or a plain one of the same workload. */
+/** A Redis server of the group, or a plain Redis (without redis-ha) of the same workload. */
 export interface Server {
   /** the pod's name */
   readonly name: string;

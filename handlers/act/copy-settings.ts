@@ -9,7 +9,8 @@ export async function copySettings(context: ActContext, action: CopySettingsActi
   const link = redisLink(context, member);
   if (link === undefined) return refused(`redis-ha is not connected to ${member.pod.name}`);
   const entries = Object.entries(settings);
-  // One command for each setting: one refused setting, or two names for the same setting, would fail a whole command.
+  // Send one command for each setting. A combined command fails as a whole if the server refuses one setting, or if two
+  // names mean the same setting.
   const replies = await link.all(entries.map(([name, value]) => ["CONFIG", "SET", name, value]));
   const set: string[] = [];
   for (const [at, [name, value]] of entries.entries()) {

@@ -1,6 +1,6 @@
 /**
- * Replication between a Redis of the group and a plain one of the same workload: adoption copies in one direction,
- * release in the other.
+ * Replication between a Redis of the group and a plain Redis (without redis-ha) of the same workload. In an adoption
+ * the group copies from the plain Redis. In a release the plain Redis copies from the group.
  */
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { TLS_REPLICATION } from "../../model/names.ts";
@@ -23,7 +23,7 @@ export async function copy(context: ActContext, action: CopyAction): Promise<Act
   const member = memberAt(context, action.to)?.pod;
   const withoutPassword = context.links.outsiderLinkAt(action.from)?.open ?? context.links.password === undefined;
   try {
-    // A replica whose master is gone does not let others copy from it.
+    // A replica whose master is gone refuses to serve other replicas, so promote the source first.
     if (action.promoteSource === true) {
       if (source === undefined || !context.leading())
         return refused(source === undefined ? `redis-ha is not connected to ${action.from.ip}` : NOT_LEADING);
@@ -45,14 +45,14 @@ const memberAt = ({ facts }: ActContext, { ip, port }: Address): MemberFact | un
   facts.members.find(({ pod }) => pod.ip === ip && pod.port === port);
 
 /**
- * Promotes the copy when it has every byte of the paused server. Asks no sentinel for a vote: before an adoption none
- * watches the group, and after a release none is left.
+ * Promotes the copy when it has every byte of the paused server. Needs no votes: before an adoption no sentinel watches
+ * the group, and after a release no sentinel is left.
  */
 export async function promoteCopy(copy: Server, { old, watch, objection }: Paused): Promise<Promoted | NotPromoted> {
   if (copy.link === undefined || !(await untilEqual(old, copy.link)))
     return { done: false, why: `redis-ha could not confirm within ${TRANSFER.equalMs} ms that ${copy.name} has every write` };
   watch.mark("equal");
-  // No `await` between this check and the promotion, so the pause still holds for seconds.
+  // Do not put an `await` between this check and the promotion: the pause could end during the wait.
   const why = objection();
   if (why !== undefined) return { done: false, why };
   const problem = await makeMaster(copy);

@@ -1,6 +1,6 @@
 /**
  * Disconnects clients from a server that is no longer master, but never before new connections lead to the new master
- * (law 4).
+ * (law 4 in docs/principles.md).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../model/facts.ts";
@@ -20,8 +20,9 @@ interface Patience {
 }
 
 /**
- * Resolves true when the EndpointSlices of the master Service have the address `to` and no longer `from`, and the
- * proxies have usually applied the change; false after `withinMs`. Asks the API server if the watch is silent.
+ * Waits until the EndpointSlices of the master Service have the address `to` and no longer `from`. Then waits the time
+ * that kube-proxy usually needs, and returns true. Returns false after `withinMs`. Asks the API server if the watch is
+ * silent.
  */
 export async function untilRouted(context: ActContext, to: string, from: string, patience: Patience = {}): Promise<boolean> {
   const leads = (addresses: ReadonlySet<string>): boolean => addresses.has(to) && (from === to || !addresses.has(from));
@@ -49,7 +50,7 @@ async function askedAddresses({ kube, group, facts }: ActContext): Promise<Reado
   return servedAddresses(await askSlices(kube, group.namespace, facts.masterService?.name ?? ""));
 }
 
-/** A server that was master until now, or some time ago. */
+/** A former master. */
 export interface Former {
   readonly link: Link;
   /** the address of this server, and the address of the present master */
@@ -62,8 +63,8 @@ export interface Former {
 /**
  * Ends a change of master for the old master, whose writes are paused: disconnects its clients and lifts the pause.
  * Returns the number of closed connections.
- * @param moved whether the Service leads elsewhere. If not, the pause ends now, and the clients are disconnected when
- * the Service has moved (law 4)
+ * @param moved whether the Service leads to the new master. If not, the pause ends now, and the clients are
+ *   disconnected when the Service has moved
  */
 export async function disconnectAndUnpause(context: ActContext, former: Former, moved: boolean): Promise<number> {
   const unpause = (): Promise<unknown> => callWithRetry(former.link, ["CLIENT", "UNPAUSE"]);
@@ -96,8 +97,8 @@ async function killClients(link: Link): Promise<number> {
 }
 
 /**
- * Disconnects the clients now and after several pauses, unless the server is master again. The last pauses run in the
- * background, and the result does not count the connections that are closed after them.
+ * Disconnects the clients now and again after each of several waits, unless the server is master again. The later
+ * repetitions run in the background, and the returned number does not include their connections.
  */
 async function cutUnlessMaster(context: ActContext, { link, returned = false }: Former): Promise<number> {
   if (await isMaster(link)) return 0;
@@ -107,8 +108,8 @@ async function cutUnlessMaster(context: ActContext, { link, returned = false }: 
 }
 
 /**
- * Disconnects the clients again after each pause, until the server is master again. If our link is down, the other
- * process of redis-ha still disconnects them.
+ * Disconnects the clients again after each wait, until the server is master again. Skips a repetition while the link is
+ * down: the other process of redis-ha disconnects the clients too.
  */
 async function cutAgain(link: Link, pausesMs: readonly number[]): Promise<number> {
   let count = 0;
@@ -128,7 +129,7 @@ async function cutAgain(link: Link, pausesMs: readonly number[]): Promise<number
 export async function cutAfterRouting(context: ActContext, to: string, previous: Address): Promise<boolean> {
   const moved = await untilRouted(context, to, previous.ip);
   const link = context.links.redisLinkAt(previous);
-  // `fence` handles a second master.
+  // If the old server is still a master, the policy `fence` demotes it and disconnects its clients.
   if (link === undefined || link.state !== "up" || (await isMaster(link))) return false;
   const former = { link, from: previous.ip, to };
   const count = moved ? await cutUnlessMaster(context, former) : await cutLate(context, former);

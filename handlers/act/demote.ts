@@ -1,4 +1,4 @@
-/** Makes a master follow another one and proves it (ADR 0068). Hand-over, adoption, release and fence all use it. */
+/** Makes a master a replica, and confirms that with ROLE (ADR 0068). Used by hand-over, adoption, release and fence. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";
@@ -45,7 +45,7 @@ export async function demote(context: ActContext, link: Link, master: Address, w
 }
 
 async function tryOnce(link: Link, { ip, port }: Address, again: boolean): Promise<Demotion> {
-  // TCP loses no command while the connection is open. So do not repeat the command while the server is silent.
+  // TCP delivers the earlier command as long as the connection is open. So do not repeat it while the server is silent.
   if (again && link.state !== "up") return link.state === "refused" ? { end: "ended" } : { end: "silent", why: "no answer" };
   // A server answers the commands of one connection in order, so ROLE shows the role after REPLICAOF.
   const paused = again ? link.call(PAUSE, TRANSFER.answerMs) : undefined;

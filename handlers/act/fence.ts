@@ -35,7 +35,7 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
   } catch (error) {
     return failed(`${action.member.pod.name}: ${messageOf(error)}`);
   }
-  // Read both offsets before the demotion, and allow a slow answer: afterwards the number of lost bytes is unknown.
+  // Read both offsets now, even if the answers are slow: after the demotion the lost bytes cannot be counted.
   const [demoted, newMaster] = await Promise.all([replicationOf(link), replicationOf(context.links.redisLinkAt(action.master))]);
   if (!context.leading()) return refused(NOT_LEADING);
   const demotion = await demote(context, link, action.master, TRANSFER.demoteMs.fence);

@@ -1,4 +1,6 @@
-/** Gives the master Service back: removes what redis-ha added, so that it selects the plain pods of the workload. */
+/**
+ * Gives the master Service back: removes what redis-ha added, so that the Service selects the workload's pods again.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -17,7 +19,7 @@ const WAIT_MS = 50;
  */
 export async function giveBack({ kube, group, facts, leading }: ActContext, deadline: number): Promise<string | undefined> {
   const name = facts.masterService?.name;
-  // The Service was deleted, or it was given back by a patch whose answer was lost.
+  // Nothing to do: the Service was deleted, or an earlier patch gave it back although the answer was lost.
   if (name === undefined) return undefined;
   const path = PATH.services(group.namespace, name);
   const timeoutMs = TRANSFER.giveBackMs.request;
@@ -25,9 +27,9 @@ export async function giveBack({ kube, group, facts, leading }: ActContext, dead
   for (let attempt = 1; ; attempt += 1) {
     try {
       const service = await kube.get<Service>(path, { timeoutMs });
-      // Keep the first reading: a patch whose answer was lost has already removed the annotations.
+      // Keep the values from the first try. If a patch succeeded but its answer was lost, the annotations are gone now.
       original ??= originalOf(service);
-      // Another leader may have made the plain server a replica again.
+      // Stop without the Lease: another leader may have made the plain server (without redis-ha) a replica again.
       if (!leading()) return NOT_LEADING;
       await kube.mergePatch(path, givenBack(service, original, facts.outsiderSelector), { timeoutMs });
       return undefined;

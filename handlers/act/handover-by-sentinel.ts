@@ -1,7 +1,7 @@
 /**
- * The hand-over for `promotion: sentinel`: SENTINEL FAILOVER on one sentinel while writes are paused, then ROLE
- * of the candidates until one is master. Uses public commands only. Sentinel chooses the replica, so every candidate
- * must have every byte first.
+ * The hand-over for `promotion: sentinel`, with public commands only. While writes are paused, sends SENTINEL FAILOVER
+ * to one sentinel, then polls ROLE until a candidate is master. Sentinel chooses the replica, so every candidate must
+ * have every byte first.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";
@@ -39,7 +39,8 @@ export async function bySentinel(
   try {
     await link.call(["SENTINEL", "FAILOVER", context.links.masterName], TRANSFER.bySentinelMs.answer);
   } catch (error) {
-    // A refusal changes nothing. After a late answer the failover may have started, so ask the candidates.
+    // If Sentinel refused the command, nothing has changed. Without an answer, the failover may have started all the
+    // same, so ask the candidates.
     unanswered = messageOf(error);
     if (!(error instanceof LinkError)) return { done: false, why: unanswered };
   }
@@ -49,7 +50,7 @@ export async function bySentinel(
     // The next steps take seconds. Renew the pause, so that it holds until the old master is demoted or the hand-over
     // is undone.
     if (context.leading()) old.call(PAUSE).catch(() => undefined);
-    // RESET ends a running failover, so that no replica is promoted after writes go on.
+    // RESET aborts a running failover, so that Sentinel promotes no replica after writes resume.
     await link.call(["SENTINEL", "RESET", context.links.masterName], TRANSFER.bySentinelMs.answer).catch(() => undefined);
     successor = await untilMaster(context, action.candidates, 0);
   }

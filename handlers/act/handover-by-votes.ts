@@ -39,7 +39,7 @@ export async function byVotes(
   const why = await extend([successor]);
   if (why !== undefined) return { done: false, why };
   const master = serverOf(context, successor);
-  // After an error the successor may still be a master, because only its answer may be lost. Going back to the old
+  // After an error the successor may be a master all the same, if only its answer was lost. Going back to the old
   // master is safe: neither the Service nor a sentinel names the successor, so it has no new writes.
   const problem = await makeMaster(master);
   if (problem !== undefined) return { done: false, why: problem, changed: [master] };
@@ -64,8 +64,8 @@ export async function byVotes(
 }
 
 /**
- * Whether every sentinel names another master. A sentinel that does not answer may name the new one, and the Service
- * may lead there already. Clients then write to the new master, and going back would lose their writes.
+ * Whether every sentinel answers that `master` is not its master. A silent sentinel may name the new master, and the
+ * Service may lead there already. Going back to the old master would then lose writes.
  */
 async function allDisagree(
   context: ActContext,

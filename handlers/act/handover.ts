@@ -1,6 +1,6 @@
 /**
- * A planned change of master within the group (`transfer`). If this process stops leading, the next leader continues
- * (`inherit`, `fence`, `failover`).
+ * Runs a planned change of master within the group (transfer.ts). If this process loses the Lease, the policies
+ * `inherit`, `fence` and `failover` of the next leader continue.
  */
 import type { HandoverAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";

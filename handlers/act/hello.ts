@@ -1,7 +1,7 @@
 /**
- * Announces a new master to the sentinels by their own hello protocol, and checks that they took it (sentinel.c,
- * sentinelProcessHelloMessage; ADR 0001). A sentinel ignores the master in a hello whose epoch is not higher than its
- * own, so a hello never undoes a newer election.
+ * Announces a new master to the sentinels with the hello message that they use among themselves, and checks the result
+ * (sentinel.c, sentinelProcessHelloMessage; ADR 0001). A sentinel accepts the master in a hello only if the hello has a
+ * higher epoch than the sentinel. So a hello never undoes a newer election.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact, Monitored, PeerSeen } from "../../model/facts.ts";
@@ -16,9 +16,9 @@ const ANSWER_MS = 500;
 type Peer = Pick<PeerSeen, "ip" | "port" | "runId">;
 
 /**
- * Sends one hello to one sentinel. The hello names a known peer as its sender, with the address and run ID that the
- * receiver lists: other values would add a dead peer. Returns false if the receiver lists no peer, or cannot be
- * reached.
+ * Sends one hello to one sentinel. As its sender, the hello names a peer that the sentinel already lists, with the same
+ * address and run ID. An unknown sender would become a dead peer. Returns false if the sentinel lists no peer, or
+ * cannot be reached.
  */
 export async function sayHello(context: ActContext, member: MemberFact, master: Address, epoch: number): Promise<boolean> {
   const hello = helloTo(context, member, master, epoch);
@@ -66,7 +66,7 @@ export async function agrees(
   return await agreesAfter(context, member, master, epoch, []);
 }
 
-/** Like `agrees`, after these commands. All go out in one write: each round trip is time without a writable master. */
+/** Sends `commands`, then checks like `agrees`. Uses one write, because each round trip prolongs the outage. */
 async function agreesAfter(
   context: ActContext,
   member: MemberFact,

@@ -1,6 +1,6 @@
 /**
- * Ends the replication of a plain Redis whose master is gone for ever. This happens when a release was interrupted
- * after the copy: the Redis has the data, but refuses writes.
+ * Promotes a plain Redis (a server without redis-ha) whose master is gone for ever. Such a server is left when a
+ * release is interrupted after the copy: it has the data, but refuses writes.
  */
 import type { Address } from "../../model/facts.ts";
 import { Link } from "../observe/link.ts";
@@ -10,11 +10,12 @@ import { redisFact } from "../observe/replies.ts";
 const CONNECT_MS = 2000;
 
 /**
- * Makes the server a master if it follows the group's last master, or has lost another master. Returns whether it did.
- * The link to the last master may still look up: after the loss of a node that lasts until `repl-timeout`, 60 s.
+ * Makes the server a master if it follows the group's last master, or has lost its link to another master. Returns
+ * whether it did. The state of a link to the last master is ignored: if that master's node is lost, Redis reports the
+ * link as up for another 60 s (`repl-timeout`).
  * @param lastMaster the IP address of the group's last master
- * @param passwords those that the server may accept
- * @param leading false: another process of redis-ha decides, so nothing is changed
+ * @param passwords the passwords that the server may accept
+ * @param leading whether this process holds the Lease; if not, nothing is changed
  */
 export async function promotePlainReplica(
   { ip, port }: Address,

@@ -62,9 +62,9 @@ async function redisLogin(
 }
 
 /**
- * The login of a sentinel. The first password of its user `default` is the one that it was started with. Without a
- * `sentinel-pass`, the sentinel also uses this password to log in to other sentinels (sentinelSendAuthIfNeeded of
- * sentinel.c). A sentinel does not report the password with which it logs in to Redis.
+ * The login of a sentinel. The first password of its user `default` is the password that it was started with. Without a
+ * `sentinel-pass`, the sentinel also uses this password to log in to other sentinels (sentinel.c,
+ * sentinelSendAuthIfNeeded). A sentinel does not report the password with which it logs in to Redis.
  */
 async function sentinelLogin(
   where: Pick<Login, "pod" | "hasOwnUser">,
@@ -117,7 +117,7 @@ export async function use({ link, part }: LinkedLogin, password: string, masterN
     await link.call(["CONFIG", "SET", "masterauth", password]);
     return;
   }
-  // A refused login to another sentinel is never repeated. This command makes the sentinel connect to all others again.
+  // A sentinel never repeats a login that another sentinel refused. This command makes it reconnect to all sentinels.
   await link.call(["SENTINEL", "CONFIG", "SET", "sentinel-pass", password]);
   // A sentinel that watches no master yet gets the password with its MONITOR.
   await link.call(["SENTINEL", "SET", masterName, "auth-pass", password]).catch((error: unknown) => {

@@ -11,7 +11,7 @@ import { CLAIMED, REASON } from "../../model/reasons.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
 import { recordOf } from "./route-service.ts";
 
-/** Of pods that are Ready, a ReplicaSet that shrinks deletes those with a low cost first, so the master goes last. */
+/** When a ReplicaSet scales down, it deletes Ready pods with a low cost first. So the master is deleted last. */
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const COST = { master: "1000", replica: null } as const;
 
@@ -26,7 +26,7 @@ async function patched(what: string, work: Promise<unknown>): Promise<ActResult>
   }
 }
 
-/** Writes through `pods/status`, which takes labels and annotations too, but no change of the spec. */
+/** Writes through the subresource `pods/status`, which can change labels and annotations, but not the spec. */
 export async function markPod(context: ActContext, { pod, role, inSync }: MarkPodAction): Promise<ActResult> {
   const marked = role && { labels: { [LABEL.role]: role }, annotations: { [DELETION_COST]: COST[role] } };
   return patched(

@@ -15,8 +15,7 @@ export async function firstEqual(
   old: Link,
   candidates: readonly MemberFact[],
 ): Promise<MemberFact | undefined> {
-  // The first candidate is the preferred one (newest revision, likely to stay): wait for it a little before taking
-  // another.
+  // The first candidate is preferred (newest revision, likely to stay). Wait a little for it before taking another.
   const patience = performance.now() + TRANSFER.equalMs / 3;
   const at = await askUntil(old, linksOf(context, candidates), (equal) => {
     const first = equal.indexOf(true);
@@ -35,7 +34,7 @@ export async function areEqual(context: ActContext, old: Link, members: readonly
   return all((await equalNow(old, linksOf(context, members))) ?? [false]) === true;
 }
 
-/** Whether a replica, possibly of no group, reaches the paused master's offset in time. */
+/** Whether a replica reaches the paused master's offset in time. The replica need not be a member of the group. */
 export async function untilEqual(old: Link, replica: Link): Promise<boolean> {
   return (await askUntil(old, [replica], all)) === true;
 }

@@ -1,7 +1,7 @@
 /**
- * Makes one replica the master (ADR 0001): win a majority's votes for a new epoch, promote the freshest replica, point
- * the others to it, announce it to the sentinels, check that a majority took it, then route. If this process ends in
- * between, the votes expire. If a server was promoted and no sentinel names it yet, `failover` does the rest.
+ * Makes one replica the master (ADR 0001): wins the sentinels' votes for a new epoch, promotes the replica with the
+ * most data, points the other replicas to it, announces it to the sentinels, and moves the Service. If this process
+ * ends midway, the votes expire, and the policy `failover` finishes a promotion that has begun.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -65,7 +65,7 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
     return refused("redis-ha promotes no replica, because a sentinel was elected and promotes a replica itself");
   if (performance.now() - startedAt > CONNECTION.answerMs && (await isMasterBack(context, action)))
     return refused("redis-ha promotes no replica, because the master answers again");
-  // Check this in spite of the votes: some promotions need no votes, and a newer leader may have won newer votes.
+  // Votes do not replace the Lease: some promotions need no votes, and a newer leader may have won a later election.
   if (!context.leading()) return refused(NOT_LEADING);
   if (chosen === undefined) return failed("no replica that can be promoted answers");
   const server = serverOf(context, chosen);
@@ -73,15 +73,15 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
   const problem = await makeMaster(server);
   if (problem !== undefined) return failed(problem);
   watch.mark("promoted");
-  // The next leader continues with the promoted server. Leave the replicas alone: they may have another master by now.
+  // The next leader finishes this promotion. Do not touch the replicas: they may have another master by now.
   if (!context.leading()) return refused(NOT_LEADING);
 
   const others = othersThan(chosen, action);
   const following = pointTo(serversOf(context, others), master);
   if (action.cause === "bootstrap") {
     await following;
-    // No sentinel watches the group yet. `route` and `sentinels` continue from the claim, and `route` reports the new
-    // master.
+    // No sentinel watches the group yet. The policies `route` and `sentinels` continue in the next round, because the
+    // master record already names this pod. `route` reports the new master.
     return DONE;
   }
   const history = historyOf(server);
@@ -98,13 +98,13 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
 }
 
 /**
- * Whether the silent master of a failover answers as a master again. Its new writes would be lost. A promotion that has
- * begun is completed all the same.
+ * Whether the master that a failover replaces answers as a master again. A promotion would then lose its new writes.
+ * Returns false if a candidate is already promoted, because that promotion must be completed.
  */
 async function isMasterBack(context: ActContext, { cause, old, candidates }: PromoteAction): Promise<boolean> {
   const hasBegun = candidates.some((member) => ownRedis(member)?.role === "master");
   if (cause !== "failover" || old === undefined || hasBegun) return false;
-  // A server that answered before is not the master, but another process at its address.
+  // If a server at this address answered when the failover was planned, that server is not the lost master.
   const link = memberAt(context.facts, old)?.redis?.state === "up" ? undefined : context.links.redisLinkAt(old);
   return link?.state === "up" && (await isMaster(link));
 }
@@ -131,7 +131,7 @@ interface Promoted {
 async function finish(context: ActContext, action: PromoteAction, promoted: Promoted): Promise<ActResult> {
   const { member, history, epoch, watch } = promoted;
   const routed = await writeRoute(context, member.pod, epoch, action.reason, history);
-  // Usually a newer leader has promoted another server and recorded it.
+  // The Service records a later epoch, usually because a newer leader has promoted another server.
   if (routed.outcome === "refused") return routed;
   watch.mark("patched");
   await promoted.following;
@@ -184,8 +184,8 @@ async function freshest(context: ActContext, candidates: readonly MemberFact[]):
 }
 
 /**
- * The reply to INFO; undefined if the server has ended or is silent. Asks again after a closed connection: the other
- * replica of redis-ha closes all connections of a former master.
+ * The reply to INFO; undefined if the server has ended or is silent. Asks again if the connection was closed, which
+ * happens when the other process of redis-ha disconnects all clients of a former master.
  */
 async function readInfo(link: Link | undefined): Promise<unknown> {
   const endsAt = performance.now() + FAILOVER.silentReplicaMs;
@@ -199,7 +199,7 @@ async function readInfo(link: Link | undefined): Promise<unknown> {
 /** Sends REPLICAOF NO ONE and checks it with ROLE. Returns what went wrong, or undefined. */
 export async function makeMaster({ name, link }: Server): Promise<string | undefined> {
   if (link === undefined) return `${name} is not connected`;
-  // One write for both: each round trip is time without a writable master.
+  // Send both commands in one write, because each round trip prolongs the outage.
   const answers = await link.all([["REPLICAOF", "NO", "ONE"], ["ROLE"]]);
   const error = answers.find((answer) => answer instanceof Error);
   if (error !== undefined) return `${name}: ${messageOf(error)}`;
@@ -212,7 +212,7 @@ export const othersThan = (
   { others, candidates }: Pick<PromoteAction, "others" | "candidates">,
 ): readonly MemberFact[] => [...others, ...candidates].filter(({ pod }) => pod.uid !== master.pod.uid);
 
-/** Makes servers replicate from the master at this address. `attach` handles the ones that do not answer. */
+/** Makes servers replicate from the master at this address. The policy `attach` retries servers that do not answer. */
 export async function pointTo(servers: readonly Server[], { ip, port }: Address): Promise<void> {
   await Promise.allSettled(servers.map(({ link }) => link?.call(["REPLICAOF", ip, String(port)])));
 }

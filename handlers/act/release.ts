@@ -1,6 +1,6 @@
 /**
- * Completes a release, the way back from an adoption: a plain Redis of the workload takes over from the last pod of the
- * group, which is being deleted.
+ * Completes a release, the reverse of an adoption: a plain Redis (without redis-ha) of the workload takes over from the
+ * last pod of the group, which is being deleted.
  */
 import type { ReleaseAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -19,7 +19,10 @@ export async function release(context: ActContext, { member, outsider }: Release
     return refused(`redis-ha is not connected to both ${old.name} and ${outsider.pod}`);
   const copy = { name: outsider.pod, address: outsider.address, link };
   const watch = new Stopwatch("handover", "release", old.name);
-  /** Moves the Service before the demotion. After the demotion the old master's pod ends, and nothing can be undone. */
+  /**
+   * Promotes the plain server, and gives the Service back before the old master is demoted. After the demotion the old
+   * master's pod ends, and nothing can be undone.
+   */
   const promote = async (paused: Paused): Promise<Promoted | NotPromoted> => {
     // An earlier release was interrupted after it had promoted the plain server and given the Service back. Only the
     // demotion is left.
@@ -36,7 +39,7 @@ export async function release(context: ActContext, { member, outsider }: Release
   const end = await transfer(context, {
     old: { ...old, link: oldLink },
     watch,
-    // No sentinel counts any more: the last pod leaves the group (ADR 0066), and its sentinel ends with it.
+    // The sentinels need no update: the group's last pod is leaving (ADR 0066), and its sentinel ends with it.
     sentinels: [],
     majority: 1,
     promote,

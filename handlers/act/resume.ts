@@ -1,4 +1,4 @@
-/** Lifts the pause of an old master that stays master, unless a sentinel is making another master. */
+/** Lifts the write pause of the old master after an aborted change of master, unless Sentinel is replacing it. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";
@@ -11,9 +11,9 @@ import { rivalElected } from "./rival.ts";
 const LOOK_MS = 100;
 
 /**
- * Returns true if the old master stays master, and lifts its pause. Returns false while a sentinel makes, or has made,
- * another master: writes to the old one would be lost. Tries again in the background while an election runs or the
- * server does not confirm. After a change of master the pause ends when the old master follows (`fence`).
+ * Returns true, and lifts the pause, if the old master stays master. Returns false if a sentinel is promoting or has
+ * promoted another server, because writes to the old master would be lost. `fence` then demotes the old master. Tries
+ * again in the background while an election runs, or while the old master does not confirm CLIENT UNPAUSE.
  */
 export async function resume(
   context: ActContext,
@@ -22,7 +22,7 @@ export async function resume(
   endsAt = performance.now() + TRANSFER.pauseMs,
 ): Promise<boolean> {
   const state = await stateOf(context, old.address, sentinels);
-  // Ask the sentinels before each try: another server may become master while this one does not answer.
+  // Ask the sentinels before each try: another server may become master while the old master does not answer.
   const lifted = state === "stays" && (await unpause(old.link));
   if (!lifted && state !== "replaced" && performance.now() < endsAt && context.leading())
     context.background(sleep(LOOK_MS).then(() => resume(context, old, sentinels, endsAt)));
@@ -46,7 +46,7 @@ async function stateOf(
   const askedAt = performance.now();
   const ask = (members: readonly MemberFact[]) => Promise.all(members.map((member) => agrees(context, member, old, 0)));
   const answers = await ask(sentinels);
-  // Another server may have been promoted during the wait for a slow sentinel. So ask the ones that answered again.
+  // While a slow sentinel was answering, another server may have been promoted. Ask the agreeing sentinels again.
   if (performance.now() - askedAt > LOOK_MS) answers.push(...(await ask(sentinels.filter((_, at) => answers[at] === true))));
   return answers.includes(false) ? "replaced" : "stays";
 }

@@ -7,19 +7,19 @@ import type { MemberFact } from "../../model/facts.ts";
 import { flatFields } from "../observe/replies.ts";
 import { type ActContext, sentinelLink } from "./context.ts";
 
-/** A candidate counts its votes ten times a second. After this time it has counted all answers that were under way. */
+/** A sentinel that asks for votes counts them every 100 ms. After this time it has counted all votes already sent. */
 const COUNT_MS = 120;
 /** How many times the sentinels are asked again, at most. */
 const COUNTS = 2;
 /**
- * The state of a sentinel that is not elected yet (sentinel.c, SENTINEL_FAILOVER_STATE_WAIT_START). It gets no more
- * votes once a majority has voted for redis-ha in a later epoch.
+ * The failover state of a sentinel that is not elected yet (sentinel.c, SENTINEL_FAILOVER_STATE_WAIT_START). That
+ * sentinel cannot win more votes once a majority has voted for redis-ha in a later epoch.
  */
 const WAITS = "wait_start";
 
 /**
- * Asks all sentinels, and asks again only while one of them may still find that it was elected. `false` is final only
- * if a majority has voted for redis-ha before.
+ * Whether a sentinel was elected to lead a failover. Asks again while a sentinel is still counting its votes. A
+ * sentinel can still win after the result `false`, unless a majority has voted for redis-ha before this call.
  */
 export async function rivalElected(context: ActContext, sentinels: readonly MemberFact[]): Promise<boolean> {
   for (let count = 0; ; count += 1) {

@@ -22,7 +22,7 @@ import { Late, Tries } from "./tries.ts";
 export const HISTORY_LENGTH = 20;
 /** Give up after this many refusals, conflicts and broken connections. A late answer does not count. */
 const ATTEMPTS = 6;
-/** After this time the next try starts beside the earlier one, whose connection may be dead. */
+/** After this time in ms, another try starts while the earlier try continues: its connection may be dead. */
 const TRY_MS = 2000;
 /** Time limit in ms for reading the Service after a late answer. */
 const LOOK_MS = 500;
@@ -52,8 +52,8 @@ export function selectorPatch(
 
 /**
  * Whether this change of master fulfils the request for a hand-over: the request names the new master, or no pod of the
- * group. The patch that moves the Service also removes the request. Otherwise a handler could find the request beside
- * the new master, and move the role again.
+ * group. The patch that moves the Service then also removes the request. Otherwise the next round could find the
+ * request again, and start a second hand-over.
  */
 function fulfilsRequest(facts: GroupFacts, service: ServiceFact, master: PodFact): boolean {
   const asked = service.requests.handover;
@@ -88,8 +88,8 @@ async function patchUntilTaken(
   const began = new Date().toISOString();
   /** Whether a try had no clear result: the API server may have applied its patch. */
   let unsure = false;
-  // The process whose patch completes the bootstrap reports it. The process that promoted the server may have ended or
-  // lost the Lease.
+  // Report the bootstrap from the process whose patch completes it. The process that promoted the server may have ended
+  // or lost the Lease.
   const done = (taken: MasterRecord, byThisProcess = unsure): ActResult => {
     if (byThisProcess && taken.reason === REASON.Bootstrapped && taken.since === began)
       say(REASON.Bootstrapped, firstMaster(pod));
@@ -101,9 +101,10 @@ async function patchUntilTaken(
     const before = service.record;
     if (before !== undefined && before.epoch > epoch && before.uid !== pod.uid && attempt > 0)
       return refused(`the Service already records epoch ${before.epoch}`);
-    // The other handler, or an earlier try, has moved the Service already. The recorded reason and time stay.
+    // The other process of redis-ha, or an earlier try, has moved the Service already. Keep its reason and time.
     if (attempt > 0 && before !== undefined && isRouted(service, group, pod, epoch)) return done(before);
-    // Keep reason and since if this pod is already recorded as master. A claim becomes the first real record.
+    // Keep `reason` and `since` if this pod is already recorded as master. If the record is only a claim (the pod was
+    // chosen as first master), this patch makes it the first real record.
     const same = before !== undefined && before.uid === pod.uid && !isClaim(before);
     const first = before?.uid === pod.uid && !same;
     const [why, since] = same ? [before.reason, before.since] : [first ? REASON.Bootstrapped : reason, began];
@@ -120,8 +121,8 @@ async function patchUntilTaken(
           ...(service.requests.promote === pod.name ? { [REQUEST.promote]: null } : {}),
         },
       },
-      // Send clients to a new master even before its pod is Ready (law 4). A Service that was taken over may not do
-      // that yet.
+      // Send clients to a new master even before its pod is Ready (law 4 in docs/principles.md). A Service that was
+      // taken over from a user may not have publishNotReadyAddresses yet.
       spec: { selector: selectorPatch(group.cluster, pod.instance, service.selector), publishNotReadyAddresses: true },
     };
     try {
@@ -135,7 +136,7 @@ async function patchUntilTaken(
       if (!late) failures += 1;
       if (!isConflict(error)) unsure = true;
       if (!late && !isConflict(error)) await sleep(waitAfter(error, failures));
-      // The connection may be dead. Then this request ends only after its own timeout, so use a short one.
+      // After a late answer the connection may be dead, and this request would hang too. So use a short timeout.
       service = await kube
         .get<Service>(path, { timeoutMs: late ? LOOK_MS : TRY_MS })
         .then((found) => {
@@ -149,7 +150,7 @@ async function patchUntilTaken(
   return service?.record !== undefined && isRouted(service, group, pod, epoch) ? done(service.record) : failed(problem);
 }
 
-/** The API server may name a time to wait. A failover must not wait longer than this. */
+/** The longest wait in ms before the next try, even if the API server asks for more (Retry-After). */
 const BUSY_MS = 1000;
 
 function waitAfter(error: unknown, failures: number): number {
@@ -179,8 +180,8 @@ export async function route(context: ActContext, action: RouteAction): Promise<A
 }
 
 /**
- * Both processes of redis-ha disconnect the clients. Only the leader stores the timeline, and not for a repaired
- * selector.
+ * Disconnects the clients of the old master, in every process of redis-ha. Only the leader stores the timeline. A
+ * repaired selector is no change of master, so it gets no timeline.
  */
 async function follow(context: ActContext, to: string, previous: Address, watch: Stopwatch): Promise<void> {
   if (await cutAfterRouting(context, to, previous)) watch.mark("cut");

@@ -26,8 +26,8 @@ const ANSWER_MS = 1000;
 const notConnected = ({ pod }: MemberFact): ActResult => refused(`redis-ha is not connected to sentinel ${pod.name}`);
 
 /**
- * Makes a sentinel watch the group's master. All commands go out in one write: if this process ended in between, a
- * sentinel without the password would see the master as down.
+ * Makes a sentinel watch the group's master. Sends all commands in one write. Otherwise this process could end between
+ * MONITOR and SET, and the sentinel would have no password and would report the master as down.
  */
 export async function monitor(context: ActContext, action: MonitorAction): Promise<ActResult> {
   const link = sentinelLink(context, action.member);
@@ -57,8 +57,8 @@ export async function monitor(context: ActContext, action: MonitorAction): Promi
 }
 
 /**
- * Makes a sentinel list the other sentinels that watch the same master. Sentinels find each other through the master,
- * which may be down.
+ * Makes a sentinel list the other sentinels that watch the same master. Sentinels normally find each other through the
+ * master, but the master may be down.
  */
 async function meetPeers(context: ActContext, { member, master }: MonitorAction): Promise<void> {
   const peers = monitoring(context.facts).filter((one) => one.member !== member && sameAddress(one.master.address, master));
@@ -88,9 +88,9 @@ const PERIOD = { pingPeriodMs: "ping-period", infoPeriodMs: "info-period" } as c
 >;
 
 /**
- * Sends the settings that differ, and the periods. The password goes with the settings: the SET after a MONITOR may
- * have failed, and a sentinel does not report whether it has a password. The sentinel then reconnects, which does no
- * harm (dropInstanceConnections of sentinel.c).
+ * Sends the settings that differ, and the periods. Always sends the password with the settings, because an earlier SET
+ * may have failed and a sentinel does not report its password. Setting the password makes the sentinel reconnect, which
+ * does no harm (sentinel.c, dropInstanceConnections).
  */
 export async function setSentinel(context: ActContext, action: SetSentinelAction): Promise<ActResult> {
   const link = sentinelLink(context, action.member);
@@ -157,9 +157,9 @@ export async function forget(context: ActContext, action: ForgetAction): Promise
 }
 
 /**
- * Starts a failover by a sentinel: for `promotion: sentinel`, or after promotions by redis-ha have failed. In the
- * second case the other sentinels vote for it first, so that none of them starts another election, and `failover`
- * announces the result (ADR 0018).
+ * Makes a sentinel start a failover: with `promotion: sentinel`, or after promotions by redis-ha have failed. In the
+ * second case, redis-ha first makes the other sentinels vote for this sentinel, so that they start no election of their
+ * own. The policy `failover` then announces the new master (ADR 0018).
  */
 export async function sentinelFailover(context: ActContext, action: SentinelFailoverAction): Promise<ActResult> {
   const link = sentinelLink(context, action.sentinel);
@@ -201,12 +201,15 @@ export async function restartSentinel(context: ActContext, action: RestartSentin
   }
 }
 
-/** The versions of pods that got a slot. A busy watch can show such a version for longer than `SENTINELS.slotSeenMs`. */
+/**
+ * The pod versions for which this process has already written a slot. A delayed watch can show such a version for
+ * longer than `SENTINELS.slotSeenMs`, and the policy then plans the action again.
+ */
 const gotSlot = new WeakSet<GiveSlotAction["pod"]>();
 
 /**
- * Writes the slot to the pod, where the sentinel's boot script waits for it (downward API). Conditional: a slot that
- * another handler gave meanwhile stays.
+ * Writes the slot to the pod, where the sentinel's boot script waits for it (downward API). The patch is conditional,
+ * so it does not overwrite a slot that another process of redis-ha has written meanwhile.
  */
 export async function giveSlot(context: ActContext, action: GiveSlotAction): Promise<ActResult> {
   const { namespace } = context.group;

@@ -19,7 +19,10 @@ import { historyOf } from "./redis.ts";
 import { resume } from "./resume.ts";
 import { writeRoute } from "./route-service.ts";
 
-/** After a release the Service may have no label of the group, and is then not watched. So ask the API server often. */
+/**
+ * Limits of the wait for routing after a release. The Service may have lost the group's label, so the watch may not
+ * show it. Ask the API server often instead.
+ */
 const UNWATCHED = { withinMs: 2000, askMs: 50 } as const;
 
 /** What differs between a hand-over, an adoption and a release. */
@@ -43,7 +46,7 @@ export interface Paused {
   readonly since: number;
   /**
    * Why the promotion must not begin, or must be undone: the pause may be over, or another process of redis-ha may
-   * lead. undefined: it may go on.
+   * lead. undefined: the promotion may continue.
    */
   readonly objection: () => string | undefined;
   /**
@@ -69,7 +72,7 @@ export interface Promoted {
 export interface NotPromoted {
   readonly done: false;
   readonly why: string;
-  /** servers that may be a master now, or follow another one */
+  /** servers that may be a master now, or may no longer follow the old master */
   readonly changed?: readonly Server[];
 }
 
@@ -116,15 +119,16 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   if (!promoted.done) return await goBack(context, plan, since, promoted);
   if (!context.leading() && !(await isKept(context, plan, promoted))) return { done: false, result: refused(NOT_LEADING) };
 
-  // 3. Demote the old master. Read the history meanwhile: each round trip is time without a writable master.
+  // 3. Demote the old master. Read the new replication ID at the same time, because each round trip prolongs the
+  // outage.
   const { master, record } = promoted;
   const [history, demotion] = await Promise.all([historyOf(master), demote(context, old.link, master.address, plan.demoteMs)]);
-  // A plain server that has ended may start again as a master, so only the role of a replica counts.
+  // In an adoption, the result `ended` is not enough: a plain server that has ended may restart as a master.
   if (!promoted.isFinal && demotion.end !== "replica")
     return await goBack(context, plan, since, { why: `${old.name} could not be demoted`, changed: [master], toldToFollow: true });
   const demoted = isDemoted(demotion);
-  // The policies follow the sentinels, which may still name the old master. They would then demote the new master, so
-  // the Service must not send writes there.
+  // The sentinels may still name the old master, and the policies would then demote the new master. So the Service must
+  // not send writes to the new master.
   if (!demoted && promoted.isUnconfirmed === true) return { done: false, result: refused(undecided(old, master)) };
   if (demoted) watch.mark("demoted");
   // The patch of the Service may take half a minute, so repeat the demotion meanwhile.
@@ -139,8 +143,8 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
     (await untilRouted(context, addresses.to, addresses.from, record === undefined ? UNWATCHED : {}));
   if (moved) watch.mark("routed");
 
-  // 5. Disconnect the clients, and lift the pause. Never disconnect before the Service has moved (law 4). If the patch
-  // failed, `route` tries again and then disconnects.
+  // 5. Disconnect the clients, and lift the pause. Never disconnect before the Service has moved (law 4 in
+  // docs/principles.md). If the patch failed, the policy `route` tries again and then disconnects.
   const disconnect = async (returned: boolean): Promise<number> => {
     if (routed.outcome === "done") return await disconnectAndUnpause(context, { link: old.link, ...addresses, returned }, moved);
     await callWithRetry(old.link, ["CLIENT", "UNPAUSE"]);
@@ -154,9 +158,9 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
 }
 
 /**
- * A paused master does not answer the PUBLISH of a sentinel, which then reports it as down after `down-after`. If this
- * process ends before the promotion, the pause must end before that report. Otherwise the sentinels elect another
- * master, and the Service still leads to the old one.
+ * The first pause lasts at most `down-after`. A paused master does not answer a sentinel's PUBLISH, so the sentinel
+ * reports it as down after that time. If this process ended during a longer pause, the sentinels would elect another
+ * master while the Service still leads to the old master.
  */
 const firstPause = ({ facts }: ActContext): readonly string[] =>
   pauseFor(Math.min(TRANSFER.promoteWithinMs, facts.settings.downAfterMs));
@@ -204,7 +208,7 @@ async function goBack(
   // The next leader may have paused the old master for its own transfer. That pause must last.
   const anotherMayLead = !context.leading() && performance.now() - since > LEADERSHIP.marginMs;
   if (anotherMayLead) return { done: false, result: refused(NOT_LEADING) };
-  // Writes must not go on before the sentinels have confirmed the old master, and the first pause is short.
+  // Extend the short first pause: writes must not resume before the sentinels have confirmed the old master.
   if (sentinels.length > 0 && context.leading()) old.link.call(PAUSE).catch(() => undefined);
   await pointTo(changed, old.address);
   if (toldToFollow) await callWithRetry(old.link, ["REPLICAOF", "NO", "ONE"]);

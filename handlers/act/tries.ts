@@ -7,8 +7,8 @@ export class Late extends Error {
 }
 
 /**
- * Several tries of one write; the first success counts. All are conditional on a version of the same object, so only
- * one of them can succeed, and a late one changes nothing.
+ * Several tries of one write; the first success counts. Each try is conditional on the object's resourceVersion, so
+ * only one try can succeed, and a late try changes nothing.
  */
 export class Tries<T> {
   readonly #stopped = new AbortController();

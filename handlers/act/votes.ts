@@ -1,7 +1,6 @@
 /**
- * Wins an election by the sentinels' own protocol: SENTINEL IS-MASTER-DOWN-BY-ADDR with a candidate's ID asks for a
- * vote (sentinel.c, sentinelVoteLeader). After such a vote the sentinel starts no election for 2 × failover-timeout.
- * The vote then expires.
+ * Wins the sentinels' votes with their own protocol: SENTINEL IS-MASTER-DOWN-BY-ADDR with a candidate's ID asks for a
+ * vote (sentinel.c, sentinelVoteLeader). A sentinel that has voted starts no election for 2 × failover-timeout.
  */
 import { randomBytes } from "node:crypto";
 import type { MemberFact } from "../../model/facts.ts";
@@ -16,7 +15,7 @@ export type Election =
 
 const ROUNDS = 4;
 
-/** Asks all sentinels to vote in `epoch`, or in a later epoch if that one is too old. */
+/** Asks all sentinels to vote in `epoch`. Tries later epochs if the sentinels have already passed `epoch`. */
 export async function winVotes(
   context: ActContext,
   sentinels: readonly MemberFact[],

@@ -1,11 +1,11 @@
 /**
- * Lets only a few rounds start in each iteration of the event loop. Otherwise hundreds of groups ask their servers at
- * once, the process reads the answers too late, and each time limit that ends starts another round (ADR 0080).
+ * Lets only a few rounds start in each iteration of the event loop. Otherwise hundreds of groups would query their
+ * servers at once. The process would read the answers too late, and each timeout would start another round (ADR 0080).
  */
 
-/** A round needs about 5 ms of CPU time, so a batch takes far less than a server may take to answer. */
+/** Rounds in one batch. A round needs about 5 ms of CPU time, so a batch ends long before a server's answer is late. */
 const BATCH = 4;
-/** After an iteration of this length the process is behind. Then only one round starts that is not urgent (ADR 0088). */
+/** An iteration that takes longer shows overload. The next batch then has only one non-urgent round (ADR 0088). */
 const BEHIND_MS = 50;
 
 export class Batches {

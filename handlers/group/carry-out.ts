@@ -1,6 +1,6 @@
 /**
- * Carries out a plan: urgent actions one by one, then the others in parallel. Slots and marks are written to the API
- * server in the background.
+ * Carries out a plan: urgent actions one by one, then the others in parallel. Actions that only write annotations and
+ * labels to the API server run in the background.
  */
 import { steadyNow } from "../../model/clock.ts";
 import type { GroupFacts } from "../../model/facts.ts";
@@ -48,7 +48,8 @@ export class CarryOut {
     const urgent = actions.filter(({ kind }) => ACTIONS[kind].phase === "first");
     const outcomes: ActResult["outcome"][] = [];
     for (const action of urgent) outcomes.push(await this.#one(context, action));
-    // A request that was not fulfilled stays on the Service and is tried again.
+    // If the promotion did not succeed, skip `mark-service`. A user's request then stays on the Service for the next
+    // try.
     const unfulfilled = urgent.some(({ kind }, index) => kind === "promote" && outcomes[index] !== "done");
     const background = actions.filter(({ kind }) => ACTIONS[kind].phase === "background");
     for (const action of background) if (!(unfulfilled && action.kind === "mark-service")) this.#later(context, action);

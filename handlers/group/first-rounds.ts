@@ -21,7 +21,7 @@ export class FirstRounds {
   end(namespace: string, start: Start): void {
     this.#waiting.get(namespace)?.delete(start);
     clearTimeout(this.#running.get(start));
-    // Not at once: the caller may be about to stop the next group too.
+    // Start the next group later, not in this call: the caller may be about to stop that group too.
     if (this.#running.delete(start) && this.#waiting.size > 0) setImmediate(() => this.#startNext());
   }
 

@@ -1,6 +1,6 @@
 /**
- * Reports what happens in a group. Every process of redis-ha finds the same conditions, so only the leader writes their
- * Events. For an action that only one process has taken, that process writes the Event.
+ * Reports what happens in a group. Every process of redis-ha finds the same conditions, so only the leader writes
+ * Events about conditions. The Event about an action comes from the process that took the action.
  */
 import type { Notice } from "../../model/plan.ts";
 import { REASON, type Reason, WARNING } from "../../model/reasons.ts";
@@ -16,7 +16,7 @@ const keyOf = (reason: Reason, subject: string | undefined): string =>
  */
 const BY_ONE_PROCESS: ReadonlySet<Reason> = new Set([REASON.MasterRouted, REASON.SelectorRepaired]);
 
-/** Every process does or finds these by itself, so only the leader writes the Event. */
+/** Every process reports these reasons on its own. To avoid duplicates, only the leader writes the Event. */
 const BY_EVERY_PROCESS: ReadonlySet<Reason> = new Set([
   REASON.ConnectionsCut,
   REASON.GroupCertificateStale,
@@ -24,8 +24,8 @@ const BY_EVERY_PROCESS: ReadonlySet<Reason> = new Set([
 ]);
 
 /**
- * How many conditions to remember at most. A group has far fewer at a time, but users choose the names of subjects,
- * such as Services.
+ * The most conditions to remember. A group has far fewer at a time. But a condition can name a Service, and users can
+ * choose any number of Service names.
  */
 const MOST_REPORTED = 200;
 

@@ -22,8 +22,8 @@ import { GroupTls } from "./tls.ts";
 import { GroupUsers } from "./users.ts";
 
 /**
- * During a release, plain pods copy the data of the group's last pod. They have no client label, so the NetworkPolicy
- * must let them in.
+ * During a release, plain pods (without redis-ha) copy the data of the group's last pod. They have no client label, so
+ * the NetworkPolicy must admit the whole namespace.
  */
 function openForPlainPods(settings: GroupSettings): GroupSettings {
   return settings.networkPolicy === "labelled" ? { ...settings, networkPolicy: "namespace" } : settings;

@@ -1,6 +1,6 @@
 /**
- * Finds plain pods (pods of the group's workloads without redis-ha), only where they matter: before the bootstrap
- * (adoption), when every injected pod is being deleted (release), and before a group without data starts empty.
+ * Finds plain pods: pods of the group's workloads that run without redis-ha. Looks for them only before the group's
+ * first master (adoption), when every injected pod is being deleted (release), and before a group starts without data.
  */
 import type { GroupFacts, MasterRecord, PodFact } from "../../model/facts.ts";
 import { redisMembers } from "../../model/members.ts";
@@ -43,15 +43,17 @@ export class Outsiders {
       if (this.#lastProblem !== why)
         log.warn({ ...group, reason: REASON.ActFailed, err: why }, "un-injected pods of the workload could not be listed");
       this.#lastProblem = why;
-      // Without a master record, an unknown pod may have the data. So there is no bootstrap in this round.
+      // Without a master record, an unlisted plain pod may have the data. End the round, so that no empty pod is
+      // promoted.
       return record === undefined ? undefined : { outsiders: [], outsiderSelector: undefined, outsidersUnread: true };
     }
   }
 }
 
 /**
- * Whether a recovery would start empty: the master's data is gone, and all servers that answered have none. Only then
- * look for data in plain pods. Never in a failover, which must not wait for the API server.
+ * Whether a recovery would start without data: the master's data is gone, and no server that answered has any. Only
+ * then does a recovery look for data in plain pods. A failover never looks, because it must not wait for the API
+ * server.
  */
 function wouldStartEmpty(record: MasterRecord, before: GroupFacts | undefined): boolean {
   if (before === undefined || !mayBeOutside(redisMembers(before), record)) return false;

@@ -1,10 +1,10 @@
 /**
- * Limits how fast the rounds of one group follow each other. Any member can cause rounds, and one process serves all
- * groups, so a group that never rests must not slow down the others. A failover needs fewer rounds than are allowed at
- * once, so it waits here only if the group was busy before.
+ * Limits how fast the rounds of one group follow each other (a token bucket). Any member can cause rounds, and one
+ * process serves all groups, so a busy group must not slow down the others. A failover needs fewer than `PACE.atOnce`
+ * rounds, so it waits here only if the group was busy before.
  */
 
-/** This many rounds may follow each other without a pause. One more is allowed after each interval. */
+/** `atOnce` rounds may follow each other without a pause. One more round is allowed every `everyMs`. */
 const PACE = { atOnce: 50, everyMs: 50 } as const;
 
 export class Pace {
@@ -14,14 +14,17 @@ export class Pace {
 
   /**
    * @param at now, in ms since 1970
-   * @param everyMs the interval; default: that for the rounds of one group
+   * @param everyMs after this time one more round is allowed
    */
   constructor(at: number, everyMs: number = PACE.everyMs) {
     this.#everyMs = everyMs;
     this.#at = at;
   }
 
-  /** Counts one more round. Returns how many ms it has to wait; 0: none. @param at now, in ms since 1970 */
+  /**
+   * Counts one more round. Returns how many ms the round has to wait.
+   * @param at now, in ms since 1970
+   */
   next(at: number): number {
     this.#allowed = Math.min(PACE.atOnce, this.#allowed + Math.max(0, at - this.#at) / this.#everyMs) - 1;
     this.#at = at;

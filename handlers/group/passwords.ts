@@ -1,7 +1,7 @@
 /**
- * The passwords of a group: the one in the Secret, and old ones that servers may still accept or use. Carries out a
- * change of the Secret step by step (policies/password.ts, ADR 0062), after storing all passwords on the master Service
- * (ADR 0063).
+ * The passwords of a group: the password in the Secret, and old passwords that servers may still accept or use. When
+ * the Secret changes, this code first stores all passwords on the master Service (ADR 0063). Then it changes the
+ * servers step by step (policies/password.ts, ADR 0062).
  */
 import { steadyNow } from "../../model/clock.ts";
 import type { MemberFact } from "../../model/facts.ts";
@@ -17,8 +17,8 @@ import { changedTo, noticesOf, notKept, unusable } from "./password-notices.ts";
 import type { GroupOptions } from "./source.ts";
 
 /**
- * How often the logins are read while a change only waits for containers to restart. A new connection causes a reading
- * at once.
+ * How often to read the servers' passwords while a change only waits for containers to restart. After a new connection
+ * they are read at once.
  */
 const LOOK_MS = 10_000;
 /** How long to wait after the master Service could not be written. */
@@ -43,14 +43,14 @@ export class GroupPasswords {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
   readonly #kept: KeptPasswords;
-  /** the wanted password, then those with which a container may have been started */
+  /** the wanted password first, then older passwords with which a container may have been started */
   #all: readonly string[] = [];
   #inUse: string | undefined;
-  /** the stored passwords were read since this process of redis-ha leads, or since its start */
+  /** this process has read the stored passwords since it started or became the leader */
   #readKept = false;
   /**
-   * the Secret was read since this process leads; before that, the former leader may have done more than this process
-   * knows
+   * this process has read the Secret since it became the leader. Until then, it may not know a change that the former
+   * leader has made
    */
   #current = false;
   #keeping = false;
@@ -64,8 +64,8 @@ export class GroupPasswords {
   #problem: Notice | undefined;
   #standing: readonly Notice[] = [];
   /**
-   * by connection: the hash of the password that this process has given to the sentinel, which does not report its
-   * auth-pass
+   * for each connection to a sentinel: the hash of the auth-pass that this process has set. A sentinel does not report
+   * its auth-pass
    */
   #given = new WeakMap<object, string>();
 
@@ -142,8 +142,8 @@ export class GroupPasswords {
     if (this.#all.length === 0 || !this.#current || lostMaster(members, links)) return;
     const calm = plan?.state === "ok" || plan?.state === "degraded";
     if (!this.#kept.holds(this.#all)) {
-      // Do not write to a new group's Service before the group has a master: the conditional write of the first master
-      // record would fail.
+      // Do not write to a new group's Service before the group has a master. The write would change the
+      // resourceVersion, and the conditional write of the first master record would fail.
       if (calm || this.#all.length > 1) this.#keep();
       return;
     }
@@ -192,8 +192,8 @@ export class GroupPasswords {
   }
 
   async #writeKept(): Promise<void> {
-    // If another process of redis-ha led meanwhile, it stored each password before using it. So only the password that
-    // this process read from the Secret may be newer.
+    // If another process of redis-ha led meanwhile, it stored each password before using it. So the stored list is
+    // complete, except perhaps for the password that this process has read from the Secret.
     const kept = this.#kept.changed ? await this.#kept.read() : [];
     if (kept.length > 0) this.#all = limited([...new Set([...this.#all.slice(0, 1), ...kept])]);
     if (this.#inUse !== undefined && !this.#all.includes(this.#inUse)) [this.#inUse] = this.#all;

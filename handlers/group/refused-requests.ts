@@ -1,6 +1,6 @@
 /**
- * Refuses the requests of people for a group that is halted because of a missing Secret. Otherwise the requests would
- * stay on the Service.
+ * Refuses users' requests (promote, handover) for a group that is halted because of a missing Secret. Otherwise the
+ * requests would stay on the Service.
  */
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";

@@ -1,4 +1,7 @@
-/** Decides when the rounds of one group run: one at a time, at once after an event, and otherwise in turn (ADR 0080). */
+/**
+ * Decides when the rounds of one group run: one at a time, at once after an event, and otherwise from a queue that all
+ * groups share (ADR 0080). A group is calm if it is healthy and has had no event or action for `ROUTINE.calmAfterMs`.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { steadyNow } from "../../model/clock.ts";
 import type { Plan } from "../../model/plan.ts";
@@ -50,7 +53,7 @@ export class Rounds {
     this.#start();
   }
 
-  /** Like `wake`, for an event that concerns all groups: calm groups take turns. */
+  /** Like `wake`, for an event that concerns all groups. A calm group joins the queue instead of starting at once. */
   wakeInTurn(): void {
     if (this.#isCalm && !this.#isRunning) this.#enqueue("unsettled");
     else this.wake();
@@ -61,7 +64,7 @@ export class Rounds {
     this.#activeAt = steadyNow();
   }
 
-  /** Until when a round has waited for those of other groups, in ms since 1970. */
+  /** When this group last waited in the queue, in ms since 1970; the present time if it waits now. */
   get waitedUntil(): number {
     return this.#waitedUntil ?? steadyNow();
   }
@@ -119,7 +122,9 @@ export class Rounds {
     if (!this.#isStopped) this.#planNext();
   }
 
-  /** A round that is due at a fixed time, or of a group without its master, does not wait for other groups. */
+  /**
+   * Sets the timer for the next round. The round skips the queue if it has a deadline, or if the group has no master.
+   */
   #planNext(): void {
     const pauseMs = this.#options.pauseMs();
     const isUrgent = pauseMs < ROUTINE.roundMs || this.#options.state() === "masterless";

@@ -34,7 +34,7 @@ class Queue {
   #startFirst(): void {
     const [first] = this.waiting;
     if (first !== undefined) this.waiting.delete(first);
-    // Always by a timer: a process that is behind handles its events between two rounds.
+    // Use a timer even for a wait of 0 ms, so that an overloaded process handles its events between two rounds.
     this.#timer = this.waiting.size === 0 ? undefined : setTimeout(() => this.#startFirst(), this.#pace.next(steadyNow()));
     first?.();
   }
@@ -62,7 +62,7 @@ export class Schedule {
   }
 }
 
-/** How often a group reads its Secrets, in ms. Only groups that have to wait for their rounds make the period longer. */
+/** How often a group reads its Secrets, in ms. The period grows with the number of groups that wait in the queues. */
 export function secretPeriodMs(schedule: Schedule | undefined): number {
   const { least, forEachGroup, most } = ROUTINE.secretMs;
   return Math.min(most, least + (schedule?.waiting ?? 0) * forEachGroup);

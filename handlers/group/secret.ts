@@ -75,13 +75,13 @@ export class GroupSecret {
   async ensure(pods: readonly PodFact[], settings: GroupSettings, denied: boolean): Promise<boolean> {
     const { log, group, source } = this.#options;
     const key = keyOf(settings);
-    // The former leader may have carried out a change that this process has not seen.
+    // A new leader reads the Secret at once: the former leader may have changed the password meanwhile.
     if (source.leading() && !this.#led) this.#checkedAt = 0;
     this.#led = source.leading();
     const stale = denied && this.#known !== undefined && steadyNow() - this.#known.readAt > DENIED_MS;
     if (this.#known?.key !== key || stale || this.#readAgain) {
-      // The last reading failed a moment ago, but pods run with the known password: a failover must not wait for the
-      // next reading.
+      // The last read failed a moment ago, but pods run with the known password. Continue with that password, so that a
+      // failover does not wait for another read.
       if (steadyNow() - this.#failedAt < DENIED_MS && this.#serves(pods)) return true;
       this.#failedAt = steadyNow();
       if (!(await this.#read(pods, settings, key))) return false;
@@ -147,7 +147,9 @@ export class GroupSecret {
     return true;
   }
 
-  /** Takes a changed password, and restores a deleted Secret whose password redis-ha had generated. */
+  /**
+   * Reads the Secret again and takes a changed password. Restores a deleted Secret if redis-ha generated its password.
+   */
   async #check(settings: GroupSettings): Promise<void> {
     const { kube, group, source } = this.#options;
     const place = secretOf(group, settings);

@@ -15,7 +15,7 @@ import { connectChargedTls, type Peer } from "../observe/charged-socket.ts";
 import type { CpuBudget } from "../observe/cpu-budget.ts";
 import type { GroupNotifier } from "./notifier.ts";
 
-/** How often to check: while a server presents another certificate than the Secret's, and otherwise. */
+/** How often to check, in ms: PENDING_MS while a server's certificate differs from the Secret's, otherwise CHECK_MS. */
 const PENDING_MS = 10_000;
 const CHECK_MS = 300_000;
 const ANSWER_MS = 1000;
@@ -48,8 +48,8 @@ export class ShownCertificates {
   }
 
   /**
-   * Starts a check in the background if it is due. @param known returns the certificate of a Secret; undefined: not
-   * known yet
+   * Starts a check in the background if it is due.
+   * @param known returns the certificate of a Secret; undefined: not known yet
    */
   look(pods: readonly PodFact[], known: (secretName: string) => Known | undefined): void {
     const every = this.#pendingSince === undefined ? CHECK_MS : PENDING_MS;
@@ -79,7 +79,7 @@ export class ShownCertificates {
       return secret === undefined || pod.terminating ? [] : serversOf(pod).map((server) => ({ server, secret }));
     });
     const shown = await Promise.all(checks.map(({ server, secret }) => shownBy({ ...server, cpu: this.#cpu }, secret.options)));
-    // A server that does not answer has another problem than its certificate.
+    // Ignore a server that does not answer: its certificate is unknown.
     const others = checks.filter(
       ({ secret }, index) => shown[index] !== undefined && shown[index] !== secret.certificate.fingerprint,
     );
@@ -121,8 +121,8 @@ function serversOf({ name, ip, port, hasRedis, hasSentinel, ended }: PodFact): S
 }
 
 /**
- * The fingerprint of the certificate that a server presents; undefined: no answer. After a change of the CA the former
- * certificate is not trusted any more, but must be recognized.
+ * The fingerprint of the certificate that a server presents; undefined: no answer. Does not verify the certificate:
+ * after a change of the CA, a server may still present an old certificate that is no longer trusted.
  */
 function shownBy(server: Peer, options: ConnectionOptions): Promise<string | undefined> {
   return new Promise((resolve) => {

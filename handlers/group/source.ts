@@ -26,8 +26,8 @@ export interface GroupSource {
   /** the same Service as `service` returns for this name, as a fact */
   masterService(name: string): ServiceFact | undefined;
   /**
-   * other Services of the group with a master record: each was the master Service until the annotation `master-service`
-   * changed
+   * other Services of the group that have a master record: each was the master Service until the annotation
+   * `master-service` changed
    */
   formerMasterServices(): Service[];
   /** other groups of the namespace whose pods name this master Service */
@@ -36,7 +36,7 @@ export interface GroupSource {
   selectsPod(selector: Readonly<Record<string, string>>): boolean;
   /** takes the API server's answer about the master Service; `masterService` returns no older version after that */
   learnService(service: Service): void;
-  /** plain pods of the same workloads, and the labels by which those workloads select their pods */
+  /** pods of the same workloads that run without redis-ha, and the labels by which the workloads select their pods */
   outsiders(): Promise<PlainPods>;
   settings(): GroupSettings;
   leading(): boolean;
@@ -72,7 +72,7 @@ export interface GroupOptions {
   readonly handlersNamespace: string;
   /** the CPU time of the group's namespace; default: the group shares no budget */
   readonly cpu?: CpuBudget;
-  /** opens the account for the replies of one server; default: no limit */
+  /** returns a counter that limits the memory for the replies of one server; default: no limit */
   readonly replies?: () => ReplyMemory;
 }
 
@@ -83,7 +83,7 @@ export interface GroupView {
   readonly facts: GroupFacts | undefined;
   /** why redis-ha cannot manage the group, such as an unknown password; absent: nothing prevents it */
   readonly halted?: Notice | undefined;
-  /** until when a routine round has waited for those of other groups, in ms since 1970 */
+  /** when the group's round last waited in the queue behind other groups, in ms since 1970 */
   readonly waitedUntil?: number;
   readonly timelines: readonly Timeline[];
   /** when the certificate in the group's Secret expires, in ms since 1970; absent: no TLS, or not known */

@@ -55,7 +55,7 @@ export class SystemSecret {
   async ensure(pods: readonly PodFact[], denied: boolean): Promise<boolean> {
     const separate = pods.filter(({ settings, ended }) => settings.users !== undefined && !ended);
     if (separate.length === 0) {
-      // A Secret that is deleted now may come back with another password.
+      // Forget the password: the unused Secret may be deleted, and later created again with another password.
       this.#logins = [];
       this.#halted = undefined;
       return true;

@@ -1,7 +1,7 @@
 /**
  * Reads the certificates of a group in the background, and again from time to time, so that new connections use a
- * renewed one. No round waits for these reads. Until a Secret is known, redis-ha does not connect to the pods that use
- * it, and only Sentinel can fail over.
+ * renewed certificate. No round waits for these reads. Until a Secret has been read, redis-ha does not connect to the
+ * pods that use it, and only Sentinel can fail over.
  */
 
 import type { ConnectionOptions } from "node:tls";
@@ -22,7 +22,7 @@ import { secretPeriodMs } from "./schedule.ts";
 import { ShownCertificates } from "./shown-certificates.ts";
 import type { GroupOptions } from "./source.ts";
 
-/** How often to read the Secret while it is not known, and while a server's certificate or password is refused. */
+/** How often to read the Secret: UNKNOWN_MS while it is not known, DENIED_MS while a login to a server fails. */
 const UNKNOWN_MS = 2000;
 const DENIED_MS = 5000;
 
@@ -43,7 +43,7 @@ export class GroupTls {
    */
   readonly #authorityOnly = new Map<string, ConnectionOptions>();
   readonly #readAt = new Map<string, number>();
-  /** the version that was inspected last, and when: an inspection of many certificates takes tens of ms */
+  /** for each Secret: the last inspected version, and when. Inspecting many certificates takes tens of ms */
   readonly #inspected = new Map<string, { readonly version: string | undefined; readonly at: number }>();
   readonly #reading = new Set<string>();
   readonly #shown: ShownCertificates;
@@ -64,7 +64,10 @@ export class GroupTls {
     return secretName === undefined ? undefined : this.#known.get(secretName)?.certificate;
   }
 
-  /** Starts to read the Secrets that are due. @param denied whether a server's certificate or password was refused */
+  /**
+   * Starts to read the Secrets that are due.
+   * @param denied whether a server's certificate or password was refused
+   */
   look(pods: readonly PodFact[], denied: boolean): void {
     const names = new Set(pods.flatMap(({ settings }) => settings.tlsSecret ?? []));
     for (const name of names) {
@@ -99,7 +102,7 @@ export class GroupTls {
     const version = secret.metadata?.resourceVersion;
     if (version !== undefined && last?.version === version && steadyNow() - last.at < secretPeriodMs(this.#options.schedule))
       return;
-    // The next reading tries again.
+    // The namespace has used up its CPU budget. The next read of the Secret inspects the certificate.
     if (cpu.waitMs() > 0) return;
     this.#inspected.set(name, { version, at: steadyNow() });
     cpu.charge(() => this.#inspect(name, secret));

@@ -16,7 +16,7 @@ import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
 import type { SystemSecret } from "./system-secret.ts";
 
-/** How long to wait after a failure, and how often the users are set again while the group is not whole. */
+/** How long to wait after a failure, and how often the users are set again while the group's state is not `ok`. */
 const AGAIN_MS = 5000;
 
 const MESSAGE = {
@@ -24,7 +24,7 @@ const MESSAGE = {
   shared: "no pod has separate users any more: applications have all rights again",
 } as const;
 
-/** The last step for one server; undefined users: it failed. */
+/** The last attempt to set the users of one server. `users` is undefined if the attempt failed. */
 interface Done {
   readonly users: Users | undefined;
   readonly at: number;
@@ -111,7 +111,7 @@ export class GroupUsers {
 function isDue(done: Done | undefined, users: Users, link: Link, settled: boolean): boolean {
   if (done === undefined) return true;
   const since = steadyNow() - done.at;
-  // A new connection may lead to a new process.
+  // The connection is newer than the last attempt, so the server may have restarted and lost its users.
   if (link.forMs <= since) return true;
   if (done.users === undefined || !settled) return since > AGAIN_MS || (done.users !== undefined && done.users !== users);
   return done.users !== users;

@@ -40,8 +40,8 @@ export function callAll(redis: Redis, { commands, withinMs, server, onLate }: Ca
       clearTimeout(timer);
       resolve(answers);
     };
-    // ioredis writes each command separately. `cork` joins them, so they need one system call here, and one on the
-    // server. In the simulator there is no stream.
+    // ioredis writes each command separately. `cork` joins the writes, so that client and server need only one system
+    // call each. The simulator of the tests has no stream.
     redis.stream?.cork();
     for (const [at, [name = "", ...args]] of commands.entries()) {
       const answer = redis.call(name, ...args);
@@ -70,7 +70,7 @@ function withoutSecrets(error: Error, args: readonly string[]): Error {
     secrets.reduce((cleaned, secret) => cleaned.replaceAll(secret, "(secret)"), text.replaceAll(/,? with args [^\n]*/g, ""));
   error.message = clean(error.message);
   if (error.stack !== undefined) error.stack = clean(error.stack);
-  // ioredis adds the whole command.
+  // ioredis attaches the whole command to the error, with its passwords.
   Reflect.deleteProperty(error, "command");
   return error;
 }

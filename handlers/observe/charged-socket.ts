@@ -15,21 +15,21 @@ export interface Peer {
 export type Receiver = (bytes: Buffer) => number;
 
 /**
- * All connections read into this memory: Node fills it and calls back before it reads from another connection. libuv
- * reads up to 32 times from one connection before it turns to the next, so more memory would delay the others.
+ * The read buffer that all connections share. Node calls back before it reads from another connection, so sharing is
+ * safe. libuv fills the buffer up to 32 times in a row from one connection, so a larger buffer would delay the others.
  */
 const received = Buffer.allocUnsafeSlow(16 * 1024);
-/** Many connections may wait for one budget, and each try costs CPU time too. */
+/** The shortest wait for CPU budget. Many connections may wait for one budget, and each check costs CPU time too. */
 const SHORTEST_WAIT_MS = 50;
 
 /** Connects without TLS. The socket emits no `data`. */
 export function connectCharged({ host, port, cpu = new CpuBudget() }: Peer, receive: Receiver): Socket {
   let held: Buffer | undefined;
   let timer: NodeJS.Timeout | undefined;
-  /** Returns whether the connection may be read on. */
+  /** Returns whether reading from the connection may continue. */
   const take = (more: Buffer): boolean => {
     const bytes = held === undefined ? more : Buffer.concat([held, more]);
-    // Wait before the work. Otherwise each of many connections could exceed the budget once.
+    // Check the budget before processing the bytes. Otherwise each of many connections could exceed the budget once.
     const overMs = cpu.waitMs();
     held = overMs > 0 ? Buffer.from(bytes) : undefined;
     const waitMs = overMs > 0 ? Math.max(overMs, SHORTEST_WAIT_MS) : cpu.charge(() => receive(bytes));
@@ -47,14 +47,14 @@ export function connectCharged({ host, port, cpu = new CpuBudget() }: Peer, rece
 }
 
 /**
- * Connects with TLS. The server chooses the certificates that OpenSSL checks. OpenSSL gets its bytes through a stream,
- * because its work cannot be measured if it reads a socket itself.
+ * Connects with TLS. A hostile server can send certificates that are costly to check. OpenSSL gets its bytes through a
+ * stream, because its CPU time could not be measured if it read the socket itself.
  */
 export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: Receiver): TLSSocket {
   let waitMs = 0;
   const tcp = connectCharged(peer, (bytes) => {
     waitMs = 0;
-    // `push` could defer the work.
+    // Emit the bytes directly. `push` could defer the decryption until after the CPU time has been measured.
     if (!socket.destroyed) encrypted.emit("data", bytes);
     return waitMs;
   });
@@ -64,7 +64,7 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
     final: (done) => tcp.end(() => done()),
   });
   const socket: TLSSocket = connectTls({ ...tls, host: peer.host, socket: encrypted });
-  // Node ignores `onread` for TLS over a stream.
+  // Node ignores `onread` for TLS over a stream, so intercept the decrypted bytes in `push`.
   const push = socket.push.bind(socket);
   socket.push = (bytes: Buffer | null) => {
     if (bytes === null) return push(null);

@@ -1,6 +1,6 @@
 /**
- * The connection under an ioredis client. It passes on only complete, valid replies to commands that it has sent, and
- * closes at anything else. reply-reader.ts gives the reason.
+ * The connection under an ioredis client. It passes on only complete, valid replies to commands that the client has
+ * sent. Any other data closes the connection, because it could make ioredis throw an uncaught error (reply-reader.ts).
  */
 
 import type { Socket } from "node:net";
@@ -19,15 +19,15 @@ export interface Target extends Peer {
   readonly disconnectMs: number;
 }
 
-/** The only valid answer to the one subscription of redis-ha, `PSUBSCRIBE *`, and the beginning of each message. */
+/** SUBSCRIBED is the only valid answer to `PSUBSCRIBE *`, the only subscription. Each message begins with MESSAGE. */
 const SUBSCRIBED = Buffer.from("*3\r\n$10\r\npsubscribe\r\n$1\r\n*\r\n:1\r\n");
 const MESSAGE = Buffer.from("*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n");
 const ERROR = "-".charCodeAt(0);
 
 /**
- * Limits the CPU time that the replies of one connection may cost, in µs (measured with ioredis 6.0.0). Above the limit
- * the connection is not read for a while, so that other groups do not wait. The sentinel of a group of three needs 400
- * µs in each round.
+ * The CPU time in µs that a reply costs (measured with ioredis 6.0.0), and the limits for one connection. Above a limit
+ * the connection is not read for a while, so that other groups do not wait. For comparison, the replies of one sentinel
+ * in a group of three cost 400 µs in each round.
  */
 const COST = { reply: 5, element: 1, byte: 0.02, atOnce: 100_000, perSecond: 20_000 } as const;
 
@@ -103,8 +103,8 @@ function open(target: Target, client: () => Redis): Socket {
         waitMs = waitAfter(reply);
       }
     } catch (error) {
-      // Any other error is a bug of redis-ha that this server can trigger. Report it in the same way; it costs only
-      // this connection.
+      // An error other than InvalidReply is a bug of redis-ha that this server can trigger. Treat it as an invalid
+      // reply, so that only this connection is closed.
       socket.destroy(
         error instanceof InvalidReply ? error : new InvalidReply(`a reply that redis-ha cannot read: ${String(error)}`),
       );
@@ -118,7 +118,10 @@ function open(target: Target, client: () => Redis): Socket {
 
 const EMPTY_LIST = Buffer.from("*0\r\n");
 
-/** The bytes for ioredis. A list of strings resolves its command here, and ioredis only has to end the command. */
+/**
+ * The bytes to pass to ioredis. A list of strings is decoded here, which is faster, and resolves its command. ioredis
+ * then gets an empty list, only so that it removes the command from its queue.
+ */
 function forClient({ bytes }: Reply, client: Redis): Buffer {
   const command = client.mode === "subscriber" ? undefined : client.commandQueue.peekFront()?.command;
   const value = command && stringLists(bytes);
@@ -128,8 +131,8 @@ function forClient({ bytes }: Reply, client: Redis): Buffer {
 }
 
 /**
- * What is wrong with a valid reply at this moment; undefined: nothing. ioredis 6.0.0 throws outside every handler for
- * several of these cases (DataHandler.js).
+ * Why a well-formed reply is not expected now; undefined: it is expected. In several of these cases ioredis 6.0.0 would
+ * throw an error that no caller can catch (DataHandler.js).
  */
 function problemOf({ bytes, onlyStrings }: Reply, client: Redis): string | undefined {
   if (client.mode === "subscriber")

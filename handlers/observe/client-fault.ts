@@ -1,10 +1,11 @@
 /**
- * Detects errors that ioredis throws outside every handler while it reads a reply. The last defence behind
- * checked-connection.ts.
+ * Recognizes uncaught errors that ioredis throws while it reads a reply. checked-connection.ts should prevent them;
+ * this check is for cases that it misses.
  */
 
 /**
- * ioredis 6.0.0 rethrows errors of these methods in the next tick (DataHandler.dispatch). The bundle keeps class names.
+ * Matches a stack frame of ioredis' DataHandler. ioredis 6.0.0 rethrows the errors of this class in the next tick
+ * (DataHandler.dispatch). The pattern also works in the bundled program, which keeps class names.
  */
 const IN_DATA_HANDLER = /^\s*at (?:async )?DataHandler\./;
 

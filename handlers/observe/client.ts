@@ -19,13 +19,13 @@ export type Credential = string | UserCredential;
 
 export interface Endpoint extends Peer {
   /**
-   * the passwords that the server may accept, the most likely first; read for each attempt, since the password may
-   * change. Empty or absent: none is sent
+   * returns the passwords that the server may accept, the most likely first. Called for each attempt to connect,
+   * because the password may change. Empty or absent: no password is sent
    */
   readonly passwords?: () => readonly Credential[];
   /**
-   * read for each attempt, since certificates are renewed; absent: no TLS. If it returns undefined, the certificate is
-   * not known yet, and no connection is made
+   * returns the TLS options, or undefined while the certificate is not known; no connection is made then. Called for
+   * each attempt to connect, because certificates are renewed. Absent: no TLS
    */
   readonly tls?: () => ConnectionOptions | undefined;
   /** counts the large replies of the server; absent: no limit */
@@ -35,8 +35,8 @@ export interface Endpoint extends Peer {
 }
 
 /**
- * With TLS both sides compute during the handshake, and on a busy node each step waits for the CPU. So all limits are
- * this much longer.
+ * With TLS all time limits are longer by this factor. The handshake needs CPU time on both sides, and on a busy node
+ * each step waits for the CPU.
  */
 const TLS_FACTOR = 2.5;
 /** If a server does not close its side of the connection, the socket is destroyed after this time. */

@@ -18,8 +18,8 @@ export function replyMeansUp(error: Error): boolean {
  */
 const NOT_OURS = /^(CERT_|DEPTH_ZERO_|SELF_SIGNED_|UNABLE_TO_|HOSTNAME_MISMATCH|INVALID_CA|ERR_TLS_CERT_|ERR_SSL_|EPROTO)/;
 /**
- * A running server may close during the handshake, for example when it has too many clients. Node reports it as a
- * reset.
+ * A running server may close the connection during the TLS handshake, for example when it has too many clients. Node
+ * reports ECONNRESET with this text, which must not count as proof that the server has ended.
  */
 const CLOSED_IN_HANDSHAKE = /before secure TLS connection was established/;
 

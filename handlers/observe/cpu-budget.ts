@@ -1,18 +1,19 @@
 /** Limits the CPU time that the servers and certificates of one namespace cost redis-ha (ADR 0082). */
 
 /**
- * In ms of CPU time. `atOnce` is so short that the leader still renews its Lease in time. Each open connection adds
- * `perConnection` to `perSecond`, which is more than a calm group needs. `most` leaves time for other namespaces.
+ * In ms of CPU time. A namespace may use `atOnce` in a burst, so little that the leader still renews its Lease in time.
+ * The budget refills by `perSecond`, plus `perConnection` for each open connection, which is more than an idle group
+ * needs. It refills by at most `most` each second, to leave time for other namespaces.
  */
 const CPU_MS = { atOnce: 1000, perSecond: 250, perConnection: 1, most: 700 } as const;
 
-/** Both in ms. */
+/** The CPU time used so far, and the present time, both in ms. */
 export interface Clocks {
   readonly cpu: () => number;
   readonly now: () => number;
 }
 
-/** The time in which this thread waits for a busy machine does not count as CPU time. */
+/** Uses the CPU time of this thread, so that time spent waiting on a busy machine does not count. */
 const CLOCKS: Clocks = {
   cpu: () => {
     const { user, system } = process.threadCpuUsage();
@@ -29,7 +30,7 @@ export class CpuBudget {
   #left: number = CPU_MS.atOnce;
   #at: number;
 
-  /** @param onExceeded called after each piece of work that leaves no time */
+  /** @param onExceeded called after each piece of work that leaves the budget below zero */
   constructor(onExceeded: () => void = () => undefined, clocks = CLOCKS) {
     this.#onExceeded = onExceeded;
     this.#clocks = clocks;
@@ -57,6 +58,9 @@ export class CpuBudget {
   }
 }
 
-/** Parses replies at the cost of a budget. The simulator has no connections, and must not depend on real CPU time. */
+/**
+ * Parses replies and charges the CPU time to the budget. Charges nothing without open connections, as in the simulator,
+ * whose results must not depend on real CPU time.
+ */
 export const parseCharged = <T>(cpu: CpuBudget | undefined, parse: () => T): T =>
   cpu === undefined || cpu.connections === 0 ? parse() : cpu.charge(parse);

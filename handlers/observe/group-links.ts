@@ -1,4 +1,4 @@
-/** All connections of one group. They follow its pods, and all are read together into facts. */
+/** All connections of one group. Opens and closes them as pods come and go, and reads all servers into facts. */
 
 import type { ConnectionOptions } from "node:tls";
 import { steadyNow } from "../../model/clock.ts";
@@ -13,7 +13,7 @@ import { flatFields, redisFact } from "./replies.ts";
 import { listen, type SentinelEvent } from "./sentinel-events.ts";
 import { SettingsReader } from "./settings-reader.ts";
 
-/** A plain pod of the same workload, as the API server describes it. */
+/** A plain pod: a pod of the same workload that runs without redis-ha, as the API server describes it. */
 export type OutsiderPod = Omit<OutsiderFact, "redis" | "open">;
 
 interface Outsider {
@@ -65,7 +65,8 @@ export class GroupLinks {
     this.#own = own;
     this.#password = password;
     this.#passwords = password === undefined ? others : [password, ...others];
-    // The webhook refuses another name for a running group. If pods differ all the same, the oldest one counts.
+    // The webhook refuses a change of `master-name` in a running group. If pods differ all the same, use the oldest
+    // pod.
     const [oldest] = pods.filter(({ ended }) => !ended).sort((a, b) => a.createdAt - b.createdAt);
     if (oldest !== undefined) this.#masterName = oldest.settings.masterName ?? this.#options.masterName;
     const present = new Set(pods.map((pod) => pod.uid));

@@ -14,7 +14,7 @@ import { RetryPause } from "./retry-pause.ts";
 import { SilenceWatch } from "./silence-watch.ts";
 
 export interface LinkOptions extends Endpoint {
-  /** opens the account for `memory` */
+  /** creates the counter for `memory`, if `memory` is not given */
   readonly replies?: (() => ReplyMemory) | undefined;
   /** called when the connection opened, closed or changed its state */
   readonly onChange: () => void;
@@ -35,13 +35,13 @@ export class Link {
   #invalidReply: string | undefined;
   #timer: NodeJS.Timeout | undefined;
   #closed = false;
-  /** of the present connection */
+  /** detects that the present connection has stopped answering */
   #silence: SilenceWatch | undefined;
   #everUp = false;
   /** the password of the newest connection, and the passwords refused since the server last accepted one */
   #password: Credential | undefined;
   readonly #refused = new Set<Credential>();
-  /** of the newest connection; undefined: without TLS, or not known yet */
+  /** the TLS options of the newest connection; undefined: without TLS, or not known yet */
   #tls: ConnectionOptions | undefined;
   /** the newest connection has exchanged certificates */
   #handshake = false;
@@ -213,8 +213,8 @@ export class Link {
   }
 
   /**
-   * Handles a lost connection. The first retry is usually immediate. If it is refused, the process has ended. If it
-   * gets an answer, only the connection was lost.
+   * Handles a lost connection. The first retry is usually immediate, to find the cause quickly: a refusal means that
+   * the server's process has ended, and an answer means that only the connection was lost.
    */
   #lost(outcome: ConnectionFault): void {
     if (this.#closed) return;

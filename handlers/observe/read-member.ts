@@ -58,8 +58,8 @@ export async function readSentinel(member: Member, name: string): Promise<Sentin
       ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", name],
     ]);
     const [myId, info, master, sentinels, replicas, current] = replies;
-    // Only the sentinel's own error proves that it does not watch the group. A late answer proves nothing, and an
-    // incomplete one would look like a sentinel without peers.
+    // Only the error "No such master" proves that the sentinel does not watch the group. Otherwise all replies are
+    // needed: with one missing, the sentinel could seem to have no peers.
     const idle = master instanceof Error && /No such master/i.test(master.message);
     const read = (idle ? [myId, info] : replies).every((reply) => !(reply instanceof Error));
     const parse = (): SentinelFact => sentinelFact(myId, info, master, sentinels, replicas, debug, current, name);

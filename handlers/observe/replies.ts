@@ -9,9 +9,9 @@ import type { Address, Monitored, PeerSeen, RedisUp, ReplicaSeen, SentinelUp } f
 export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"];
 
 /**
- * Limits for what is kept. No field of Redis or Sentinel that matters here is longer than `text` characters. INFO of a
- * server with 10,000 databases has as many lines. A list of peers has every replica that the sentinel has seen since
- * its last reset.
+ * Limits for what is kept from replies. `text`: no real field that matters here has more characters. `infoLines`: INFO
+ * has a line for each database, and a server may have 10,000. `peers`: a sentinel lists every replica that it has seen
+ * since its last reset.
  */
 const MOST = { text: 1024, infoLines: 20_000, peers: 1000, flags: 20, masters: 16 } as const;
 
@@ -140,7 +140,7 @@ function downFor(seconds: string | undefined): number {
   return value < 0 ? Number.MAX_SAFE_INTEGER : value * 1000;
 }
 
-/** Valkey also has a redis_version: the last one that it is compatible with. */
+/** Valkey also reports a redis_version (the last compatible Redis), so check valkey_version first. */
 function versionOf(fields: ReadonlyMap<string, string>): string {
   const valkey = fields.get("valkey_version");
   return valkey === undefined ? `redis ${kept(fields.get("redis_version"))}` : `valkey ${kept(valkey)}`;
@@ -201,8 +201,8 @@ function peers(reply: unknown): PeerSeen[] {
 
 /**
  * The new master's address, while a sentinel leads a failover. Until all replicas follow, SENTINEL MASTER shows the old
- * address with the new epoch (sentinel.c, sentinelRefreshInstanceInfo, sentinelFailoverSwitchToPromotedSlave);
- * GET-MASTER-ADDR-BY-NAME shows the new one (sentinelGetCurrentMasterAddress).
+ * address with the new epoch (sentinel.c, sentinelRefreshInstanceInfo, sentinelFailoverSwitchToPromotedSlave).
+ * GET-MASTER-ADDR-BY-NAME already shows the new address (sentinelGetCurrentMasterAddress).
  */
 function promotedBySentinel(fields: ReadonlyMap<string, string>, current: unknown): Address | undefined {
   if (fields.get("flags")?.includes("failover_in_progress") !== true || !Array.isArray(current)) return undefined;

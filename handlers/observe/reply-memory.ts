@@ -2,7 +2,10 @@
 import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
 import { InvalidReply } from "./reply-reader.ts";
 
-/** In bytes. Replies up to `usual` do not count. That is enough for INFO with CONFIG GET *, or for ten peers. */
+/**
+ * In bytes. The first `usual` bytes of a batch of replies do not count: enough for INFO with CONFIG GET *, or for ten
+ * peers. Each element of an array counts as `element` more bytes.
+ */
 export const REPLY_BYTES = { usual: 48 * 1024, element: 16 } as const;
 
 export class ReplyMemory {
@@ -16,14 +19,17 @@ export class ReplyMemory {
     this.#holding = { namespace, used: 0, reserved: 0 };
   }
 
-  /** Counts the replies to one batch of commands. The largest batch counts until `close`. Throws InvalidReply. */
+  /**
+   * Reserves memory for the replies to one batch of commands. The reservation for the largest batch stays until
+   * `close`. Throws InvalidReply if the namespace has no more memory.
+   */
   need(bytes: number): void {
     const more = bytes - this.#free;
     if (more > this.#holding.used && (this.#closed || !this.#room.resize(this.#holding, more, true)))
       throw new InvalidReply("large replies, for which its namespace has no more memory in redis-ha");
   }
 
-  /** Counts the usual replies too, for a server whose pod is in no group. Throws if there is no room. */
+  /** For a server whose pod is in no group: counts the first `usual` bytes too. Throws if they do not fit. */
   ofPlainPod(): this {
     this.#free = 0;
     if (this.#room.resize(this.#holding, REPLY_BYTES.usual, true)) return this;

@@ -1,13 +1,13 @@
 /**
  * Splits the bytes from a server into complete RESP2 replies and refuses invalid ones. The server may be any tenant's
- * pod, and some replies make ioredis' decoder throw outside every handler (ADR 0057).
+ * pod, and some replies make the decoder of ioredis throw an error that no caller can catch (ADR 0057).
  * Format: https://redis.io/docs/latest/develop/reference/protocol-spec/
  */
 
 /**
- * The largest real replies are those of SENTINEL REPLICAS: about 1 KiB and 45 elements for each replica that the
- * sentinel has ever seen. No reply to a command of redis-ha has arrays deeper than 3 (ROLE, ACL GETUSER).
- * Only the reply to EXEC has errors in an array, and ioredis makes a stack trace for each.
+ * The largest real reply is that of SENTINEL REPLICAS: about 1 KiB and 45 elements for each replica that the sentinel
+ * has ever seen. Real replies have arrays at most 3 deep (ROLE, ACL GETUSER). Errors are limited because ioredis makes
+ * a stack trace for each; only a reply to EXEC has errors in an array.
  */
 export const REPLY_LIMITS = { bytes: 1024 * 1024, elements: 65_536, errors: 128, depth: 4, lineBytes: 4096 } as const;
 
@@ -32,9 +32,9 @@ const [MINUS, ZERO, NINE] = [code("-"), code("0"), code("9")];
 const NOTHING = Buffer.alloc(0);
 
 /**
- * Limits for incomplete replies, in bytes. Buffers of up to `free` bytes do not count. All larger ones may have `all`
- * bytes together in the whole process: many pods of one tenant could hold back the end of a large reply at the same
- * time. Usual replies are smaller.
+ * Limits for incomplete replies, in bytes. Buffers of up to `free` bytes, enough for usual replies, do not count. All
+ * larger buffers of the process share `all` bytes, because many pods of one tenant could hold back the end of a large
+ * reply at the same time.
  */
 const UNFINISHED = { free: 64 * 1024, all: 32 * 1024 * 1024 } as const;
 let unfinished = 0;
@@ -152,7 +152,7 @@ export class ReplyReader {
     this.#at = lineEnd + 2;
   }
 
-  /** Ends a value before `next`, and every array whose last element it is. */
+  /** Ends the value that stops before position `next`. Also ends each array of which that value is the last element. */
   #close(next: number): void {
     this.#at = next;
     for (let last = this.#open.pop(); last !== undefined; last = this.#open.pop()) {
@@ -163,8 +163,8 @@ export class ReplyReader {
   }
 
   /**
-   * The position of the CR of the line at #at; undefined: not received yet. ioredis ends a line at the first CR,
-   * whatever follows.
+   * The position of the CR that ends the line at #at; undefined: not received yet. The first CR must be followed by LF,
+   * because ioredis ends a line at the first CR, whatever follows.
    */
   #lineEnd(): number | undefined {
     const limit = Math.min(this.#end, this.#at + REPLY_LIMITS.lineBytes);

@@ -2,7 +2,7 @@
 
 /**
  * The pauses between attempts to connect. After the loss of a connection that was up for a while, the first attempt is
- * immediate. The pod's deletion ends the attempts.
+ * immediate. The attempts continue until the pod is deleted.
  */
 const RETRY_MS = [0, 20, 50, 100, 200, 200, 500];
 /** The pauses after invalid replies, longer each time. */
@@ -18,7 +18,7 @@ const step = (steps: readonly number[], at: number): number => steps[Math.min(at
 export class RetryPause {
   /** attempts since the server last answered */
   #attempts = 0;
-  /** how many connections were lost in a row, from the last one that was up for a while */
+  /** how many connections were lost in a row, counted from the last connection that was up for a while */
   #losses = 0;
   #invalidTimes = 0;
   /** number of TLS handshakes in a row that led to no lasting connection */

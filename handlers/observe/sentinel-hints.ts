@@ -1,4 +1,4 @@
-/** Keeps the two hints from Sentinel's events: the address that is being promoted, and the highest epoch. */
+/** Keeps two values from Sentinel's events: the address that is being promoted (the hint), and the highest epoch. */
 import { steadyNow } from "../../model/clock.ts";
 import type { PromotionHint } from "../../model/facts.ts";
 import { FAILOVER } from "../../model/timing.ts";

@@ -6,16 +6,18 @@ import { flatFields } from "./replies.ts";
 
 export const ALL_SETTINGS: readonly string[] = ["CONFIG", "GET", "*"];
 
-/** How often to read the settings. Those of a master are copied to its replicas. Those of a replica rarely change. */
+/** How often to read the settings. A master is read often, because its changes are copied to the replicas. */
 const PERIOD_MS = { master: 1000, replica: 10_000 } as const;
 
-/** With many groups rounds are rare. Then the settings of a replica are read only in one of so many rounds. */
+/**
+ * A replica's settings are read at most once in this many rounds. This matters with many groups, when rounds are rare.
+ */
 const REPLICA_ROUNDS = 10;
 
 /** No real server reaches these limits. A hostile server may send anything. */
 const MOST = { settings: 1000, text: 1000, refused: 100 } as const;
 
-/** Most servers have the same settings as the server before. Then both share one object of about 15 KiB. */
+/** The settings that were read last, from any server. Servers with equal settings share this object of about 15 KiB. */
 let latest: { readonly text: string; readonly settings: RedisUp["settings"] } | undefined;
 
 function settingsOf(entries: readonly [string, string][]): RedisUp["settings"] {
@@ -32,8 +34,8 @@ export class SettingsReader {
   readonly #ignored = new Set<string>();
 
   /**
-   * Whether it is time to read. Call it once in each round.
-   * Without the checksum in its boot report, a server's settings cannot be compared.
+   * Whether it is time to read the settings. Call it once in each round. Always false if the server's boot report has
+   * no checksum of the configuration, because its settings cannot be compared with those of other servers then.
    */
   isDue(last: RedisUp | undefined): boolean {
     if (last?.report?.configuration === undefined || this.#ignored.size > MOST.refused) return false;

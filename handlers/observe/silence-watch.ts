@@ -13,7 +13,7 @@ export interface SilenceOptions {
   readonly onChange: () => void;
   /** called when the connection was silent for too long */
   readonly onGiveUp: () => void;
-  /** called when the second connection answered first; it belongs to the receiver now */
+  /** called when the second connection answered first; the callee must close that connection later */
   readonly onReplace: (second: Redis) => void;
 }
 
@@ -68,8 +68,9 @@ export class SilenceWatch {
   }
 
   /**
-   * Opens a second connection, and another one after each failure, until the first connection or the second one
-   * answers. The link then uses the one that answered. A refusal is ignored: the first connection detects it too.
+   * Opens a second connection, and repeats that after each failure, until one of the two connections answers. The link
+   * then uses the connection that answered. A refused second connection is ignored, because the first connection also
+   * detects that the server has ended.
    */
   #trySecond(): void {
     const { endpoint, password, onReplace } = this.#options;

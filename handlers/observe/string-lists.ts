@@ -1,10 +1,10 @@
 /**
- * Decodes the usual replies of Sentinel and of CONFIG GET. ioredis makes a Buffer for each of their hundreds of
- * strings, which took a fifth of the CPU time of a round (ADR 0088). Pure.
+ * Decodes the usual replies of Sentinel and of CONFIG GET faster than ioredis. ioredis makes a Buffer for each of their
+ * hundreds of strings, which took a fifth of the CPU time of a round (ADR 0088). Pure.
  */
 import { isAscii } from "node:buffer";
 
-/** Each string can keep the text of the whole reply in memory. */
+/** Longer replies are left to ioredis, because each substring can keep the text of the whole reply in memory. */
 const MOST_BYTES = 16 * 1024;
 const ARRAY = "*".charCodeAt(0);
 

@@ -1,7 +1,7 @@
 /**
- * How the handlers verify a server with TLS. They connect by address, but certificates name Services. So the chain is
- * checked as usual, and the name must be that of the group's master Service (ADR 0034). Neither check can be switched
- * off.
+ * How the handlers verify a server with TLS. They connect by IP address, but certificates name Services. So the
+ * handlers check the chain as usual, and expect the name of the group's master Service (ADR 0034). Neither check can be
+ * switched off.
  */
 import { constants } from "node:crypto";
 import { type ConnectionOptions, checkServerIdentity, createSecureContext, DEFAULT_CIPHERS } from "node:tls";
@@ -15,7 +15,7 @@ export interface TlsMaterial {
   readonly authority: string;
 }
 
-/** The server chooses the prime for DHE, and a large one would block this process for a second. */
+/** No DHE: the server chooses the prime, and a large prime would block this process for a second. */
 const CIPHERS = `${DEFAULT_CIPHERS}:!DHE`;
 
 /** @param names any of them is accepted; the first one is sent as SNI */

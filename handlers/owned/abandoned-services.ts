@@ -1,7 +1,7 @@
 /**
- * Gives back master Services of groups that ended during their release: the annotation was removed and the last
- * injected pod is gone, but the Service was not given back (the pod was killed, or no handlers ran). The Service leads
- * to no pod then, while the workload's plain pods run.
+ * Restores the selector of a master Service after an unfinished release. The annotation was removed and the last
+ * injected pod is gone, but the pod was killed or no handlers ran. The Service then leads to no pod, although the
+ * workload's plain pods (without redis-ha) run.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
@@ -47,7 +47,10 @@ type Labels = Readonly<Record<string, string>>;
 /** Kubernetes shortens `DEPLOYMENT-HASH-` so that the name of a pod, with five random characters, has this length. */
 const LONGEST_POD_NAME = 63;
 const WHOLE_NAME = /^(.+)-[a-z0-9]{5,10}-[a-z0-9]{5}$/;
-/** A hash has only these characters. With fewer than three, they could be part of the Deployment's name. */
+/**
+ * Matches a shortened pod name. A pod-template-hash has only the characters 4-9 and bcdf. At least three must remain,
+ * because fewer could be the end of the Deployment's name.
+ */
 const SHORTENED_NAME = /^(.+)-[4-9bcdf]{3,10}-?[a-z0-9]{5}$/;
 
 /**
@@ -60,8 +63,8 @@ export function deploymentOf(pod: string): string | undefined {
 
 /**
  * The selector that the Service should get back; undefined: leave the Service alone. Pure. While the last master's
- * Deployment asks for redis-ha, the Service keeps its record for a recovery: the Deployment may be scaled to 0, or its
- * pods may wait for the webhook.
+ * Deployment has annotations or labels of redis-ha, the Service keeps its master record for a recovery. That Deployment
+ * may be scaled to 0, or its pods may wait for the webhook.
  */
 export function selectorBack(service: Service, deployment: Deployment): Labels | undefined {
   const { metadata, spec } = deployment;

@@ -1,4 +1,6 @@
-/** What brings an object of a group to its desired state. Pure functions return changes, `reconcile.ts` writes them. */
+/**
+ * A change that brings an object of a group to its desired state. Pure functions return it, `reconcile.ts` writes it.
+ */
 import type { ServiceFact } from "../../model/facts.ts";
 import type { Notice } from "../../model/plan.ts";
 
@@ -15,7 +17,7 @@ export interface Change {
   readonly refused?: Notice;
 }
 
-/** Writes the whole spec. redis-ha decides all of it. */
+/** Replaces the whole spec, for objects whose spec belongs to redis-ha alone. */
 export interface SpecWrite {
   readonly spec: object;
   /** the resourceVersion of the object that is changed; undefined: the object is created */
@@ -31,9 +33,9 @@ export interface PatchWrite {
 
 /** The shortest time from one write of an object to the next, in ms. */
 export interface Pace {
-  /** after a success: by then the watch shows the new object */
+  /** after a successful write: by then the watch shows the new object */
   readonly done: number;
-  /** after another program was faster */
+  /** after a conflict with the write of another program */
   readonly conflict: number;
   readonly failed: number;
 }

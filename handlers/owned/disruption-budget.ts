@@ -8,8 +8,8 @@ import { same } from "./same.ts";
 
 const PACE: Pace = { done: 2000, conflict: 2000, failed: 60_000 };
 /**
- * How long a change must be needed before it is written. During the roll-out of a single pod there are two pods for a
- * moment.
+ * How long a change must be needed before it is written. Without this delay, the roll-out of a single pod would create
+ * a budget, because there are two pods for a moment.
  */
 const STEADY_MS = 5000;
 
@@ -50,12 +50,12 @@ export type BudgetPlan =
 
 /** A budget needs at least two pods. */
 const LEAST = 2;
-/** Three sentinels can lose one. Without two of them there is no failover. */
+/** A group of three sentinels can fail over with one sentinel missing, but not with two. */
 const SENTINELS_AT_A_TIME = 1;
 
 /**
- * The budget's spec. IfHealthyBudget is Kubernetes' default, but matters here: a pod that is not Ready may be evicted
- * only while enough others are Ready. If none is Ready, these pods may have the only data.
+ * The budget's spec. IfHealthyBudget is Kubernetes' default, but is set because the data depends on it: a pod that is
+ * not Ready may be evicted only while enough others are Ready. If no pod is Ready, any of them may have the only data.
  */
 export function budgetSpec({ part }: Pick<BudgetFacts, "part">, cluster: string, maxUnavailable: number): object {
   const selector =

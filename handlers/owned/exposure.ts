@@ -53,7 +53,8 @@ export function exposureChanges(service: ServiceFact | undefined, settings: Grou
       write: { patch: { metadata: { annotations: { [MARK.exposed]: exposed } }, spec } },
       pace: PACE,
       done: { reason: REASON.ServiceTypeChanged, message },
-      // An Event, because people wait for an address: the cause may be a quota, or no free node port.
+      // Report a refusal as an Event, because people wait for the address. The cause may be a quota or no free node
+      // port.
       refused: {
         reason: REASON.ServiceTypeRefused,
         message: `the type of Service ${name} could not be changed; tried again every minute`,

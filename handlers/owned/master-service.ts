@@ -22,8 +22,8 @@ const MOST_LABELS = 16;
 const ANOTHER = `name another Service in ${ANNOTATION.masterService}, or remove the annotation`;
 
 /**
- * The text does not say whether the other group has the Service or only names it: each change of the text would cause
- * one more Event.
+ * The message is the same whether the other group has the Service or only names it, because each change of the message
+ * would cause one more Event.
  */
 const usedBy = (cluster: string, remedy: string): string => `the group ${cluster} uses it; ${remedy}`;
 
@@ -59,8 +59,8 @@ export function objection({ group, service, byAnnotation, pods, endpointsByHand 
 }
 
 /**
- * Whether the Service itself names the group, or redis-ha created it for the group. The labels of pods prove nothing:
- * a user who may not change the Service can choose them.
+ * Whether the Service consents to being used by the group: it names the group, or redis-ha created it for the group.
+ * Matching pod labels are no consent, because a user without rights on the Service can choose the labels of a pod.
  */
 function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGroup" | "endpointsByHand">): boolean {
   const { annotations, labels } = service.metadata ?? {};
@@ -70,8 +70,9 @@ function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGr
 }
 
 /**
- * Whether a new group waits for consent instead of starting under its default name. The Service has a label in common
- * with the group's pods, so it probably leads to the Redis whose data the group must copy first.
+ * Whether a new group waits until the Service names the group, instead of using its default Service name. The group
+ * waits if the selector has a label in common with the group's pods. The Service then probably leads to the Redis whose
+ * data the group must copy first.
  */
 export function awaitsConsent(asked: Asked): boolean {
   const { service, pods, selectsGroup } = asked;
@@ -100,9 +101,9 @@ export function unusable(service: Service, pods: readonly PodFact[]): string | u
 }
 
 /**
- * Why the group does not take a free Service that another group may use too; undefined: it may take it. A group whose
- * default name the Service has comes first. A group that already has a master Service leaves the free Service to the
- * other group, which may have lost it only for a moment.
+ * Why the group must leave an unused Service to another group; undefined: the group may take it. Another group has
+ * priority if the Service has its default name. If this group already has a master Service, any other group that names
+ * the Service has priority, because that group may have lost the Service only for a moment.
  */
 export function yieldsTo(rivals: readonly Rival[], hasMasterService: boolean): string | undefined {
   const rival = rivals.find(({ byDefault }) => byDefault) ?? (hasMasterService ? rivals[0] : undefined);

@@ -82,7 +82,8 @@ export function networkPolicySpec(
   const own = { matchLabels: { [LABEL.cluster]: cluster } };
   const policyTypes = ["Ingress"];
   if (networkPolicy === "none") {
-    // No pod matches: a label cannot exist and be missing. redis-ha has no right to delete the policy.
+    // This selector matches no pod: a label cannot both exist and be missing. redis-ha has no right to delete the
+    // policy.
     const never = ["Exists", "DoesNotExist"].map((operator) => ({ key: LABEL.cluster, operator }));
     return { podSelector: { matchExpressions: never }, policyTypes };
   }

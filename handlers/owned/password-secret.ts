@@ -23,7 +23,7 @@ export function secretOf(group: GroupId, { auth }: GroupSettings): SecretPlace |
 /** The longest password in bytes, and the most passwords of a group. All of them together fit into one annotation. */
 export const PASSWORDS = { bytes: 1024, most: 16 } as const;
 
-/** The Secret exists, but lacks the key or has too long a value under it. */
+/** The Secret exists, but the key is missing or its value is too long. */
 export class NoPassword extends Error {
   override readonly name = "NoPassword";
   /** completes a sentence that begins with the Secret's name */
@@ -53,7 +53,7 @@ export async function readPassword(kube: Kube, group: GroupId, { name, key }: Se
 export const newPassword = (): string => randomBytes(24).toString("base64url").replaceAll(/[-_]/g, "x");
 
 /**
- * Creates a Secret of the group with one value. Returns false if it exists already: the first handler wins.
+ * Creates a Secret of the group with one value. Returns false, and changes nothing, if the Secret exists already.
  * @param immutable the value can never change; the Secret can still be deleted
  */
 export async function createSecret(

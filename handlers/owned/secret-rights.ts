@@ -6,12 +6,15 @@ import { PATH } from "../../kube/paths.ts";
 import { HANDLERS_ACCOUNT, LABEL, MANAGED_BY } from "../../model/names.ts";
 
 const ROLE = "redis-ha-secrets";
-/** The pauses before the next tries to read, in ms. The authorizer of an API server learns of a binding by a watch. */
+/** The pauses before the next tries to read, in ms. The API server learns of a new RoleBinding with a short delay. */
 const PAUSES_MS = [10, 100, 500];
 /** The shortest time between two requests for the binding of a namespace, in ms. */
 const AGAIN_MS = 2000;
 
-/** The RoleBinding that lets the handlers read Secrets. @param system the namespace of redis-ha */
+/**
+ * The RoleBinding that lets the handlers read Secrets.
+ * @param system the namespace of redis-ha
+ */
 export const secretsBinding = (system: string) => ({
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "RoleBinding",
@@ -20,7 +23,10 @@ export const secretsBinding = (system: string) => ({
   subjects: [{ kind: "ServiceAccount", name: HANDLERS_ACCOUNT, namespace: system }],
 });
 
-/** Returns a client that creates the RoleBinding if it may not read a Secret. If that fails, `get` rejects with the cause. */
+/**
+ * Returns a client that creates the RoleBinding when the API server forbids reading a Secret, and then reads again. If
+ * the RoleBinding cannot be created, `get` rejects with that error.
+ */
 export function withSecretRights(kube: Kube, system: string): Kube {
   /** the latest request for each namespace, which its groups share */
   const requests = new Map<string, Promise<unknown>>();

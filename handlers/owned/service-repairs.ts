@@ -1,6 +1,6 @@
 /**
- * Repairs what another program changed in the group's Services, but leaves a person's choices (ADR 0064): more ports,
- * another type that leads to pods, labels and annotations. Pure. The policy `route` keeps the selector of the master
+ * Repairs what another program changed in the group's Services. Pure. Keeps harmless changes (ADR 0064): more ports,
+ * another type that leads to pods, labels and annotations. The policy `route` repairs the selector of the master
  * Service.
  */
 import type { Service } from "../../kube/types.ts";
@@ -34,8 +34,8 @@ export function serviceRepairs(
 }
 
 /**
- * The annotation `master-service` may have named other Services before. Makes them lead to the master too, because
- * clients may still use their names.
+ * Makes former master Services lead to the master too. The annotation `master-service` named them earlier, and clients
+ * may still use their names.
  */
 function follow(master: Service | undefined, formerMasterServices: () => readonly Service[]): Change[] {
   const record = master?.metadata?.annotations?.[MARK.master];

@@ -27,7 +27,7 @@ export function serviceSpecs(cluster: string, port: number): Record<"master" | "
   return {
     master: {
       name: masterServiceName(cluster),
-      // No pod has this instance label. Without a selector Kubernetes would expect endpoints that are made by hand.
+      // No pod has this instance label. The selector must not be empty, or Kubernetes would not manage the endpoints.
       spec: { selector: masterSelector(cluster, "none-yet"), ports: [redis], publishNotReadyAddresses: true },
     },
     replicas: {

@@ -15,10 +15,7 @@ import { type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 import { relabel, takeOver } from "./take-over.ts";
 import { createObject } from "./write.ts";
 
-/**
- * How long to wait before the group tries again to get a Service that it may not have. The owner may give the Service
- * up.
- */
+/** How long to wait before the group tries again to get a Service that it was refused. The Service may become free. */
 const REFUSED_MS = 10_000;
 
 /** Why the group does not get a Service that it names. */
@@ -49,8 +46,8 @@ export class GroupServices {
   }
 
   /**
-   * Why the group has no master Service, and what a person can do; undefined: it has one, gets one at once, or another
-   * process leads.
+   * Why the group has no master Service, and what a person can do. undefined: the group has a master Service or is
+   * about to get one, or this process is not the leader.
    */
   get halted(): Notice | undefined {
     return this.#options.source.leading() ? this.#halted : undefined;
@@ -83,7 +80,7 @@ export class GroupServices {
       );
   }
 
-  /** Reports a Service that was taken over, when the watch shows it: before that there is no object for the Event. */
+  /** Reports that a Service was taken over. Waits until the watch shows the Service, because the Event refers to it. */
   tellTakenOver(): void {
     const name = this.#takenOver;
     if (name === undefined || this.#options.source.service(name) === undefined) return;

@@ -39,8 +39,9 @@ export interface TakeOver {
 }
 
 /**
- * taken: the watch will show the Service with the group's label. changed: the group has the Service already, or another
- * program wrote to it. Try again in the next round. waits: the group must not use its default name instead.
+ * taken: the watch will show the Service with the group's label.
+ * changed: the group has the Service already, or another program wrote to it; try again in the next round.
+ * refused: why the group may not have the Service. With `waits`, the group must not use its default name instead.
  */
 export type TakenOver = "taken" | "changed" | { readonly refused: string; readonly waits?: boolean };
 

@@ -1,7 +1,7 @@
 /**
- * Adoption: a workload that already runs a plain Redis with data gets the annotation. The injected pod copies the data,
- * then takes over without loss. Only then does its readiness gate let the roll-out delete the old pod. `release` is the
- * way back, after the annotation was removed.
+ * Adoption: a workload that already runs a plain Redis (without redis-ha) gets the annotation. The injected pod copies
+ * the data, then takes over without loss. Only then does its readiness gate let the roll-out delete the old pod.
+ * Release: the reverse, after the annotation was removed.
  */
 import type { GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from "../../model/facts.ts";
 import { addressOf, highestEpoch, nameOf, type RedisMember, redisMembers, redisUp, sameAddress } from "../../model/members.ts";
@@ -56,8 +56,8 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
         `To keep the data of a pod of the group, run: ${toChoose(facts.masterService.name)}`,
     );
   }
-  // The successor is the oldest pod of the group that answers. If it is already a master, an adoption was interrupted:
-  // the plain pod still serves clients, so the successor copies again.
+  // The successor is the oldest pod of the group that answers. If the successor is already a master, an earlier
+  // adoption was interrupted. The plain pod still serves the clients then, so the successor copies the data again.
   const successor = redisUp(facts)
     .filter(({ member, redis }) => !redis.loading && !member.pod.terminating && !member.pod.orphan)
     .sort((a, b) => a.member.pod.createdAt - b.member.pod.createdAt || (a.member.pod.name < b.member.pod.name ? -1 : 1))[0];
@@ -87,7 +87,7 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
 
 /**
  * Whether only a plain pod can still have the data: the recorded master had no volume, and no server of the group has
- * keys. An interrupted release leaves such a record behind. So does a new master that crashes just after the adoption.
+ * keys. This happens after an interrupted release, and if a new master crashes just after the adoption.
  */
 function abandoned(facts: GroupFacts, record: MasterRecord): boolean {
   const members = redisMembers(facts);
@@ -115,14 +115,14 @@ export function hasOwnData({ outsiders }: Pick<GroupFacts, "outsiders">, redis: 
 }
 
 /**
- * The plain pod that served clients until now: the oldest that is a master or does not answer. If there is none (an
- * adoption or a release was interrupted): the oldest replica with data and no link to its master. A syncing replica
- * still has its data, but counts only if its master is a pod of the group, which may have restarted empty.
+ * The plain pod that served clients until now: the oldest that is a master or does not answer. After an interrupted
+ * adoption or release there may be none. Then it is the oldest replica that has data and has lost its master. A syncing
+ * replica counts only if it syncs from a pod of the group, because that pod may have restarted empty.
  */
 function predecessor({ outsiders, members, masterService }: GroupFacts): OutsiderFact | undefined {
   const masters = outsiders.filter(({ redis }) => redis.state !== "up" || redis.role === "master");
   const ofGroup = ({ master }: RedisUp): boolean => members.some((member) => sameAddress(master, addressOf(member)));
-  // After the loss of the last master's node, the link to that master looks up until `repl-timeout`.
+  // If the last master's node is lost, a replica reports its link as up until `repl-timeout`. So ignore that link.
   const hasLostMaster = (redis: RedisUp): boolean =>
     redis.master?.ip === masterService?.record?.ip || (!redis.linkUp && (!redis.syncing || ofGroup(redis)));
   const replicas = outsiders.filter(({ redis }) => redis.state === "up" && redis.keys > 0 && hasLostMaster(redis));

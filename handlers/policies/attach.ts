@@ -42,9 +42,9 @@ const REPLACED_MS = 60_000;
 const MIN_REPLICAS = "min-replicas-to-write";
 
 /**
- * The run-time parameters that redis-ha keeps on this server. min-replicas-to-write depends on the group's size, so the
- * configuration file has it only if the annotation sets it. `tls-replication` is kept, because a copy from a server
- * without TLS turns it off (act/copy.ts).
+ * The run-time parameters that redis-ha keeps on this server. min-replicas-to-write depends on the group's size, so it
+ * is usually not in the configuration file. `tls-replication` must be restored, because a copy from a server without
+ * TLS turns it off (act/copy.ts).
  * @param size number of Redis pods from which min-replicas-to-write is computed
  */
 function wantedParameters(one: RedisMember, size: number): Readonly<Record<string, string>> {
@@ -57,9 +57,9 @@ function wantedParameters(one: RedisMember, size: number): Readonly<Record<strin
 }
 
 /**
- * Whether a pod counts for the group's size. A Redis that never answered does not count: it cannot replicate yet, so
- * the master would refuse writes. The master and a silent Redis count even while their pod is being deleted. The silent
- * Redis may be a master behind a partition, whose min-replicas-to-write must not become 0.
+ * Whether a pod counts for the group's size. A Redis that never answered does not count: the master would wait for it
+ * and refuse writes. The master and a silent Redis count even while their pod is being deleted. The silent Redis may be
+ * a master behind a partition, whose min-replicas-to-write must not become 0.
  */
 function counts(member: MemberFact, master: MemberFact): boolean {
   const { pod, redis } = member;
@@ -88,7 +88,7 @@ function mayFollow(
     ({ redis }) => redis.role === "replica" && sameAddress(redis.master, address) && !redis.loading,
   );
   if (wanted > present) return replicas.filter(({ redis }) => redis.linkUp).length >= wanted;
-  // A replica that cannot connect counts too: the master may be cut off, and must then refuse writes.
+  // Count replicas without a link too: the master may be cut off from them, and must then keep refusing writes.
   const staying = replicas.filter(({ member, redis }) => !member.pod.terminating && !member.pod.orphan && !redis.syncing);
   return !mayBeReplaced(facts) && (staying.length < present || facts.at - (smallerSince ?? facts.at) >= REPLACED_MS);
 }

@@ -6,9 +6,9 @@ import type { GroupSettings } from "../../model/settings.ts";
 import { FAILOVER } from "../../model/timing.ts";
 
 /**
- * `votes`: redis-ha promotes, with votes, REPLICAOF NO ONE and hello. `ask`: SENTINEL FAILOVER on one sentinel, with
- * votes before and a hello after it. After the last try of a sequence redis-ha waits, so that Sentinel can fail over by
- * itself: each try keeps the voters from electing for 2 × failover-timeout.
+ * `votes`: redis-ha wins the sentinels' votes, sends REPLICAOF NO ONE and announces the master. `ask`: redis-ha sends
+ * SENTINEL FAILOVER to one sentinel. A sentinel that votes in a try starts no election for 2 × failover-timeout. So
+ * after TRIES tries redis-ha waits, and Sentinel can fail over by itself.
  */
 export type Way = "votes" | "ask";
 

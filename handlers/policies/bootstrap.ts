@@ -7,9 +7,9 @@ import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { missesItsFiles, missingFiles, rankForRecovery } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./recover.ts";
 
-/** How long to wait for the preferred first master before another pod is taken. */
+/** How long to wait for the preferred first master before another pod is chosen. */
 const PATIENCE_MS = 8000;
-/** A StatefulSet creates its next pod well within this time after the previous pod was created and is Ready. */
+/** A StatefulSet that starts its pods one by one creates the next pod well within this time after the previous one. */
 const NEXT_POD_MS = 15_000;
 
 /**
@@ -55,9 +55,9 @@ export const bootstrap: Policy = (context): Step => {
 };
 
 /**
- * Chooses the pod with the best data, whatever its role. If none has data: role master, then role auto, then the older
- * pod, then the name; never role replica. Waits at most `recovery-wait` for pods that may have fresher data, and
- * PATIENCE_MS for the preferred empty pod.
+ * Chooses the pod with the best data, whatever its role. If no pod has data, prefers role master, then role auto, then
+ * the older pod, then the name; an empty pod with role replica is never chosen. Waits at most `recovery-wait` for pods
+ * that may have newer data, and PATIENCE_MS for the preferred empty pod.
  */
 function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: number): RedisMember | undefined {
   const members = redisMembers(facts);
@@ -80,7 +80,7 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
 }
 
 /**
- * Whether another pod may still be created. The pods have data on volumes but there is no record: the Service was
+ * Whether to wait for a pod that is not created yet. Data on volumes without a master record means that the Service was
  * deleted while all pods were down. A StatefulSet may start its pods one by one, and the first may have stale data.
  */
 function nextMayCome({ facts }: Context, up: readonly RedisMember[]): boolean {
@@ -120,6 +120,6 @@ function whyNot(members: readonly MemberFact[]): string {
   if (members.every(({ pod }) => pod.role === "replica")) {
     return "all redis pods have role replica; a pod with role master or auto is needed as first master";
   }
-  // Without the pods' addresses: they change while the pods start, and each new text is one more Event.
+  // Leave out the pods' addresses: they change while the pods start, and each new text causes one more Event.
   return "redis-ha waits for redis pods of the group before it chooses the first master";
 }

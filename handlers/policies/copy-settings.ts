@@ -18,8 +18,8 @@ export const copySettings: Policy = ({ facts, found }) => {
 };
 
 /**
- * Servers of one version that started with the same configuration differ only by what was changed since. Other
- * differences are intended: a roll-out or a new ConfigMap brings them.
+ * Whether two servers have the same version and started with the same configuration. Only then does a difference come
+ * from CONFIG SET. Other differences come from a roll-out or a new ConfigMap, and must stay.
  */
 function startedAlike(one: RedisUp, other: RedisUp): boolean {
   const configuration = one.report?.configuration;

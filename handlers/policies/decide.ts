@@ -1,4 +1,4 @@
-/** decide(facts, memory) → plan: the ordered policies. No I/O, no clock, no randomness (law 3). */
+/** Runs the policies in order and returns the plan. No I/O, no clock, no randomness (law 3 in docs/principles.md). */
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { quorumReached, redisUp, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
@@ -39,7 +39,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
 
 /**
  * Returns since when a majority of the sentinels and at least one Redis have answered (ADR 0073). A short gap does not
- * start the time again: a server may only have answered late.
+ * reset that time, because a server may only have answered late.
  */
 function majorityNow(facts: GroupFacts, { majority }: Memory): Memory["majority"] {
   if (!quorumReached(facts) || redisUp(facts).length === 0)

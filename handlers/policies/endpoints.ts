@@ -1,14 +1,12 @@
-/**
- * Reports when the EndpointSlices of the master Service do not follow its selector. kube-controller-manager makes them.
- */
+/** Reports when the EndpointSlices of the master Service do not match its selector. */
 import { astray } from "../../model/master-selector.ts";
 import { REASON } from "../../model/reasons.ts";
 import { ROUTING } from "../../model/timing.ts";
 import type { Policy, Step } from "./policy.ts";
 
 /**
- * redis-ha cannot repair this. New connections do not reach the master until the EndpointSlices follow. Only then are
- * the clients of the former master disconnected.
+ * Only reports, because kube-controller-manager writes the EndpointSlices. Until it updates them, new connections do
+ * not reach the master, and redis-ha does not disconnect the clients of the former master.
  */
 export const endpoints: Policy = ({ facts, found, memory }): Step => {
   const service = facts.masterService;

@@ -21,7 +21,7 @@ export const failedCopies: Policy = ({ facts, found, memory }) => {
   const before = memory.copies?.master === runId ? memory.copies.firstAt : undefined;
   // For each waiting replica: how many full copies the master had made when the link was first seen to be missing.
   const firstAt = new Map(waiting.map(({ member: { pod } }) => [pod.uid, before?.get(pod.uid) ?? fullSyncs]));
-  // The master counts the copies of all replicas together.
+  // sync_full of the master counts the copies of all replicas together, so multiply the limit.
   const enough = MIN_FAILURES * waiting.length;
   const failing = waiting.filter(
     ({ member, redis }) => !redis.syncing && !redis.loading && fullSyncs - (firstAt.get(member.pod.uid) ?? fullSyncs) >= enough,

@@ -55,7 +55,7 @@ export const failover: Policy = (context): Step => {
   // In TILT a sentinel votes, but leads no failover.
   const canLead = byAnnotation || monitoring(facts).length >= majority(facts);
   const way = canLead ? wayOf(memory.promotionsTried, facts.settings) : "votes";
-  // Not after a promotion has begun: SENTINEL FAILOVER could pick another replica.
+  // If a replica is already promoted, do not ask Sentinel: SENTINEL FAILOVER could pick another replica.
   if (way === "ask" && begun.length === 0) return askSentinel(context, message);
   const everybody = sentinelMembers(facts).every((one) => watching.some(({ member }) => member === one));
   if (byAnnotation && !everybody)
@@ -76,8 +76,8 @@ export const failover: Policy = (context): Step => {
           .filter(({ member, redis }) => member !== chosen?.member && redis.role === "replica")
           .map(({ member }) => member),
         sentinels: watching.map(({ member }) => member),
-        // The annotation forbids the hello, or the sentinels did not take it. Configure all sentinels at once by
-        // MONITOR: a sentinel that is left out would restore the old master.
+        // With `ask`, either `promotion: sentinel` forbids a hello, or the sentinels ignored earlier hellos. Use
+        // MONITOR instead, but only on all sentinels at once: a sentinel that is left out would restore the old master.
         ...(everybody && way === "ask" ? { byMonitor: true } : {}),
         ...since(memory),
         reason: REASON.FailedOver,
@@ -101,9 +101,9 @@ function waitForSentinel(message: string): Step {
 }
 
 /**
- * A sentinel has promoted a replica. It tells its peers up to a second later (sentinelRefreshInstanceInfo) and may die
- * before, so announce the new master now (ADR 0018). Without the Lease, or with `promotion: sentinel`, only move the
- * Service. While the old master may take writes, `route` and `fence` act instead.
+ * Handles a replica that a sentinel has promoted. That sentinel tells its peers up to 1 s later and may die first, so
+ * announce the new master now (ADR 0018). Without the Lease, or with `promotion: sentinel`, only move the Service.
+ * While the old master may still take writes, the policies `route` and `fence` act instead.
  */
 function electedBySentinel({ facts, found, memory }: Context): Step | undefined {
   if (found.kind !== "named" || facts.hint === undefined || mayServe(found.member)) return undefined;
@@ -168,24 +168,22 @@ function unproven({ facts, memory }: Context, member: MemberFact | undefined, ip
 }
 
 /**
- * Do not ask for votes that cannot be won: each try raises the epoch and keeps the voters from electing by themselves.
- * Meanwhile the policy `sentinels` configures the sentinels that watch nothing yet.
+ * Reports that too few sentinels can vote. Asks for no votes, because each try raises the epoch and delays the
+ * sentinels' own election. Meanwhile the policy `sentinels` configures the sentinels that watch nothing yet.
  */
 function tooFewVoters(problem: string, watching: number, needed: number): Step {
   const message = `${problem}. A failover needs the votes of ${needed} sentinels, and only ${watching} can vote. Start the missing sentinels`;
   return { actions: [], notices: [{ reason: REASON.FailoverImpossible, message }], state: "masterless" };
 }
 
-/**
- * A silent replica may have newer data than the ones that answer. Wait for it for a short time, then go on without it.
- */
+/** Waits a short time for silent replicas, because they may have newer data than the replicas that answer. */
 function waitForSilent(silent: readonly MemberFact[], problem: string): Step {
   const names = silent.map(nameOf).join(", ");
   const message = `${problem}. redis-ha waits up to ${FAILOVER.silentReplicaMs} ms for an answer from ${names}, which may have newer writes than the other replicas`;
   return { actions: [], notices: [{ reason: REASON.WaitingForReplica, message }], state: "masterless", stop: true };
 }
 
-/** Asks another sentinel at each try, since one sentinel may refuse for reasons of its own. */
+/** Requests SENTINEL FAILOVER. Each try asks a different sentinel, because one sentinel may keep refusing. */
 function askSentinel({ facts, memory }: Context, problem: string): Step {
   const watching = monitoring(facts);
   const chosen = watching[memory.promotionsTried % watching.length];

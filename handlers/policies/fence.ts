@@ -1,6 +1,6 @@
 /**
- * Handles a second writable server: pauses and demotes the one that the highest epoch does not name, and disconnects
- * its clients.
+ * Handles a second writable server. The master with the highest epoch stays. The other server is paused and demoted,
+ * and its clients are disconnected.
  */
 import type { MemberFact } from "../../model/facts.ts";
 import { addressOf, nameOf, quorumReached, redisUp, sameAddress, sentinelElecting } from "../../model/members.ts";
@@ -8,9 +8,9 @@ import { REASON } from "../../model/reasons.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
- * Acts only with a confirmed master and a majority of the sentinels: on the small side of a partition the second master
- * may be the right one. Waits while Sentinel may be promoting the second master: Sentinel's leader learns of its own
- * promotion up to a second late (sentinel.c, sentinelRefreshInstanceInfo).
+ * Acts only with a confirmed master and answers from a majority of the sentinels: seen from the small side of a
+ * partition, the wrong server may look like the master. Waits while Sentinel may be promoting the second master, which
+ * Sentinel itself confirms up to 1 s late (sentinel.c, sentinelRefreshInstanceInfo).
  */
 export const fence: Policy = ({ facts, found }): Step => {
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
@@ -19,7 +19,7 @@ export const fence: Policy = ({ facts, found }): Step => {
   const elected = others.find(({ member }) => sameAddress(facts.hint?.address, addressOf(member)));
   if (elected?.redis.replid2 === found.redis.replid) return pauseReplaced(found.member, elected.member);
   const isElecting = sentinelElecting(facts) || elected !== undefined;
-  // A promotion begins a new history. So a server with the history before the confirmed master's is the former master.
+  // During an election, demote only the former master. Its replication ID is the confirmed master's previous ID.
   const second = isElecting ? others.filter(({ redis }) => redis.replid === found.redis.replid2) : others;
   if (!quorumReached(facts) || second.length === 0) return { actions: [], state: "degraded", stop: true };
   const message = (member: MemberFact): string =>
@@ -40,7 +40,9 @@ export const fence: Policy = ({ facts, found }): Step => {
   };
 };
 
-/** The old master's writes would be lost. Only pause them, because Sentinel may still abort its failover (ADR 0084). */
+/**
+ * Pauses the old master, whose new writes would be lost. No demotion yet: Sentinel may abort its failover (ADR 0084).
+ */
 function pauseReplaced(old: MemberFact, elected: MemberFact): Step {
   const message = `Sentinel has promoted ${nameOf(elected)}. redis-ha pauses the writes of ${nameOf(old)} until the sentinels name the new master`;
   return {

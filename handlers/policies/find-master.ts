@@ -6,8 +6,9 @@ import type { Address, GroupFacts, MemberFact, RedisUp } from "../../model/facts
 import { majority, memberAt, monitoring, redisUp, sameAddress } from "../../model/members.ts";
 
 /**
- * confirmed: a sentinel or the record names an address, and the server there reports the role of a master. named: the
- * server there does not answer, reports another role or is loading. none: no sentinel or record names a master.
+ * confirmed: a sentinel or the master record names an address, and the server there reports the role of a master.
+ * named: the server at that address does not answer, reports another role or is loading.
+ * none: no sentinel or record names a master.
  */
 export type FoundMaster =
   | {
@@ -27,9 +28,9 @@ interface NamedAddress {
 }
 
 /**
- * The addresses that sentinels name as master. The record on the Service counts only while fewer than a majority of the
- * sentinels watch the group. So one sentinel with an old file cannot override the record. The record cannot override a
- * majority, whose epochs may have started again at 0.
+ * The addresses that sentinels or the master record name as master. The record counts only while fewer than a majority
+ * of the sentinels watch the group; then it outranks a sentinel with an outdated configuration file. Against a majority
+ * the record must not count, because their epochs may have been reset to 0.
  */
 function mastersNamed(facts: GroupFacts): NamedAddress[] {
   const named: NamedAddress[] = monitoring(facts).map(({ master }) => ({ address: master.address, epoch: master.configEpoch }));

@@ -1,6 +1,6 @@
 /**
- * Replaces a master that is deleted, is on a cordoned node or cannot save, or on request. No write is lost
- * (docs/architecture.md, "A planned change of master").
+ * Replaces the master without losing a write: if its pod is being deleted, its node is cordoned, it cannot save, or a
+ * user requests it (docs/architecture.md, "A planned change of master").
  */
 import type { Address, GroupFacts } from "../../model/facts.ts";
 import {
@@ -34,8 +34,8 @@ function request({ facts, found }: Context): string | undefined {
 }
 
 /**
- * Why the master should be replaced; undefined: it may stay. `wanted` compares this text: another cause starts the wait
- * for kube-proxy again.
+ * Why the master should be replaced; undefined: it may stay. Keep each text the same from round to round: a new text
+ * restarts the wait for kube-proxy (`wanted` in proxies.ts).
  */
 function cause(context: Context): string | undefined {
   const { found } = context;
@@ -65,9 +65,9 @@ function askedFor(context: Context, candidates: readonly RedisMember[]): RedisMe
 }
 
 /**
- * With `promotion: sentinel` Sentinel may choose any replica whose priority is not 0, by data that is up to 1 s old, or
- * 10 s with the default `info-period` (ADR 0014). So all these replicas must be in sync before writes are paused.
- * Returns the replicas, or what is wrong.
+ * Returns the replicas that Sentinel may choose with `promotion: sentinel`, or why one of them is not ready. Sentinel
+ * may choose any replica whose priority is not 0, from INFO that is up to 1 s old (10 s with the default `info-period`,
+ * ADR 0014). So all these replicas must be in sync before writes are paused.
  */
 function sentinelMayChoose(facts: GroupFacts, master: Address): RedisMember[] | string {
   const others = redisMembers(facts).filter(
@@ -113,8 +113,7 @@ export const handover: Policy = (context): Step => {
   if (facts.at < memory.handoverNotBefore) return { actions: [], state: "handover" };
   const all = handoverCandidates(facts, found.address);
   const candidates = found.member.pod.terminating || found.member.pod.orphan ? all : askedFor(context, all);
-  // If only the node or the disk is the cause, the new master needs a node that is not cordoned and a disk that can
-  // save.
+  // If the only cause is a cordon or a failure to save, a hand-over helps only if the new master has neither problem.
   const masterMayStay = asked === undefined && !found.member.pod.terminating && !found.member.pod.orphan;
   if (typeof candidates === "string") return impossible(context, candidates, asked !== undefined);
   const fit = masterMayStay ? candidates.filter(({ member, redis }) => !member.pod.nodeGoing && !redis.cannotSave) : candidates;

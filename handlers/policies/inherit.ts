@@ -8,12 +8,12 @@ import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 /** A change of master that is older than this needs no work: it was finished, or its clients have reconnected. */
 const LATELY_MS = 60_000;
 
-/** Runs once for each leadership, when a master is confirmed. */
+/** Runs once each time this process becomes the leader, as soon as a master is confirmed. */
 export const inherit: Policy = (context): Step => {
   const { facts, found, memory } = context;
   if (found.kind !== "confirmed" || !facts.leading || memory.leadingSince === memory.inheritedFor) return NOTHING;
-  // Without a majority of the sentinels, the confirmed master may be the old one, which the record still names. During
-  // an election a pause may protect that election.
+  // Lift no pause yet. Without a majority of the sentinels, the confirmed master may be an old master that only the
+  // record still names. During an election, the pause keeps the old master from taking writes that would be lost.
   if (!quorumReached(facts) || sentinelElecting(facts) || facts.hint !== undefined) return NOTHING;
   // If the master's pod is being deleted, its preStop hook or the former leader may be promoting another server. So the
   // master stays paused. If there is no promotion, the pause ends by itself.

@@ -1,7 +1,4 @@
-/**
- * Keeps what people and Kubernetes see on the pods: role label, readiness gate, deletion cost. Decides nothing about
- * Redis.
- */
+/** Updates the role label, readiness gate and deletion cost of the pods. Changes nothing in Redis. */
 import type { MemberFact } from "../../model/facts.ts";
 import { redisMembers, sameAddress } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
@@ -12,8 +9,8 @@ import { waitsForProxies } from "./proxies.ts";
 export const CAUGHT_UP_BYTES = 1024 * 1024;
 
 /**
- * true: the master, or a replica that is connected and has caught up. undefined: not known now, leave the gate as it
- * is.
+ * The value for the readiness gate. true: the master, or a replica that is connected and has caught up. undefined: not
+ * known now, so the gate stays as it is.
  */
 export function inSync({ found }: Context, member: MemberFact): boolean | undefined {
   const { redis } = member;
@@ -26,8 +23,8 @@ export function inSync({ found }: Context, member: MemberFact): boolean | undefi
 }
 
 /**
- * Updates labels and readiness gates. Only the leader does. A new replica is marked after a waiting hand-over: its marks
- * change EndpointSlices, and kube-proxy would then apply the new master a second late (ADR 0016).
+ * Updates labels and readiness gates, on the leader only. While a hand-over waits for kube-proxy, a new replica is not
+ * marked. Marking it would change EndpointSlices, and kube-proxy would apply the new master a second late (ADR 0016).
  */
 export const marks: Policy = (context): Step => {
   const { facts, found } = context;

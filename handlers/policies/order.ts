@@ -1,4 +1,4 @@
-/** All policies, in two groups. Only the first group has a fixed order. docs/architecture.md has the same tables. */
+/** All policies, in two lists. Only the order of the first list matters. docs/architecture.md has the same tables. */
 import { adopt, release } from "./adopt.ts";
 import { attach, configure } from "./attach.ts";
 import { bootstrap } from "./bootstrap.ts";
@@ -39,7 +39,7 @@ export interface UpkeepPolicy extends Entry {
   readonly everyRound: boolean;
 }
 
-/** Who is master. These run in this order, until one returns `stop`. */
+/** The policies that decide which server is master. They run in this order, until one returns `stop`. */
 export const WHO_IS_MASTER: readonly MasterPolicy[] = [
   {
     policy: route,
@@ -98,7 +98,7 @@ export const WHO_IS_MASTER: readonly MasterPolicy[] = [
   },
 ];
 
-/** Upkeep. These return no `stop`, and their order does not matter. */
+/** The policies that maintain the group. They never return `stop`, and their order does not matter. */
 export const UPKEEP: readonly UpkeepPolicy[] = [
   {
     policy: slots,

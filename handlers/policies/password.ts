@@ -29,14 +29,14 @@ export type PasswordStep<L extends Login> =
 
 export interface PasswordPlan<L extends Login = Login> {
   readonly steps: readonly PasswordStep<L>[];
-  /** more steps follow when the group is calm; a sentinel that cannot log in would soon elect another master */
+  /** steps wait until the group is `calm`: they make the sentinels reconnect, which could disturb an election */
   readonly postponed: boolean;
   /** the password with which all servers and sentinels can log in now */
   readonly inUse: string;
   /** the passwords in `others` that nothing accepts or needs any more */
   readonly over: readonly string[];
   /**
-   * logins whose container was started with another password; that password stays valid until the container restarts
+   * logins whose container was started with an older password; that password stays valid until the container restarts
    */
   readonly waitingFor: readonly L[];
   /** logins that do not accept the wanted password, and whose user `default` redis-ha must not change */
@@ -44,8 +44,9 @@ export interface PasswordPlan<L extends Login = Login> {
 }
 
 /**
- * Returns the next steps. The order is always the same: first everything accepts every password that is still in use,
- * then everything uses the wanted password, and an old password is refused when no container has it in its environment.
+ * Returns the next steps. The order is always the same. First, all servers accept every password that is still in use.
+ * Then all servers log in with the wanted password. Last, they refuse each old password that no container has in its
+ * environment any more.
  */
 export function planPassword<L extends Login>(facts: PasswordFacts<L>): PasswordPlan<L> {
   const { wanted, others, logins, complete, calm } = facts;
@@ -54,8 +55,8 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   const usedByAll = complete && acceptedByAll(wanted) && asDefault.every(({ uses }) => uses === wanted);
   const needed = others.filter((one) => !usedByAll || logins.some(({ startedWith }) => startedWith === one));
   const unneeded = others.filter((one) => !needed.includes(one));
-  // A user can write an old list of passwords to the Service. So no server gets a former password that no other server
-  // accepts.
+  // A user can write an old list of passwords back to the Service. To keep a revoked password from becoming valid
+  // again, add a former password only if some server still accepts it or was started with it.
   const present = needed.filter((one) => logins.some(({ accepts, startedWith }) => accepts.includes(one) || startedWith === one));
   const managed = logins.filter(({ userDecides }) => !userDecides);
   const steps: PasswordStep<L>[] = [];
@@ -67,13 +68,13 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   }
   // The newest password first.
   const byAge = [wanted, ...others];
-  // A server that does not answer may accept only the password in use so far. That password stays, unless every server
-  // that answers refuses it: the sentinels would then lose a healthy master.
+  // A silent server may accept only the password in use so far, so keep using that password. Change it only if every
+  // answering server refuses it, because the sentinels could then not log in to a healthy master.
   const isRefusedByAll = logins.length > 0 && logins.every(({ accepts }) => !accepts.includes(facts.inUse));
   const inUse = (complete || isRefusedByAll ? byAge.find(acceptedByAll) : undefined) ?? facts.inUse;
   const behind = complete && acceptedByAll(inUse) ? asDefault.filter(({ uses }) => uses !== inUse) : [];
-  // A container that started with a newer password cannot log in to a server that does not accept it yet. Sentinels
-  // without a login would elect another master.
+  // A container that started with a newer password cannot log in to a server that does not accept that password yet.
+  // Make it use the older password, because sentinels that cannot log in would elect another master.
   const isAhead = ({ uses, startedWith = inUse }: L): boolean => byAge.indexOf(uses ?? startedWith) < byAge.indexOf(inUse);
   const ahead = complete ? [] : asDefault.filter(isAhead);
   // A sentinel reconnects when it gets another password. Do not change the password while an election may need the

@@ -29,9 +29,9 @@ export function proof(
 }
 
 /**
- * The kubelet's report that the container ended is a proof, unless the connection timed out. So is a new process that
- * waits at the address for a master. A refused connection, or a missing or failed pod, needs a second sign: a replica
- * lost its link or was promoted. On a lost node the process of such a pod may still run.
+ * Either is proof: the kubelet reports that the container ended (unless the connection timed out), or a new process at
+ * the address waits for a master. A refused connection, or a missing or failed pod, needs a second sign, because on a
+ * lost node the process may still run. The second sign is a replica that lost its link or was promoted.
  * @param begun servers with the lost master's data that report the role of a master: a promotion was begun
  */
 function proofOfDeath(
@@ -70,9 +70,9 @@ function proofOfDeath(
 }
 
 /**
- * Accepts Sentinel's own detection: a majority of the sentinels, and at least the quorum, had no answer for down-after
- * (s_down). Acting now saves up to 2 s of Sentinel's election. Not while the master answers redis-ha: then the
- * sentinels' network may be at fault, and they decide alone.
+ * Accepts Sentinel's own detection: a majority of the sentinels, and at least the quorum, report the master as down
+ * (s_down). Acting now saves up to 2 s of Sentinel's election. Returns undefined while the master answers redis-ha: the
+ * sentinels' network may then be at fault, so the decision is left to Sentinel.
  */
 function detectedBySentinels(facts: GroupFacts, member: MemberFact | undefined, address: Address): string | undefined {
   if (member !== undefined && ownRedis(member) !== undefined) return undefined;
@@ -87,9 +87,9 @@ function isFollowingMember(facts: GroupFacts, master: { ip: string; port: number
 }
 
 /**
- * Servers that report the role of a master while the group has no confirmed master: a handler ended between REPLICAOF
- * NO ONE and the sentinels' agreement. `failover` finishes that promotion. A master with another replication ID does
- * not count: it is an old one that came back.
+ * Servers that report the role of a master while the group has no confirmed master. Such a server is left if redis-ha
+ * ended after REPLICAOF NO ONE, before the sentinels agreed. `failover` finishes that promotion. A master with another
+ * replication ID does not count: it is an old master that came back.
  */
 export function begunPromotions(facts: GroupFacts, replid: string): RedisMember[] {
   return redisUp(facts).filter(

@@ -15,8 +15,8 @@ export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterR
   const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
   if (!isReplaced) return record;
   const { volume: _, replid = "", ...rest } = record;
-  // Keep the recorded replication ID only if a server reports it as its previous ID (`replid2`). A server that
-  // restarted from a snapshot of the later master no longer has that ID.
+  // A server that restarted from a snapshot of the later master no longer has the recorded replication ID, and would
+  // rank below older data. So keep that ID only if a server reports it as its previous ID (`replid2`).
   const isContinued = redisUp(facts).some(({ redis }) => redis.replid2 === replid);
   return { ...rest, uid: "", replid: isContinued ? replid : "" };
 }
@@ -64,7 +64,7 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
     // the last master, if offsets cannot be compared: an AOF restart begins a new replication ID
     record !== undefined && isLastMaster(one, record) && !comparable(one, record) ? 1 : 0,
     offsetInHistory(one, record),
-    // the offset, if the server has the replication ID of the last master's snapshot. A killed master may restart with
+    // the offset, if the server has the replication ID of the last master's snapshot: a killed master may restart with
     // an older snapshot than a replica that shut down cleanly
     besideSnapshot(one) ? one.redis.offset : 0,
     // the last master, unless its snapshot is from before its promotion
@@ -89,8 +89,9 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
 }
 
 /**
- * Whether offsets say how fresh the data is. An append-only file does not record its replication ID. A snapshot does:
- * if the ID is not the record's, the snapshot is older than the last master's promotion.
+ * Whether the server's offset shows how new its data is. True if the server has the recorded replication ID, or loaded
+ * a snapshot: a snapshot with another ID is older than the last master's promotion. An append-only file stores no
+ * replication ID, so its age is unknown.
  */
 function comparable(one: RedisMember, record: MasterRecord): boolean {
   return ofHistory(one, record) || one.redis.report?.appendonly === false;

@@ -18,8 +18,9 @@ import { NOTHING, type Policy } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 
 /**
- * Without a record `failover` and `recover` cannot choose, nor can `bootstrap` while sentinels name a master. The
- * record is restored only if a majority of the sentinels names the same master. Otherwise a person must choose.
+ * Without a record the group gets no master: `failover` and `recover` need the record, and `bootstrap` does not run
+ * while sentinels name a master. The record is restored only if a majority of the sentinels names the same master.
+ * Otherwise a person must choose.
  */
 export const record: Policy = ({ facts, found, memory }) => {
   const service = facts.masterService;

@@ -1,6 +1,6 @@
 /**
  * Recovers a group in which all servers were down and no election can choose a master. Promotes the server with the
- * freshest data, or waits and reports what is missing (law 5).
+ * freshest data, or waits and reports what is missing (law 5 in docs/principles.md).
  */
 import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
 import {
@@ -59,8 +59,8 @@ const mayHaveFiles = ({ pod, redis }: MemberFact): boolean =>
 
 /**
  * Acts only if the group had a master once and has none now. `failover` decides instead if a replica followed the
- * master until it was lost and sentinels can vote. A choice needs answers from a majority of the sentinels, so that a
- * handler on the small side of a partition cannot act.
+ * master until it was lost and sentinels can vote. `recover` needs answers from a majority of the sentinels, so that a
+ * process of redis-ha on the small side of a partition cannot act.
  */
 export const recover: Policy = (context): Step => {
   const { facts, found, memory } = context;
@@ -86,8 +86,9 @@ export const recover: Policy = (context): Step => {
 };
 
 /**
- * Lets new sentinels, which watch nothing yet, watch the last master, so that a majority can vote for the next master.
- * Needed only if another sentinel is silent: it may still hold an election with sentinels of deleted pods.
+ * Makes sentinels that watch nothing yet watch the last master, so that a majority can vote for the next master. Votes
+ * are needed only if another sentinel is silent, because that sentinel may hold an election with sentinels of deleted
+ * pods.
  */
 function newVoters({ facts, found }: Context): Action[] {
   if (silentSentinels(facts).length === 0 || found.kind !== "named" || found.member === undefined) return [];
@@ -135,7 +136,8 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
         stop: true,
       };
     }
-    // A terminating pod with keys may end during a long wait, and its data with it.
+    // Wait for a missing pod's files if the best server is empty, or if servers save their data. But do not wait if the
+    // best server has keys and is terminating: its pod may end during the wait, and its data would be lost.
     const filesMatter = best.redis.keys === 0 || (best.redis.saves && !best.member.pod.terminating);
     const pending = missing.filter((one) => waitedMs < PENDING_PATIENCE_MS || (filesMatter && mayHaveFiles(one)));
     if (pending.length > 0) return waitFor(`not up yet: ${pending.map(({ pod }) => pod.name).join(", ")}`);
@@ -145,7 +147,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
       REASON.HaltedDataMissing,
       `no pod has data, and ${lacking}. Bring the data back, or start with an empty master: ${toChoose(service, best.member.pod.name)}`,
     );
-    // The pod with the data may be created only when these pods are Ready.
+    // A StatefulSet may create the pod with the data only after these pods are Ready.
     return { ...halted, actions: [...halted.actions, ...up.flatMap(readyWhileWaiting)] };
   }
   if (best.redis.keys === 0 && facts.outsidersUnread === true && mayBeOutside(redisMembers(facts), record))
@@ -172,8 +174,8 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
 }
 
 /**
- * How many votes the promotion needs. A replica that followed the last master without a restart could be elected by a
- * sentinel too, so votes decide if a majority can vote. After a restart only the data counts.
+ * How many votes the promotion needs. A sentinel could also promote a replica that followed the last master and has not
+ * restarted. So that replica needs a majority of votes, if a majority can vote. A restarted server needs no votes.
  */
 function votesFor(facts: GroupFacts, best: RedisMember, record: MasterRecord): number {
   const neverFollowed = best.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
@@ -207,9 +209,9 @@ const mayHoldKeys = ({ pod, redis }: MemberFact): boolean =>
   (redis.last?.keys ?? 0) > 0;
 
 /**
- * Returns why a group without data must not start empty; undefined: it may, for example because the last master's pod
- * is back with its volume, or because no server saves data. Data files do not end a halt for missing data: empty
- * servers that wait write such files when they end.
+ * Returns why a group without data must not start empty. undefined: it may, for example because the last master's pod
+ * is back with its volume, or because no server saves data. Once the group is halted for missing data, new data files
+ * do not end the halt, because empty servers also write data files when they shut down.
  */
 function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record }: Found): string | undefined {
   const silent = missing.find(mayHoldKeys);
@@ -254,9 +256,9 @@ function silentMaster({ facts, found }: Context, record: MasterRecord): MemberFa
 }
 
 /**
- * Reports a silent last master. Where sentinels watch it, they decide and `failover` reports it. Otherwise only a
- * person can say that it is gone. A handler that reaches no sentinel majority reports nothing: it may be cut off
- * itself.
+ * Reports a silent last master if no sentinel watches it: only a person can then confirm that it is gone. If sentinels
+ * watch it, `failover` reports it. Reports nothing without answers from a majority of the sentinels, because this
+ * process may be cut off itself.
  */
 function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFact): Step {
   if (!quorumReached(facts) || (found.kind === "named" && electors(facts, found.address).length > 0)) return NOTHING;
@@ -269,9 +271,9 @@ function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFa
 }
 
 /**
- * Marks a waiting pod as Ready. A StatefulSet may start its pods one by one, each when the previous one is Ready, and
- * the pod with the data may be the last. Only with a volume: without one the roll-out could delete the only copy of the
- * data.
+ * Marks a waiting pod as Ready. A StatefulSet may start each pod only when the previous pod is Ready, and the pod with
+ * the data may be the last. A pod without a volume is not marked, because a roll-out could then delete the only copy of
+ * the data.
  */
 export function readyWhileWaiting({ member }: RedisMember): Action[] {
   const { pod } = member;

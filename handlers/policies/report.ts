@@ -1,5 +1,5 @@
 /**
- * Reports a lost quorum, which needs no action of redis-ha, and removes the mark `halted` when there is a master again.
+ * Reports a lost quorum of sentinels. Removes the annotation `halted` from the Service when there is a master again.
  */
 import { majority, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";

@@ -1,4 +1,4 @@
-/** Moves the master Service to a confirmed master before anything else happens (law 4). */
+/** Moves the master Service to a confirmed master before anything else happens (law 4 in docs/principles.md). */
 import { astray } from "../../model/master-selector.ts";
 import { memberAt, nameOf, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
@@ -9,8 +9,8 @@ import { shell } from "../../model/shell.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
- * Rate limit for repairs of the selector while another program keeps changing it (ADR 0041): this many repairs without
- * a pause.
+ * How many repairs of the selector may follow each other without a pause, while another program keeps changing the
+ * selector (ADR 0041).
  */
 const AT_ONCE = 3;
 /** After AT_ONCE repairs: the shortest time between two repairs, in ms. */
@@ -18,7 +18,10 @@ const EVERY_MS = 1000;
 /** The count of repairs starts again after this time without a repair. */
 const QUIET_MS = 10_000;
 
-/** `Memory.moved` with the next move to this master counted; undefined: the next move has to wait. */
+/**
+ * Counts one more change of the selector to this master. Returns the new `Memory.moved`; undefined: the change must
+ * wait.
+ */
 function nextMove({ facts, found, memory }: Context): Memory["moved"] {
   if (found.kind !== "confirmed") return undefined;
   const { uid } = found.member.pod;
@@ -35,9 +38,9 @@ function nextMove({ facts, found, memory }: Context): Memory["moved"] {
 }
 
 /**
- * Moves the selector to the confirmed master and updates the record. Every replica of the handlers does this with a
- * conditional patch, so that routing never waits for a Lease. A pod that is gone from the API (orphan) cannot be
- * selected: `handover` replaces it.
+ * Moves the selector to the confirmed master and updates the record. Every process of redis-ha does this with a
+ * conditional patch, so that routing never waits for the Lease. A Service cannot select a pod that is gone from the API
+ * (orphan), so `handover` replaces such a master.
  */
 export const route: Policy = (context): Step => {
   const { facts, found, memory } = context;

@@ -1,6 +1,7 @@
 /**
- * Makes the sentinels watch the right master with the right settings, gives each a stable slot, and removes dead peers.
- * The settings are the annotations of the newest Redis pod. act/sentinel-commands.ts sends the differences.
+ * Makes the sentinels watch the right master with the right settings, and removes their dead peers. Gives each sentinel
+ * a slot: a number that determines its identity, and passes to the pod that replaces it. The settings come from the
+ * annotations of the newest Redis pod.
  */
 import type { Address, GroupFacts, MemberFact, Monitored, PeerSeen, PodFact, SentinelUp } from "../../model/facts.ts";
 import {
@@ -22,8 +23,7 @@ import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 export const slots: Policy = ({ facts, memory }): Step => {
   if (!facts.leading) return NOTHING;
   const members = sentinelMembers(facts);
-  // The watch may not show a slot that was just written. Two pods with one slot would be two sentinels with one
-  // identity.
+  // Remember recent slots, because the watch may not show them yet. Two pods with one slot would share one identity.
   const given = new Map([...memory.slotsGiven].filter(([, { at }]) => facts.at - at < SENTINELS.slotSeenMs));
   const taken = new Set(members.flatMap(({ pod }) => pod.slot ?? given.get(pod.uid)?.slot ?? []));
   const actions: Action[] = [];
@@ -51,8 +51,8 @@ export const slots: Policy = ({ facts, memory }): Step => {
 };
 
 /**
- * Pods whose slot an older pod has too: two handlers gave the same slot, each before its watch showed the other pod's
- * slot.
+ * Pods that have the same slot as an older pod. This happens if two processes of redis-ha give out a slot, each before
+ * its watch shows the other's write.
  */
 function doubles(members: readonly MemberFact[]): PodFact[] {
   const held = new Set<number>();
@@ -67,8 +67,9 @@ function doubles(members: readonly MemberFact[]): PodFact[] {
 }
 
 /**
- * Restarts a sentinel whose identity an older sentinel has too: their peers count both as one voter. The younger
- * sentinel has another slot by now (`slots`), and its boot script uses the identity of that slot after the restart.
+ * Restarts a sentinel that has the same identity as an older sentinel, because their peers count both as one voter.
+ * `slots` has already given the younger sentinel another slot. After the restart, its boot script uses the identity of
+ * that slot.
  */
 export const identity: Policy = (context): Step => {
   const { facts, memory } = context;
@@ -118,10 +119,11 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
     if (master === undefined) {
       actions.push({ kind: "monitor", member, master: found.address, settings: wanted, replace: false });
     } else if (!sameAddress(master.address, found.address)) {
-      // A hello needs a peer as its apparent sender and a higher epoch. Otherwise the sentinel gets REMOVE and MONITOR.
+      // A sentinel accepts a hello only from a known peer and with a higher epoch. Otherwise it needs REMOVE and
+      // MONITOR.
       const ignoresHello = master.sentinels.length === 0 || master.configEpoch >= found.epoch;
-      // With `promotion: sentinel` there is no hello from redis-ha, but the peers send theirs within 2 s. MONITOR only
-      // the sentinels that no such hello reaches.
+      // With `promotion: sentinel`, redis-ha sends no hello. Wait for the hellos of the peers, which come every 2 s,
+      // and use MONITOR only if those have had no effect.
       if (!ignoresHello && facts.settings.promotion === "sentinel" && young(facts)) continue;
       if (ignoresHello || facts.settings.promotion === "sentinel")
         actions.push({ kind: "monitor", member, master: found.address, settings: wanted, replace: true });
@@ -144,8 +146,9 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
 };
 
 /**
- * Makes new and outdated sentinels watch the lost master, since an election needs a majority. Only if the sentinels'
- * answer is at least as new as the record: otherwise one sentinel with an old file would win a majority for an old master.
+ * Makes new and outdated sentinels watch the lost master, because an election needs a majority. Acts only if the
+ * sentinels' epoch is at least the record's. Otherwise one sentinel with an outdated configuration file could spread an
+ * old master to a majority.
  */
 function newVoters(
   facts: GroupFacts,
@@ -154,7 +157,7 @@ function newVoters(
   const record = facts.masterService?.record;
   if (record === undefined || isClaim(record) || epoch < record.epoch) return [];
   if (!monitoring(facts).some(({ master }) => sameAddress(master.address, named))) return [];
-  // After an outage the sentinels have dead addresses of their peers, and cannot send each other the newer epoch.
+  // After an outage the sentinels know only old addresses of their peers, and cannot send each other the newer epoch.
   const outdated = monitoring(facts).filter(
     ({ master }) => master.configEpoch < epoch && master.sentinels.length > 0 && !sameAddress(master.address, named),
   );
@@ -179,8 +182,9 @@ function otherNames({ members }: GroupFacts, others: SentinelUp["others"] = []):
 }
 
 /**
- * Whether a guard has extended down-after for a master that was busy a moment ago. That value must stay: the master can
- * answer redis-ha before it answers the sentinel, which would then report it as down.
+ * Whether the guard (docs/guard.md) has extended down-after for a master that was busy a moment ago. Keep that value:
+ * the master may answer redis-ha before it answers the sentinel. With the normal value, the sentinel would report it as
+ * down.
  */
 const isExtendedByGuard = ({ downAfterMs }: Monitored, answersForMs: number): boolean =>
   downAfterMs === GUARD.downAfterMs.busy && answersForMs < GUARD.restoreMs;
@@ -227,9 +231,9 @@ export function deadEntries(facts: GroupFacts): DeadEntry[] {
 }
 
 /**
- * Resets sentinels that list dead peers, one at a time, and only while the group is `calm`: a sentinel that was reset
- * cannot fail over at first. Sentinel counts every peer that it has ever seen as a voter (sentinel.c,
- * sentinelGetLeader).
+ * Resets sentinels that list dead peers, because Sentinel counts every peer that it has ever seen as a voter
+ * (sentinel.c, sentinelGetLeader). A sentinel cannot fail over right after a reset. So only one is reset at a time, and
+ * only while all sentinels agree on a healthy master (`calm`).
  */
 export const forget: Policy = (context): Step => {
   const { facts, found, memory } = context;
@@ -272,8 +276,8 @@ function calm({ facts, found }: Context): boolean {
   const whole = watching.every(({ master }) =>
     replicas.every(({ member }) => master.replicas.some((peer) => peer.ip === member.pod.ip && peer.port === member.pod.port)),
   );
-  // Do not wait for a sentinel that has never run: its pod may wait for a node for hours. Until the dead peers are
-  // removed, the other sentinels would send the group's password to any pod that gets the address of a dead peer.
+  // Do not wait for a sentinel that has never run: its pod may wait for a node for hours. Dead peers must go soon,
+  // because the sentinels send the group's password to any pod that gets the address of a dead peer.
   const present = sentinelMembers(facts).filter(({ pod }) => pod.started);
   return whole && agreed.length === watching.length && watching.length >= Math.max(present.length, livingMajority(facts));
 }

@@ -9,8 +9,8 @@ import type { GroupSettings } from "../../model/settings.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 
 /**
- * A group has settled this long after its newest pod was created. During a roll-out old and new pods differ, as they
- * should.
+ * Different settings are reported only this long after the newest pod was created. During a roll-out, old and new pods
+ * are expected to differ.
  */
 const SETTLED_MS = 120_000;
 
@@ -62,7 +62,7 @@ function mixed({ members }: GroupFacts): Notice | undefined {
   };
 }
 
-/** The webhook refuses another name for a running workload, but a second workload of the group can have one. */
+/** The webhook refuses a change of `master-name` in a running workload, but a second workload can have another name. */
 function renamed({ members }: GroupFacts): Notice | undefined {
   const names = new Set(members.flatMap(({ pod }) => (living(pod) ? [pod.settings.masterName] : [])));
   if (names.size < 2) return undefined;
@@ -75,8 +75,8 @@ function renamed({ members }: GroupFacts): Notice | undefined {
 }
 
 /**
- * The settings of the newest Redis pod count for the group. While pods differ, each new pod can change the settings of
- * the group.
+ * Reports Redis pods with different settings. The group uses the settings of its newest Redis pod, so each new pod
+ * could change them.
  */
 function different({ members, settings: group, at }: GroupFacts): Notice | undefined {
   const redis = members.filter(({ pod }) => living(pod) && pod.hasRedis);

@@ -9,8 +9,8 @@ import { FAILOVER } from "../../model/timing.ts";
 import { isAheadOf } from "./rank-for-recovery.ts";
 
 /**
- * The offset in INFO of a replica that cannot continue from any master, such as after a failed copy (replication.c,
- * genRedisInfoString).
+ * The offset that INFO shows for a replica that cannot continue replication from any master, for example after a failed
+ * copy (replication.c, genRedisInfoString).
  */
 const NO_OFFSET = 1;
 
@@ -27,8 +27,8 @@ export function inLine(one: RedisMember, replid: string): boolean {
 }
 
 /**
- * Replicas that a failover may promote: they have the lost master's history, and followed that master until its loss. A
- * replica that was restarted or cut off for long may have older data than others: `recover` handles it.
+ * Replicas that a failover may promote: they have the lost master's replication history, and followed that master until
+ * its loss. A replica that was restarted or cut off for long may have old data, so it is left to `recover`.
  * @param lostAt when the master was lost
  */
 export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number | undefined): RedisMember[] {
@@ -47,9 +47,9 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
 }
 
 /**
- * Fit replicas that stopped answering just before the master's loss or later, so their last offset is unknown. Empty
- * when the wait for them is over. A replica that refuses connections is not silent: its process has ended, so the wait
- * would be useless. The master before the `lost` one counts too: after a hand-over it has all writes.
+ * Servers for which a failover waits: fit replicas that stopped answering around the master's loss, so their last
+ * offset is unknown. The master before the `lost` one counts too, because after a hand-over it has all writes. A server
+ * that refuses connections has ended, and does not count. Empty when the wait is over.
  */
 export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);
@@ -106,8 +106,8 @@ export function newestRevision(facts: GroupFacts): string {
 }
 
 /**
- * Sorts candidates: highest offset; with data; able to save; likely to stay; newest revision; role master, then auto;
- * lower priority value, as in Redis; name. The order is complete, so that two handlers choose the same.
+ * Sorts candidates, best first, by: highest offset; has data; can save; likely to stay; newest revision; role master,
+ * then auto; lower priority value, as in Redis; name. There are no ties, so all processes of redis-ha choose the same.
  * @param byOffset false if the offsets will be made equal first (hand-over): then the offset comes after the priority
  */
 export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOffset: boolean): RedisMember[] {
@@ -131,8 +131,8 @@ export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOf
 }
 
 /**
- * Whether a replica is up to date with the master at this address but has no keys while the master has some. Then it is
- * no copy, although its link is up. A replica that is behind may be empty for a moment.
+ * Whether a replica has reached the offset of the master at this address, but has no keys while the master has some.
+ * Such a replica lacks the data although its link is up. A replica with a lower offset may only be empty for a moment.
  */
 export function lacksData(facts: GroupFacts, { redis }: RedisMember, master: Address): boolean {
   if (redis.keys > 0) return false;

@@ -62,8 +62,8 @@ export function groupStatus(seen: Seen): GroupStatus {
 const textOf = ({ reason, message }: Notice): string => `${reason}: ${message}`;
 
 /**
- * Why the group is halted. A reason that keeps this process from working with the group comes first. Then comes the
- * text on the master Service, which is the same for all processes, and only then the notice of this round.
+ * Why the group is halted. Uses the first of these that exists: a reason that keeps this process from managing the
+ * group, the text on the master Service (the same for all processes), the notice of this round.
  */
 function haltedOf(seen: Seen): string | undefined {
   if (seen.halted !== undefined && isBlocked(seen)) return textOf(seen.halted);
@@ -71,7 +71,9 @@ function haltedOf(seen: Seen): string | undefined {
   return seen.facts?.masterService?.halted ?? (notice === undefined ? undefined : textOf(notice));
 }
 
-/** Adds the reason of the halt if no notice has it: only the leader's policies report a halt. */
+/**
+ * The notices as notes. Adds the reason of the halt if no notice has it, because only the leader's policies report it.
+ */
 function notesOf({ halted, plan }: Seen, why: string | undefined): Note[] {
   const notices = [...(halted === undefined ? [] : [halted]), ...(plan?.notices ?? [])];
   const notes = notices.map(({ reason, message }): Note => ({ reason, message, level: levelOf(reason) }));

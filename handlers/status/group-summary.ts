@@ -13,7 +13,7 @@ import { lagOf } from "./member-status.ts";
 /** The parts of a group's view that its status needs. */
 export type Seen = Pick<GroupView, "group" | "plan" | "facts" | "halted" | "timelines" | "waitedUntil">;
 
-/** Whether the group is halted because redis-ha cannot work with it, such as without its Secret. */
+/** Whether the group is halted because redis-ha cannot manage it at all, for example because its Secret is missing. */
 export const isBlocked = ({ halted }: Seen): boolean => halted !== undefined && HALTED.has(halted.reason);
 
 /** The short status of one group, for metrics and for lists of all groups. */

@@ -1,4 +1,4 @@
-/** Finds the changes of nodes that matter to a group. Most changes are status reports of the kubelet, which do not. */
+/** Finds the changes of nodes that matter to a group. Ignores the frequent status reports of the kubelet. */
 import type { Change } from "../../kube/store.ts";
 import type { Node } from "../../kube/types.ts";
 

@@ -5,8 +5,8 @@ import { PATH } from "../../kube/paths.ts";
 import type { Pod, ReplicaSet } from "../../kube/types.ts";
 
 /**
- * A group without pods is removed after this time. `deleted`: its Services or its Deployments are gone too. `empty`:
- * its pods may come back.
+ * A group without pods is forgotten after this time. `deleted`: its Services or its Deployments are gone too. `empty`:
+ * they still exist, so pods may come back.
  */
 const FORGET_MS = { deleted: 5000, empty: 600_000 } as const;
 /** How often to check whether the Deployments of a group without pods still exist. */
@@ -53,8 +53,8 @@ export class DeletedGroups {
   }
 
   /**
-   * Checks whether the workload is gone. A Deployment that is scaled to 0 keeps its ReplicaSet. redis-ha has no right
-   * to read StatefulSets. Never rejects.
+   * Checks whether the workload is gone, by its ReplicaSets: a Deployment that is scaled to 0 keeps them. StatefulSets
+   * are not checked, because redis-ha has no right to read them. Never rejects.
    */
   async #ask(namespace: string, known: Known): Promise<void> {
     const { replicaSets } = known;

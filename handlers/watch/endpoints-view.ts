@@ -12,7 +12,7 @@ import { usedOfSlice } from "./used-fields.ts";
 /** How long to wait for each answer of the API server. */
 const ASK_MS = 1500;
 const PAGE = 100;
-/** Reading stops after this much memory, in bytes: about 500 endpoints. A master Service has one. */
+/** Stop reading when the slices take this many bytes: about 500 endpoints. A master Service has one endpoint. */
 const MOST_BYTES = 256 * 1024;
 
 /**

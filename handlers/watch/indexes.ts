@@ -1,6 +1,6 @@
 /**
- * The watched objects by group or Service. Each group reads its few objects in every round, and would otherwise search
- * those of all groups.
+ * Indexes of the watched objects, by group or Service. Each group reads its few objects in every round, and would
+ * otherwise search the objects of all groups.
  */
 import type { Selector } from "../../kube/selector.ts";
 import type { EndpointSlice, KubeObject, NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kube/types.ts";
@@ -13,7 +13,7 @@ type Watched<T> = Pick<ObjectWatch<T>, "indexBy">;
 
 /**
  * Returns a function that finds the objects that may select pods of a group: those whose selector names this group or
- * no group. redis-ha makes such an object for each group, so most objects name another group.
+ * no group. The index skips most objects, because redis-ha makes one for each group, with that group in its selector.
  */
 function indexBySelector<T extends KubeObject>(
   watch: Watched<T>,

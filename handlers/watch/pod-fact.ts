@@ -16,11 +16,11 @@ export function podFact(pod: Pod, nodeGoing: (node: string) => boolean, forbidde
   const instance = labels[LABEL.instance];
   if (name === undefined || uid === undefined || instance === undefined || groupOf(pod) === undefined) return undefined;
   const { settings: annotated, errors } = parseSettings(annotations, labels, forbidden);
-  // A forbidden annotation counts as absent, so it leaves the other settings valid.
+  // A forbidden annotation causes one error but is ignored. So only further errors make the settings invalid.
   const isInvalid = errors.length > Object.keys(annotations).filter((key) => forbidden?.has(key)).length;
   const settings = isInvalid ? admittedSettings(pod) : annotated;
   const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
-  // The webhook wrote the container's name into the settings. Another injector may have wrapped its command since.
+  // Find the container by the name that the webhook recorded. Another injector may have wrapped its command since.
   const redis =
     containers.find((container) => container.name === settings.container) ??
     containers.find((container) => container.command?.[0] === INJECTED.redisCommand);
@@ -72,8 +72,8 @@ export function podFact(pod: Pod, nodeGoing: (node: string) => boolean, forbidde
 }
 
 /**
- * The last message of a program that ended itself with an error. A killed program (exit code 128 and more) leaves no
- * reason.
+ * The last message of a program that exited with an error. A program that a signal killed (exit code 128 and more)
+ * leaves no reason.
  */
 function lastErrorOf(status: ContainerStatus | undefined): string {
   const end = status?.state?.terminated ?? status?.lastState?.terminated;

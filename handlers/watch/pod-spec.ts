@@ -13,8 +13,8 @@ import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 export function groupOf(pod: Pod): string | undefined {
   const { [LABEL.cluster]: cluster, [LABEL.instance]: instance } = pod.metadata?.labels ?? {};
   if (cluster === undefined || instance === undefined) return undefined;
-  // All containers must name the same group, as the webhook writes it. Otherwise a pod that names two groups could move
-  // from one to the other with its label.
+  // The webhook writes the same group into all containers, so require that. Otherwise a user could name two groups in a
+  // pod's variables, and move the pod between them by changing its label.
   const named = variables(pod).filter(({ name }) => name === ENV.cluster);
   return named.length > 0 && named.every(({ value }) => value === cluster) ? cluster : undefined;
 }
@@ -43,10 +43,13 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
   };
 }
 
-/** The settings that the handlers need of each single pod, and that the webhook writes into its variables. */
+/** The settings that can be read from a pod's environment variables, where the webhook writes them. */
 export const IN_SPEC = ["cluster", "role", "port", "priority"] as const;
 
-/** The settings of a pod without its annotations. Only those of IN_SPEC are known. Pure. */
+/**
+ * The settings of a pod from its variables, ignoring its annotations. Settings outside IN_SPEC get their defaults.
+ * Pure.
+ */
 export function admittedSettings(pod: Pod): GroupSettings {
   const given = IN_SPEC.flatMap((key) => {
     const value = variables(pod).find(({ name }) => name === ENV[key])?.value;

@@ -1,14 +1,13 @@
 /**
- * Predicts when kube-proxy will apply a change at once (ADR 0016). Pure.
- * kube-proxy (BoundedFrequencyRunner, in iptables, nftables and ipvs mode) syncs at once when it is idle. After a sync
- * it waits for minSyncPeriod (1 s). A change in that time waits for the next sync, which starts another such period.
- * Every non-headless EndpointSlice of the cluster counts; a Service's selector and annotations do not.
+ * Predicts when kube-proxy will apply a change at once (ADR 0016). Pure. An idle kube-proxy syncs at once, and then
+ * waits for minSyncPeriod (1 s). A change during that wait is deferred to the next sync, which starts another wait
+ * (BoundedFrequencyRunner). Any non-headless EndpointSlice causes a sync; a Service's selector or annotations do not.
  */
 import { PROXIES } from "../../model/timing.ts";
 
 /**
- * What kube-proxy is doing if a sync has a certain duration, computed from the changes that it must have seen. All
- * times are in ms of one clock.
+ * The predicted state of kube-proxy for one assumed duration of a sync, computed from the changes of EndpointSlices.
+ * All times are in ms, by the same clock.
  */
 interface Runner {
   /** the duration of a sync and of the wait after it */

@@ -1,6 +1,6 @@
 /**
- * Follows the changes that make every kube-proxy of the cluster busy: those of EndpointSlices, except of headless
- * Services.
+ * Watches the changes that make every kube-proxy of the cluster busy: changes of the EndpointSlices of all Services
+ * that are not headless.
  */
 
 import type { Kube } from "../../kube/client.ts";

@@ -5,14 +5,15 @@ import type { KubeObject } from "../../kube/types.ts";
 import type { ObjectWatch } from "../../kube/watch.ts";
 
 const SECRET = /^\/api\/v1\/namespaces\/([^/]+)\/secrets\/([^/]+)$/;
-/** A larger Secret is not kept: a tenant can make each a megabyte large. */
+/** A larger Secret is not cached: a tenant can make each Secret a megabyte large. */
 const MOST_BYTES = 16 * 1024;
-/** A working watch gets a bookmark about once a minute. */
+/** After this silence the cache is not used. A working watch gets a bookmark about once a minute. */
 const SILENT_MS = 65_000;
 
 /**
  * Returns a client whose `get` answers from memory for a Secret that has not changed.
- * @param term a new leader requests each Secret again: its watch may be behind what the former leader has read
+ * @param term changes when this process becomes the leader. Each Secret is then requested again, because the watch may
+ *   be behind what the former leader has read
  * @param isComplete whether the watch had memory for all Secrets of the namespace
  */
 export function withSecretCache(
@@ -21,7 +22,7 @@ export function withSecretCache(
   term: () => number,
   isComplete: (namespace: string) => boolean,
 ): Kube {
-  // The watch has another object for each version.
+  // The key is the watched object. The watch makes a new object for each version, so a changed Secret has no entry.
   const kept = new WeakMap<KubeObject, { readonly secret: KubeObject; readonly term: number }>();
   const get = async <T>(path: string, options?: RequestOptions): Promise<T> => {
     const [, namespace, name] = SECRET.exec(path) ?? [];

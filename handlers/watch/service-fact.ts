@@ -9,8 +9,8 @@ import { selectorManager } from "./selector-manager.ts";
 export const NO_ADDRESS = "no address yet";
 
 /**
- * How much of the encrypted passwords (MARK.passwords) becomes a fact: the random nonce, which has 16 characters in
- * base64. Facts are shown to people, so the rest is left out.
+ * How many characters of the encrypted passwords (MARK.passwords) serve as their version: the random nonce, in base64.
+ * Facts are shown to people, so the rest is left out.
  */
 export const PASSWORDS_VERSION = 16;
 
@@ -83,8 +83,8 @@ const ID = /^[\w.:-]{0,253}$/;
 const REASON_WORD = /^[A-Z][A-Za-z]{0,63}$/;
 
 /**
- * Reads a master record. undefined: a required field is missing or has another form than redis-ha gives it, so a person
- * has edited the record. `volume` and `replid` are left out if they have another form.
+ * Reads a master record. undefined: a required field is missing or malformed, for example because a person has edited
+ * the record. A malformed `volume` or `replid` is left out.
  */
 export function asRecord(value: unknown): MasterRecord | undefined {
   if (typeof value !== "object" || value === null) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Reports pods that ask for redis-ha but run without it: created while the webhook was not installed or in a namespace
- * that opted out, or annotated while they ran. They look like members but are not protected.
+ * Reports pods that ask for redis-ha but run without it. Such a pod was created while the webhook was not installed, or
+ * in a namespace that opted out, or it was annotated while it ran. It looks like a member but is not protected.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -24,7 +24,7 @@ export interface UninjectedOptions {
   /** only this namespace; default all */
   readonly namespace?: string;
   readonly leading: () => boolean;
-  /** returns those of the pods' workloads that are known by now, and looks up the others in the background */
+  /** returns the pods' workloads that are already known, and looks up the others in the background */
   readonly workloads: { of(pods: readonly Pod[]): ObjectRef[] };
   /** default 30 s */
   readonly everyMs?: number;
@@ -37,7 +37,7 @@ export interface UninjectedOptions {
 const METADATA = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 const PAGE = 100;
 const EVERY_MS = 30_000;
-/** An Event lives for an hour, so repeat it in time. */
+/** How often to repeat the report about a pod. The API server deletes an Event after an hour. */
 const AGAIN_MS = 1_800_000;
 /** How long to wait while the workloads are looked up. */
 const LOOKUP_MS = 1000;
@@ -54,7 +54,7 @@ export function findUninjected<P extends Pick<Pod, "metadata">>(pods: readonly P
   });
 }
 
-/** The message about such a pod. */
+/** The message about a pod that `findUninjected` found. */
 export function uninjectedMessage(pod: Pick<Pod, "metadata">): string {
   const { name = "", namespace = "", annotations = {}, labels = {}, ownerReferences = [] } = pod.metadata ?? {};
   const cluster = annotations[ANNOTATION.cluster] ?? labels[LABEL.cluster] ?? "";

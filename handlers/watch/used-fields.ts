@@ -3,7 +3,9 @@ import type { EndpointSlice, NetworkPolicy, Pod, PodDisruptionBudget, Service } 
 import { ENV, LABEL, MANAGED_BY } from "../../model/names.ts";
 import { IN_SPEC } from "./pod-spec.ts";
 
-/** true: the whole value. The fields of a list apply to each of its elements. */
+/**
+ * Describes the fields of T to keep. true: keep the whole value. For a list, the description applies to each element.
+ */
 type Fields<T> = true | (T extends readonly (infer E)[] ? Fields<E> : { readonly [K in keyof T]?: Fields<NonNullable<T[K]>> });
 
 function copy(value: unknown, fields: unknown): unknown {
@@ -61,7 +63,7 @@ const VARIABLES: ReadonlySet<string> = new Set([
   ENV.systemPassword,
 ]);
 
-/** Keeps only the variables that pod-spec.ts reads, so the values of users do not stay in memory. */
+/** Keeps only the environment variables that pod-spec.ts reads, so that users' values do not stay in memory. */
 export function usedOfPod(whole: Pod): Pod {
   const pod = pick(whole, POD);
   for (const container of [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])])
@@ -69,7 +71,7 @@ export function usedOfPod(whole: Pod): Pod {
   return pod;
 }
 
-/** Keeps of the managed fields only who wrote the selector. */
+/** Reduces the managed fields to what shows who wrote the selector. */
 export function usedOfService(service: Service): Service {
   const { metadata } = service;
   if (metadata?.managedFields === undefined) return service;
@@ -90,7 +92,7 @@ export const usedOfBudget = (budget: PodDisruptionBudget): PodDisruptionBudget =
     status: { observedGeneration: true, expectedPods: true },
   });
 
-/** Keeps the rules only of a policy that redis-ha made. */
+/** Keeps the whole spec of a policy that redis-ha made. Of other policies, keeps only what they select. */
 export const usedOfPolicy = (policy: NetworkPolicy): NetworkPolicy =>
   pick(policy, {
     metadata: METADATA,

@@ -1,9 +1,12 @@
-/** Keeps settings with errors from taking effect (ADR 0091). The webhook does not see changes of a running pod. Pure. */
+/** Keeps invalid settings from taking effect (ADR 0091). The webhook cannot refuse them on a running pod. Pure. */
 import type { PodFact } from "../../model/facts.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 
-/** Gives a pod with invalid annotations its last valid settings. @param before the former results for the group */
+/**
+ * Gives a pod with invalid annotations its last valid settings.
+ * @param before the previous results of this function for the group
+ */
 export function withLastValid(pod: PodFact, before: readonly PodFact[]): PodFact {
   const last = pod.settingsInvalid ? before.find(({ uid, settingsInvalid }) => uid === pod.uid && !settingsInvalid) : undefined;
   return last === undefined ? pod : { ...pod, settings: last.settings, settingsInvalid: false };

@@ -1,4 +1,7 @@
-/** The Deployments and StatefulSets of a group's pods. They get Events, and their plain pods may have data. */
+/**
+ * Finds the Deployments and StatefulSets of a group's pods. These workloads get the group's Events. Their plain pods,
+ * which run without redis-ha, may have data.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
 import { pagesOf } from "../../kube/pages.ts";
@@ -16,10 +19,10 @@ type Labels = Readonly<Record<string, string>>;
  */
 const MOST = { workloads: 5000, uid: 64, selector: 8192 } as const;
 
-/** A tenant can make each pod a megabyte large. The pause leaves time for other groups. */
+/** Pods are listed in small pages, because each can be a megabyte large. The pause leaves time for other groups. */
 const PAGE = { size: 10, pauseMs: 100 } as const;
 
-/** How long after its creation a Pending plain pod is expected to start, in ms. It may never get a node or an image. */
+/** A Pending plain pod counts as starting for this many ms after its creation. It may never get a node or an image. */
 const STARTS_WITHIN_MS = 30_000;
 
 /** The pods of a group's workloads that run without redis-ha. */
@@ -43,7 +46,7 @@ export class WorkloadRefs {
   readonly #deployments = new Map<string, Promise<Owner | undefined>>();
   /** by `NAMESPACE/UID` of a ReplicaSet: its Deployment, after a lookup has found it */
   readonly #known = new Map<string, Owner>();
-  /** by namespace: the last reading of its pods */
+  /** by namespace: the last request in the queue of `#inTurn` */
   readonly #turns = new Map<string, Promise<unknown>>();
 
   constructor(kube: Kube) {
@@ -97,7 +100,7 @@ export class WorkloadRefs {
     return { pods: [...found.values()], selector: own, isOneStarting };
   }
 
-  /** Reads the pods of a namespace for one group after the other: a tenant can have many groups without a master. */
+  /** Runs one `read` at a time for each namespace, because many groups of one tenant may list pods at the same time. */
   async #inTurn<T>(namespace: string, read: () => Promise<T>): Promise<T> {
     const before = this.#turns.get(namespace);
     const turn = before === undefined ? read() : before.then(read, read);
@@ -118,7 +121,7 @@ export class WorkloadRefs {
   }
 
   #deployment(uid: string, namespace: string, name: string): Promise<Owner | undefined> {
-    // A tenant can write the UID of another tenant's ReplicaSet into a pod.
+    // Include the namespace in the key: a tenant can write the UID of another tenant's ReplicaSet into a pod.
     const key = `${namespace}/${uid}`;
     const known = this.#deployments.get(key);
     if (known !== undefined) return known;
@@ -197,9 +200,9 @@ export function outsiderOf(pod: Pod): OutsiderPod | undefined {
 }
 
 /**
- * The port of the Redis container: 6379 if it declares that port or none, else its first port. The Redis container is
- * the first one with a name like redis or valkey; else the first that declares 6379; else the first with a port. The
- * first container of a pod may be an exporter.
+ * The port of the Redis container: 6379 if it declares that port or none, else its first port. The first container of a
+ * pod may be an exporter. So the Redis container is the first with a name like redis or valkey, else the first that
+ * declares 6379, else the first with a port.
  */
 function serverPort({ spec }: Pod): number {
   const containers = spec?.containers ?? [];
