@@ -1,7 +1,7 @@
 /**
- * A client for the Kubernetes API: plain JSON, a time limit for each request, and failed requests reject with a
- * KubeError. Not the generated client: it opens a new connection pool for each request, converts every object twice and
- * has no time limit.
+ * A client for the Kubernetes API, with plain JSON and a time limit for each request. Failed requests reject with a
+ * KubeError. The client of @kubernetes/client-node is not used: it opens a new connection pool for each request,
+ * converts every object twice and has no time limit.
  */
 
 import type { IncomingMessage } from "node:http";
@@ -42,7 +42,7 @@ export interface RequestOptions {
 
 export interface OpenOptions {
   headers?: Record<string, string>;
-  /** Limit until the headers arrive. Default as for requests. */
+  /** Limit until the headers arrive. Default: `timeoutMs` of ConnectOptions. */
   timeoutMs?: number;
   signal?: AbortSignal;
 }
@@ -88,7 +88,8 @@ export interface Kube {
 
 export interface ConnectOptions {
   /**
-   * A kubeconfig file. Default: KUBECONFIG or ~/.kube/config; in a pod its service account, unless `context` is given.
+   * A kubeconfig file. Default: KUBECONFIG or ~/.kube/config. In a pod, the default is the pod's service account,
+   * unless `context` is given.
    */
   kubeconfig?: string;
   context?: string;
@@ -101,7 +102,7 @@ export interface ConnectOptions {
   onRequest?: (method: string, status: number, seconds: number) => void;
 }
 
-/** Shorter than the idle time after which the transport closes a connection. */
+/** How often `keepWarm` uses its connections. Shorter than the time after which the transport closes an idle one. */
 const KEEP_WARM_MS = 20_000;
 
 /** Creates a client. Nothing is read or sent before the first request. */

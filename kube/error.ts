@@ -1,8 +1,8 @@
 /** The error of failed requests to the API server, and functions to classify it. */
 
 /**
- * `status` 0 means that there was no complete answer; `reason` is then Timeout, ConnectionFailed, Stopped or TooLarge.
- * Otherwise `reason` is that of the API's Status object, or, if there is none, `Http` and the status, such as Http503.
+ * With `status` 0 there was no complete answer, and `reason` is Timeout, ConnectionFailed, Stopped or TooLarge.
+ * Otherwise `reason` comes from the API's Status object. Without a Status object it is `Http` plus the status: Http503.
  */
 export class KubeError extends Error {
   override readonly name = "KubeError";
@@ -24,9 +24,7 @@ export const TOO_LARGE = "TooLarge";
 
 const hasStatus = (error: unknown, status: number): boolean => error instanceof KubeError && error.status === status;
 
-/**
- * The roles of the account do not allow the request. A quota and an admission policy answer 403 too, with other texts.
- */
+/** Whether RBAC forbids the request. A quota or an admission policy also answers with 403, but with another text. */
 export const lacksRight = (error: unknown): error is KubeError =>
   error instanceof KubeError && error.status === 403 && / cannot \w+ resource "/.test(error.message);
 

@@ -1,7 +1,7 @@
 /**
- * Writes Kubernetes Events in the background, with a bounded queue and one request at a time, so that reporting never
- * delays or fails the work. An Event that is repeated within ten minutes raises the count of the first one. Failed
- * writes are tried again for a while, because people read Events when the API server has problems.
+ * Writes Kubernetes Events in the background, from a bounded queue and one at a time, so that reporting never delays or
+ * fails the caller. An Event that is repeated within ten minutes raises the count of the first Event. Failed writes are
+ * retried for a while, because Events matter most when the cluster has problems.
  */
 
 import { createHash, randomBytes } from "node:crypto";
@@ -47,7 +47,7 @@ const AGGREGATE_MS = 10 * 60_000;
 const MOST_WRITTEN = 5000;
 /** Longer messages are shortened to this size, the limit of the API events.k8s.io/v1. */
 const MESSAGE_BYTES = 1024;
-/** A message can quote a hostile server, and programs that show Events may print these characters unchanged. */
+/** Control characters, which are replaced. A message can quote a hostile server, and tools may print it unescaped. */
 const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** The pauses before each new try. */
@@ -65,7 +65,7 @@ interface Written {
 interface Waiting {
   event: EventInput;
   /**
-   * The name of the Event, chosen before the first try: if the answer of a try is lost, the next one creates no second
+   * The name of the Event. It is chosen before the first try, so that a retry after a lost answer creates no second
    * Event.
    */
   name: string;
@@ -123,7 +123,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   /** Puts the Event back into the queue or drops it. Resolves when the next one may be tried. */
   async function failed(key: string, waiting: Waiting, error: unknown): Promise<void> {
     const again = AGAIN_MS[waiting.tries];
-    // Never drop a newer Event for this one.
+    // A retry must not push a newer Event out of a full queue.
     const room = queue.has(key) || queue.size < capacity;
     if (again === undefined || !room || !(isThrottled(error) || isUnavailable(error))) {
       options.onDropped?.();

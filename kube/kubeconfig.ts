@@ -79,8 +79,8 @@ export function kubeconfigAccess(files: readonly string[], contextName?: string)
 }
 
 /**
- * The namespace of the context; undefined if it has none or the files cannot be read. `kubeconfigAccess` reports the
- * reason.
+ * The namespace of the context; undefined if it has none or the files cannot be read. Never throws: `kubeconfigAccess`
+ * reports why the files cannot be read.
  */
 export function kubeconfigNamespace(files: readonly string[], contextName?: string): string | undefined {
   try {

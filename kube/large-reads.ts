@@ -1,8 +1,8 @@
-/** Limits the memory for single objects: hundreds of a tenant's groups may ask for a megabyte at the same time. */
+/** Limits the memory for GET requests: hundreds of a tenant's groups may each request a megabyte at the same time. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { KubeError, TOO_LARGE } from "./error.ts";
 
-/** An answer with more characters is large. After each one, the next large one of the namespace waits for `pauseMs`. */
+/** An answer with more than `characters` is large. Between two large reads in one namespace there is a pause. */
 const LARGE = { characters: 128 * 1024, pauseMs: 100 } as const;
 
 type Read<T> = (limit: { readonly most?: number }) => Promise<T>;

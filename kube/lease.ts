@@ -1,7 +1,7 @@
 /**
- * Elects the replica that may change Redis, by a coordination.k8s.io Lease. A Lease does not fence: its holder's
- * actions must still be conditional and idempotent. The clocks of other machines are ignored: a Lease has expired when
- * *this process* has seen no change of it for its duration.
+ * Elects the replica that may change Redis, by a coordination.k8s.io Lease. A Lease cannot stop a former holder from
+ * acting, so actions must still be conditional and idempotent. The clocks of other machines are ignored: a Lease has
+ * expired when *this process* has seen no change of it for its duration.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -89,8 +89,8 @@ export function electLeader(options: LeaderOptions): Leadership {
   let held = false;
   let term = 0;
   /**
-   * Until when this process holds the Lease, by its monotonic clock. Leadership.held compares this time too: after a
-   * pause of the whole process, a caller may read it before the timer has fired.
+   * Until when this process holds the Lease, by its monotonic clock. `Leadership.held` checks this time in addition to
+   * the timer `expiry`: after a freeze of the whole process, a caller may run before the timer fires.
    */
   let heldUntil = 0;
   let expiry: NodeJS.Timeout | undefined;
@@ -154,7 +154,7 @@ export function electLeader(options: LeaderOptions): Leadership {
         leaseTransitions: transitions,
       },
     };
-    // Not aborted by stop(): the Lease can only be released when the answer is known.
+    // stop() does not abort this request: it needs the resourceVersion from the answer to release the Lease.
     const request = { timeoutMs: Math.min(renewMs, 1000) };
     const written =
       step === "create"

@@ -1,8 +1,8 @@
-/** Counts the watched objects of several watches against one room of memory, by group (ADR 0083). */
+/** Counts the objects of several watches against one memory limit, by group (ADR 0083). */
 import { type Holding, MemoryRoom } from "../model/memory-room.ts";
 import { type KubeObject, keyOf } from "./types.ts";
 
-/** What V8 needs at most, in bytes. The names of fields are shared by all objects, but not the keys of MAPS. */
+/** Upper estimates of V8's memory use, in bytes. Objects share their field names, so only the keys in MAPS count. */
 const BYTES = { object: 64, value: 32, key: 64 } as const;
 const MAPS: ReadonlySet<string> = new Set(["labels", "annotations", "selector", "matchLabels"]);
 
@@ -16,18 +16,19 @@ export function sizeOf(value: unknown, isMap = false): number {
   return size;
 }
 
-/** The most refused groups to remember for a namespace. Further ones count as ALL of its groups. */
+/** The most groups of a namespace to remember as refused. Beyond that, ALL groups of the namespace count as refused. */
 const MOST_REFUSED = 1000;
 const ALL = "*";
 
 /** The part of the budget that one watch uses. */
 export interface MemoryAccount {
-  /** Counts an object instead of its former version. false: there is no room, and its group is incomplete now. */
+  /** Counts an object in place of its former version. false: it does not fit, and its group is now incomplete. */
   admit(object: KubeObject): boolean;
   release(key: string): void;
   /**
-   * Call it before a list. Call the result with the watch's objects when the list is applied. It returns whether to
-   * list again: an object had no room while deleted objects still counted.
+   * Call this before a list request. After the list is applied, call the returned function with the watch's objects.
+   * That function returns true if the watch should list again, because deleted objects took the memory that a refused
+   * object needed.
    */
   beginList(): (kept: ReadonlyMap<string, unknown>) => boolean;
 }
@@ -63,7 +64,9 @@ export class MemoryBudget {
   readonly #options: MemoryOptions;
   /** by `namespace/group` */
   readonly #held = new Map<string, Held>();
-  /** for each account, by namespace and group: how many lists had begun at the last refusal */
+  /**
+   * for each account, by namespace and group: the number of the list during or after which an object was last refused
+   */
   readonly #refusals: Map<string, Map<string, number>>[] = [];
 
   constructor(options: MemoryOptions) {
@@ -110,7 +113,7 @@ export class MemoryBudget {
       const held = this.#held.get(`${namespace}/${group}`) ?? { namespace, group, used: 0, reserved: 0, least: 0 };
       const former = counted.get(key);
       if (!this.#add(held, bytes - (former?.held === held ? former.bytes : 0), least)) {
-        // If the object has moved to another group, its former group keeps an old version.
+        // If the object has moved to another group, the store keeps the old version in the former group. Refuse both.
         for (const one of new Set([held, former?.held ?? held])) refuse(one);
         return false;
       }

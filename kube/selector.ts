@@ -36,6 +36,6 @@ const termsOf = readOnce(({ matchLabels = {}, matchExpressions = [] }: Selector)
   matchExpressions.reduce((sum, { values = [] }) => sum + 1 + values.length, Object.keys(matchLabels).length),
 );
 
-/** Whether it would take long to match these selectors against this many pods. A tenant chooses both. */
+/** Whether matching these selectors against this many pods would take too long. A tenant controls both numbers. */
 export const areCostly = (selectors: readonly (Selector | undefined)[], pods: number): boolean =>
   pods * selectors.reduce((sum, one) => sum + 1 + (one === undefined ? 0 : termsOf(one)), 0) > MOST_COMPARISONS;

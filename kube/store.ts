@@ -4,7 +4,7 @@ import { type KubeList, type KubeObject, keyOf } from "./types.ts";
 
 export type Change = "ADDED" | "MODIFIED" | "DELETED";
 
-/** Finds the objects with a key, in the order in which they got the key. */
+/** Returns the objects that have this index key, in the order in which they got the key. */
 export type Index<T> = (key: string) => readonly T[];
 
 export interface Store<T> {
@@ -14,11 +14,11 @@ export interface Store<T> {
   /** Applies one event of a watch. An added or modified object never replaces a newer version. */
   apply(type: Change, object: T): void;
   /**
-   * Takes an object from another answer of the server if it is newer than the known one. An unknown object is ignored,
-   * because it may have been deleted.
+   * Takes an object from the answer to another request, if it is newer than the stored version. Ignores an object that
+   * is not stored, because the object may have been deleted.
    */
   learn(object: T): void;
-  /** Applies a complete list. Only while no stream is running. */
+  /** Replaces all objects with a complete list. Call it only while the watch's stream is not running. */
   replace(list: KubeList<T>): void;
   /**
    * Merges a list into the store while the watch is running. Call this method before you send the list request. Then
@@ -31,8 +31,8 @@ export interface Store<T> {
 export function createStore<T extends KubeObject>(onChange: (type: Change, object: T) => void): Store<T> {
   const items = new Map<string, T>();
   /**
-   * The objects that the stream deleted while a list was on its way, with the version of the deletion; undefined: no
-   * list is on its way.
+   * The objects that the stream deleted while a list request was pending, with the version of the deletion; undefined:
+   * no list request is pending.
    */
   let deleted: Map<string, bigint> | undefined;
 

@@ -48,7 +48,7 @@ export async function streamLines(transport: Transport, stream: LineStream): Pro
     let rest = "";
     message.on("data", (chunk: string) => {
       silent.refresh();
-      // An object can have megabytes. To search the whole line again for each chunk would take seconds.
+      // An object can have megabytes. Search only the new chunk: searching the whole line each time would take seconds.
       if (!chunk.includes("\n")) {
         rest += chunk;
         return;

@@ -1,8 +1,7 @@
 /**
- * Sends requests to the API server over pools of persistent HTTP/1.1 connections.
- *
- * Not HTTP/2: there all requests share one TCP connection, so a lost packet or a dead connection delays the patch that
- * a failover waits for. With HTTP/1.1 a hanging request blocks only its own connection. Watches have their own pool.
+ * Sends requests to the API server over pools of persistent HTTP/1.1 connections. Watches have their own pool. With
+ * HTTP/2 all requests would share one TCP connection, so a lost packet or a dead connection would delay the patch that
+ * a failover waits for. With HTTP/1.1 a hanging request blocks only its own connection.
  */
 
 import { type ClientRequest, Agent as HttpAgent, request as httpRequest, type IncomingMessage } from "node:http";
@@ -39,8 +38,8 @@ export interface Transport {
 /** Credentials older than this are read again. The kubelet replaces a token long before it expires. */
 const CREDENTIALS_MS = 30_000;
 /**
- * Shorter than the API server's 90 s, so that the client closes idle connections. Otherwise the server could close one
- * while a request is sent.
+ * Idle connections are closed after this time. It is shorter than the API server's 90 s, because otherwise the server
+ * could close a connection just as a request is sent.
  */
 const IDLE_MS = 60_000;
 
@@ -68,8 +67,8 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   }
 
   /**
-   * Callers wait only for the first credentials. Later they get the present ones, while new ones are read in the
-   * background. With `force` every caller waits for new ones.
+   * Returns the credentials. Callers wait only for the first read. Later they get the cached credentials, while new
+   * ones are read in the background. With `force`, the caller waits for new credentials.
    */
   async function current(force = false): Promise<Credentials> {
     if (credentials && !force && performance.now() - loadedAt < CREDENTIALS_MS) return credentials;
@@ -77,7 +76,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
       loading = undefined;
     });
     if (credentials && !force) {
-      // The old token is usually still valid, so a failed reading is no reason to stop. The API server decides.
+      // Ignore a failed read: the old token is usually still valid. If it is not, the API server answers with 401.
       loading.catch(() => undefined);
       return credentials;
     }
@@ -177,9 +176,8 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   }
 
   /**
-   * Sends a request. Sends it again after a 401, with new credentials, and after a reset, when the server closed the
-   * idle connection just as the request was sent. A POST is not repeated after a reset, because it could take effect
-   * twice.
+   * Sends a request. After a 401, repeats it with new credentials. Also repeats it if the server closed an idle
+   * connection just as the request was sent. In that case a POST is not repeated, because it could take effect twice.
    */
   async function send(raw: RawRequest): Promise<RawResponse> {
     let answer: RawResponse;

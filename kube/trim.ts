@@ -14,9 +14,9 @@ const LONGEST_TEXT = 4096;
 const MOST_VALUES = 10_000;
 
 /**
- * Changes the object: only annotations of redis-ha stay, and managed fields only on request. Long texts are emptied, and
- * so are the lists and maps after MOST_VALUES. So a very long selector seems to select every pod, which is safe:
- * redis-ha then adds no budget beside the user's, and opens no ports that the user's NetworkPolicy closes.
+ * Trims the object in place. Keeps only annotations of redis-ha, and managed fields only on request. Empties long
+ * texts, and the lists and maps beyond MOST_VALUES. An emptied selector seems to select every pod, which is safe:
+ * redis-ha then adds no PodDisruptionBudget of its own, and opens no ports that the user's NetworkPolicy closes.
  */
 export function trim(object: KubeObject, { keepManagedFields }: { readonly keepManagedFields: boolean }): void {
   const { metadata } = object;

@@ -1,8 +1,7 @@
 /**
- * Keeps a live copy of all objects of one kind: a list, followed by a watch that is started again whenever it ends.
- *
- * Not client-node's informer: it stops at most errors, and lists again only if its version is too old (410). Here a
- * failed list or watch is tried again within 2 s, and a list every 5 minutes repairs missed events.
+ * Keeps a live copy of all objects of one kind: a list, followed by a watch that restarts whenever it ends. A failed
+ * list or watch is retried within 2 s, and a list every 5 minutes repairs missed events. The informer of client-node is
+ * not used: it stops at most errors, and lists again only after a 410.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -55,7 +54,9 @@ export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
   stop(): void;
   /** By "namespace/name" (keyOf). This is the live map, not a copy. */
   items(): ReadonlyMap<string, T>;
-  /** How many changes (added, changed or deleted objects) this watch has seen. Equal numbers mean equal items. */
+  /**
+   * How many changes (added, changed or deleted objects) this watch has seen. While it stays the same, so do the items.
+   */
   readonly changes: number;
   /** Takes the server's answer to a write, so that the object is up to date before the watch shows it. */
   learn(object: T): void;
@@ -65,7 +66,7 @@ export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
   readonly lastEventAt: number;
 }
 
-/** Answers without spec and status have a tenth of the size. */
+/** Accept headers that request metadata only. Answers without spec and status have a tenth of the size. */
 const METADATA = {
   list: "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
   one: "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1",
