@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: redis-ha
     app.kubernetes.io/component: webhook
 spec:
-  # If an expression fails, changes of other workloads must still be allowed.
+  # Ignore errors, so that a failing expression cannot block changes of other workloads.
   failurePolicy: Ignore
   matchConstraints:
     matchPolicy: Equivalent
@@ -21,7 +21,7 @@ spec:
           operator: NotIn
           values: [disabled]
     resourceRules:
-      # Without the subresource `scale`, so `kubectl scale` and a HorizontalPodAutoscaler always work.
+      # The subresource `scale` is not listed, so `kubectl scale` and a HorizontalPodAutoscaler always work.
       - apiGroups: [apps]
         apiVersions: [v1]
         resources: [deployments, statefulsets]
@@ -41,7 +41,7 @@ spec:
       expression: >-
         oldObject.spec.template.?metadata.?annotations[?'redis-ha.io/role'].orValue('') != 'sentinel' &&
         oldObject.spec.template.?metadata.?labels[?'redis-ha.io/role'].orValue('') != 'sentinel'
-    # Finalizers can always be removed.
+    # Skip workloads that are being deleted, so that their finalizers can always be removed.
     - name: is-not-being-deleted
       expression: "!has(object.metadata.deletionTimestamp)"
   variables:
@@ -53,7 +53,7 @@ spec:
       expression: "oldObject.spec.?replicas.orValue(1)"
     - name: after
       expression: "object.spec.?replicas.orValue(1)"
-    # Just after `kubectl scale`, pods beyond the new number may still run. Only the status counts them.
+    # Just after a scale-down, the surplus pods may still run. The status counts these pods, but the spec does not.
     - name: running
       expression: "oldObject.?status.?updatedReplicas.orValue(0)"
     - name: workload

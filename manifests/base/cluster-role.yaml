@@ -1,5 +1,5 @@
-# The rights of the handlers in the whole cluster: to see groups, and to write Events about them. A test in
-# test/unit/manifests compares all roles with the sources.
+# The cluster-wide rights of the handlers (the Deployment redis-ha-handlers): to see groups, and to write Events about
+# them. A test in test/unit/manifests compares all roles with the source code.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -14,19 +14,19 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [list, watch]
-  # Old connections are closed when the old address is no longer in the master Service.
+  # redis-ha closes the connections to a former master when its address has left the master Service's endpoints.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list, watch]
-  # Its own NetworkPolicy never allows what another one denies.
+  # redis-ha reads the other NetworkPolicies, so that its own policy never allows traffic that they block.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list, watch]
-  # A user's own PodDisruptionBudget replaces the one of redis-ha.
+  # If a user's PodDisruptionBudget selects a group's pods, redis-ha disables its own budget.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [list, watch]
-  # If the master's node is drained, another pod becomes master first.
+  # redis-ha watches for cordoned nodes, so that it can move the master before a drain evicts the master's pod.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list, watch]

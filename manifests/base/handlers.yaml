@@ -1,4 +1,4 @@
-# Manages the groups: one replica holds the Lease and acts, the other one follows.
+# Manages the groups. One replica holds the Lease and acts. The other replica watches the groups, ready to take over.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -31,9 +31,9 @@ spec:
     spec:
       serviceAccountName: redis-ha
       priorityClassName: redis-ha
-      # Else Kubernetes sets variables for the Services of the namespace, such as REDIS_HA_WEBHOOK_PORT.
+      # Otherwise Kubernetes sets an environment variable for each Service, such as REDIS_HA_WEBHOOK_PORT.
       enableServiceLinks: false
-      # 5 s preStop, and time for actions in progress.
+      # Covers 5 s of preStop and the actions in progress.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -70,7 +70,7 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            # Two minutes: on a busy node a restart would only add work (docs/adr/0088).
+            # Restart only after two minutes of failures: on a busy node a restart would only add work (docs/adr/0088).
             timeoutSeconds: 10
             failureThreshold: 12
           readinessProbe:
@@ -83,7 +83,8 @@ spec:
             failureThreshold: 2
           lifecycle:
             preStop:
-              # Keep managing the groups until the pods of another version run, also if a rollback removes this Deployment.
+              # Keep managing the groups while the pods of the next version start, even if a rollback deletes this
+              # Deployment.
               sleep:
                 seconds: 5
           resources:
@@ -98,7 +99,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-      # Not required, so that redis-ha also runs on one node.
+      # Spreading is only preferred, so that redis-ha also runs in a cluster with one node.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -108,7 +109,8 @@ spec:
               app.kubernetes.io/name: redis-ha
               app.kubernetes.io/component: handlers
           matchLabelKeys: [pod-template-hash]
-      # Not a second spread constraint: in a cluster without zones the scheduler would ignore both (docs/adr/0035).
+      # Zones use anti-affinity. With a second spread constraint, the scheduler would ignore both constraints in a
+      # cluster without zones (docs/adr/0035).
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -120,8 +122,8 @@ spec:
                     app.kubernetes.io/name: redis-ha
                     app.kubernetes.io/component: handlers
                 matchLabelKeys: [pod-template-hash]
-      # Replace a replica on a lost node after 30 s instead of 5 minutes. Not earlier: if the control plane is away for
-      # some seconds, all nodes look lost, and both replicas would be evicted.
+      # Replace a replica on a lost node after 30 s instead of 5 minutes. A shorter time is unsafe: during a brief
+      # outage of the control plane all nodes look lost, and both replicas would be evicted.
       tolerations:
         - key: node.kubernetes.io/not-ready
           operator: Exists

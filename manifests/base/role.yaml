@@ -1,5 +1,5 @@
-# The Lease of the handlers. `create` cannot be limited to a name, because the API server checks it before it knows the
-# name.
+# The rights for the Lease of the handlers. `create` cannot be limited to a name, because the API server authorizes the
+# request before it reads the object's name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

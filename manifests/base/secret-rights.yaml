@@ -1,5 +1,5 @@
-# The right to read passwords and certificates. The installation does not bind it. The handlers bind it in each namespace
-# with a group (ADR 0090). A group's Secret can have any name, so resourceNames cannot limit this rule.
+# The right to read passwords and certificates. This role is not bound at installation. The handlers bind it in each
+# namespace with a group (ADR 0090). A group's Secret can have any name, so resourceNames cannot limit this rule.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -11,7 +11,8 @@ rules:
     resources: [secrets]
     verbs: [get]
 ---
-# Refuses that RoleBinding in a namespace without a pod of a group. The handlers can neither create nor label such a pod.
+# Refuses a RoleBinding of redis-ha in a namespace that has no pod of a group. The handlers cannot bypass this check,
+# because they can neither create such a pod nor give a pod the label redis-ha.io/instance.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -24,8 +25,9 @@ spec:
     apiVersion: v1
     kind: Pod
   matchConstraints:
-    # Kubernetes looks for the pods before it checks matchConditions, so only a label can exempt other RoleBindings.
-    # The policy redis-ha-handlers-objects requires this label.
+    # Kubernetes looks up the parameter pods before it evaluates matchConditions, so only an objectSelector can exempt
+    # the RoleBindings of other users. The handlers cannot omit the label: the policy redis-ha-handlers-objects requires
+    # it.
     objectSelector:
       matchLabels:
         app.kubernetes.io/managed-by: redis-ha

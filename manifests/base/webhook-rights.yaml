@@ -42,7 +42,7 @@ rules:
     resources: [secrets]
     resourceNames: [redis-ha-webhook-tls]
     verbs: [get, list, watch, patch]
-  # Events about that Secret.
+  # Events about the Secret redis-ha-webhook-tls.
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]

@@ -1,6 +1,6 @@
-# The API server evaluates the matchConditions itself. It creates objects without a key of redis-ha at once, also while
-# redis-ha is down. It refuses annotated objects then (failurePolicy Fail), so that no pod joins a group without its
-# boot script.
+# The API server evaluates the matchConditions itself. So objects without a label or annotation of redis-ha are admitted
+# even while redis-ha is down. Annotated objects are refused while redis-ha is down (failurePolicy Fail), so that no pod
+# joins a group without the boot script.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -25,12 +25,12 @@ webhooks:
         operations: [CREATE]
         scope: Namespaced
     matchConditions:
-      # Any key with the prefix of redis-ha, so that the webhook can also correct mistyped keys.
+      # Matches any annotation with the prefix of redis-ha, so that the webhook can also point out mistyped keys.
       - name: asks-for-redis-ha
         expression: >-
           (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) ||
           (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels))
-      # The kubelet's mirror of a static pod, which already runs.
+      # Skip mirror pods: the static pod behind a mirror pod already runs, and cannot be injected.
       - name: is-no-mirror-pod
         expression: "!has(object.metadata.annotations) || !('kubernetes.io/config.mirror' in object.metadata.annotations)"
     namespaceSelector:
@@ -63,8 +63,8 @@ webhooks:
         operations: [CREATE, UPDATE]
         scope: Namespaced
     matchConditions:
-      # Also the last pod that leaves a group, so that redis-ha can copy its data. For several pods see
-      # admission-policy.yaml.
+      # Also matches a workload with one pod that leaves its group, so that redis-ha can copy the data to the new pod.
+      # admission-policy.yaml refuses such a change for a workload with several pods.
       - name: asks-for-redis-ha
         expression: >-
           (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) ||
@@ -78,10 +78,10 @@ webhooks:
             ('redis-ha.io/tls' in oldObject.spec.template.metadata.annotations ||
             ('redis-ha.io/cluster' in oldObject.spec.template.metadata.annotations &&
               oldObject.spec.?replicas.orValue(1) == 1 && object.spec.?replicas.orValue(1) <= 1)))
-      # Else a finalizer could not be removed while redis-ha is down, and the deletion would hang.
+      # Without this condition, a finalizer could not be removed while redis-ha is down, and the deletion would hang.
       - name: is-not-being-deleted
         expression: "!has(object.metadata.deletionTimestamp)"
-      # Controllers can update revisions and conditions while redis-ha is down.
+      # Skip changes that do not concern redis-ha, so that controllers can record revisions while redis-ha is down.
       - name: changes-something-of-ours
         expression: >-
           request.operation == 'CREATE' ||
@@ -134,8 +134,8 @@ webhooks:
           object.metadata.?annotations[?'redis-ha.io/master'].hasValue()
       - name: changes-the-selector
         expression: "object.spec.?selector.orValue({}) != oldObject.spec.?selector.orValue({})"
-      # redis-ha changes the selector and the master record together. Such a patch skips this webhook, so a failover is
-      # not delayed.
+      # redis-ha changes the selector and the annotation redis-ha.io/master together. Such a patch skips this webhook,
+      # so that a failover is not delayed.
       - name: does-not-follow-the-record
         expression: >-
           object.spec.?selector.orValue({}).size() != 2 ||

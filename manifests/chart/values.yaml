@@ -22,7 +22,7 @@ bootImage:
 # false: redis-ha can read Secrets, write and inject pods only in the namespaces where you bind the ClusterRole
 # redis-ha-groups (docs/security.md).
 allNamespaces: true
-# Binds that role in these namespaces, and not cluster-wide. The namespaces must exist.
+# Binds redis-ha-groups in these namespaces instead of cluster-wide. The namespaces must exist.
 onlyNamespaces: []
 # true: groups can run only in namespaces that enforce the Pod Security standard baseline or restricted.
 requirePodSecurity: false
@@ -33,7 +33,7 @@ logLevel: ""
 # More flags of `redis-ha serve`, for both Deployments, for example --sentinel-user=platform on OpenShift.
 extraArgs: []
 
-# Of each pod.
+# The resources of each pod of the webhook and the handlers.
 resources:
   # No CPU limit, because a throttled process delays a failover.
   requests:

@@ -1,5 +1,5 @@
-# A Deployment and its Service as many charts write them: one pod, and a selector of their own. The annotations make them
-# a group, and clients still use the Service cache.
+# A Deployment with one pod and a Service with its own selector, as many charts write them. The annotations turn both
+# into a group. Clients still connect to the Service `cache`.
 apiVersion: v1
 kind: Service
 metadata:

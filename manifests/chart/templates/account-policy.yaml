@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# Limits what the ServiceAccounts of redis-ha can do with two of their rights, in case another person gets a token
-# (docs/security.md). RBAC cannot limit the type or name of a new Secret, or the fields of a webhook configuration.
+# Limits the damage of a stolen ServiceAccount token of redis-ha (docs/security.md). RBAC alone cannot limit the type or
+# name of a new Secret, or which fields of a webhook configuration may change.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -42,7 +42,8 @@ spec:
         variables.annotations.filter(key,
         !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) +
         variables.oldAnnotations.filter(key, !(key in variables.annotations))
-    # A policy sees an object after all mutating webhooks. An administrator lists the keys that those webhooks add.
+    # This policy runs after all mutating webhooks, so it also sees the labels and annotations that other webhooks add.
+    # An administrator can allow those keys in the namespace annotation redis-ha.io/allowed-keys.
     - name: allowedKeys
       expression: >-
         namespaceObject == null || !has(namespaceObject.metadata.annotations) ||
@@ -55,11 +56,12 @@ spec:
         (variables.changedLabels.filter(key, key != 'app.kubernetes.io/managed-by' || variables.labels[?key].orValue('') != 'redis-ha') +
         variables.changedAnnotations).filter(key, !(key in variables.allowedKeys))
   validations:
-    # Kubernetes writes the token of any ServiceAccount into a Secret of the type service-account-token.
+    # A Secret of the type service-account-token would let its creator get the token of any ServiceAccount.
     - expression: "request.resource.resource != 'secrets' || object.?type.orValue('Opaque') in ['Opaque', 'kubernetes.io/tls']"
       reason: Forbidden
       message: The ServiceAccounts of redis-ha can create only Secrets of the types Opaque and kubernetes.io/tls.
-    # Other programs trust Secrets by name or label. For example, Helm applies a release record with the rights of its user.
+    # Other programs trust Secrets by name or label. For example, Helm would apply a forged release Secret with the
+    # rights of the person who runs Helm.
     - expression: "!variables.isSecretOfWebhook || object.metadata.name == 'redis-ha-webhook-tls'"
       reason: Forbidden
       message: The webhook of redis-ha can write only the Secret of its certificates.
@@ -74,7 +76,8 @@ spec:
         object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
       reason: Forbidden
       message: The webhook of redis-ha cannot change owners or finalizers.
-    # Otherwise all new pods and Secrets of the cluster could be sent to another server.
+    # Only the caBundle may change. Otherwise a thief could send all new pods and Secrets of the cluster to another
+    # server.
     - expression: >-
         request.resource.resource != 'mutatingwebhookconfigurations' ||
         (object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences &&

@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# Answers the admission reviews. The groups are managed by the Deployment redis-ha-handlers, so that a fault in one does not
-# stop the other (docs/adr/0075).
+# Runs the admission webhook. A separate Deployment, redis-ha-handlers, manages the groups, so that a fault in one
+# Deployment does not stop the other (docs/adr/0075).
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -43,9 +43,9 @@ spec:
       nodeSelector:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      # Else Kubernetes sets variables for the Services of the namespace, such as REDIS_HA_WEBHOOK_PORT.
+      # Otherwise Kubernetes sets an environment variable for each Service, such as REDIS_HA_WEBHOOK_PORT.
       enableServiceLinks: false
-      # 5 s preStop, 2 s drain, and time for requests in progress.
+      # Covers 5 s of preStop, 2 s of answering after SIGTERM (--drain-ms), and the requests in progress.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -62,7 +62,8 @@ spec:
             - {{ . | quote }}
             {{- end }}
           env:
-            # This variable is first because kustomize moves it there. So all ways of installing create the same pods.
+            # This variable is first because kustomize moves it there. With the same order, all installation methods
+            # create identical pods.
             - name: REDIS_HA_BOOT_IMAGE
               value: {{ print .Values.bootImage.repository ":" (.Values.bootImage.tag | default .Chart.AppVersion) | quote }}
             {{- with .Values.bootImage.pullPolicy }}
@@ -85,8 +86,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # Keep the memory below the limit. Without these settings it grew to 310 MiB under many large reviews, and
-            # stayed there (bench/webhook/README.md).
+            # These settings keep the memory below the limit. Without them, many large reviews raised the memory use to
+            # 310 MiB permanently (bench/webhook/README.md).
             - name: NODE_OPTIONS
               value: --expose-gc --max-semi-space-size=2 --max-old-space-size=160
             - name: MALLOC_ARENA_MAX
@@ -105,7 +106,7 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            # Two minutes: on a busy node a restart would only add work (docs/adr/0088).
+            # Restart only after two minutes of failures: on a busy node a restart would only add work (docs/adr/0088).
             timeoutSeconds: 10
             failureThreshold: 12
           readinessProbe:
@@ -119,7 +120,7 @@ spec:
           lifecycle:
             preStop:
               # Keep answering until the API servers and kube-proxy know that this pod ends. The image has no shell, so
-              # the kubelet sleeps.
+              # the hook uses the kubelet's sleep action.
               sleep:
                 seconds: 5
           resources:
@@ -130,7 +131,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-      # Not required, so that redis-ha also runs on one node.
+      # Spreading is only preferred, so that redis-ha also runs in a cluster with one node.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -140,7 +141,8 @@ spec:
               app.kubernetes.io/name: redis-ha
               app.kubernetes.io/component: server
           matchLabelKeys: [pod-template-hash]
-      # Not a second spread constraint: in a cluster without zones the scheduler would ignore both (docs/adr/0035).
+      # Zones use anti-affinity. With a second spread constraint, the scheduler would ignore both constraints in a
+      # cluster without zones (docs/adr/0035).
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -152,8 +154,8 @@ spec:
                     app.kubernetes.io/name: redis-ha
                     app.kubernetes.io/component: server
                 matchLabelKeys: [pod-template-hash]
-      # Replace a replica on a lost node after 30 s instead of 5 minutes. Not earlier: if the control plane is away for
-      # some seconds, all nodes look lost, and both replicas would be evicted.
+      # Replace a replica on a lost node after 30 s instead of 5 minutes. A shorter time is unsafe: during a brief
+      # outage of the control plane all nodes look lost, and both replicas would be evicted.
       tolerations:
         - key: node.kubernetes.io/not-ready
           operator: Exists

@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# The rights in the namespaces of groups: to write, and to get access to Secrets. By default they apply to all namespaces.
-# manifests/overlays/chosen-namespaces leaves out the binding, so that you bind this role in each namespace with groups.
+# The handlers' rights in namespaces with groups: to write objects, and to get access to Secrets. By default the role is
+# bound cluster-wide. With manifests/overlays/chosen-namespaces, you bind the role yourself in each namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -8,7 +8,8 @@ metadata:
   labels:
     app.kubernetes.io/name: redis-ha
 rules:
-  # Role labels, sentinel slots and the readiness gate. pods/status cannot change a pod's spec.
+  # To set a pod's role label, sentinel slot annotation and readiness gate. Unlike pods, pods/status cannot change a
+  # spec.
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]
@@ -20,7 +21,8 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     verbs: [create]
-  # To read Secrets, the handlers bind one role. Policies allow that only in a namespace with a group (secret-rights.yaml).
+  # To read Secrets, the handlers bind the role redis-ha-secrets to their own account. An admission policy allows the
+  # binding only in a namespace with a group (secret-rights.yaml).
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     verbs: [create]
@@ -28,16 +30,16 @@ rules:
     resources: [clusterroles]
     resourceNames: [redis-ha-secrets]
     verbs: [bind]
-  # The NetworkPolicy that a group can ask for. To retire it, redis-ha patches it so that it selects no pod.
+  # The optional NetworkPolicy of a group. Instead of deleting the policy, redis-ha makes it select no pod.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [create, patch]
-  # The PodDisruptionBudget of a group. To retire it, redis-ha patches it so that it selects no pod.
+  # The PodDisruptionBudget of a group. Instead of deleting the budget, redis-ha makes it select no pod.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [create, patch]
-  # The Deployment of a pod gets the Events about the group. Its selector finds pods that are not injected yet
-  # (adoption).
+  # redis-ha finds the Deployment of a pod to attach Events to it. The Deployment's selector also finds the pods that
+  # still run without redis-ha, whose data the group copies (docs/adoption.md).
   - apiGroups: [apps]
     resources: [deployments, replicasets]
     verbs: [get]

@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# The handlers manage no groups in these namespaces, so their ServiceAccount may write nothing there. Otherwise a person with
-# its token could lead the Service of the webhook, or of the cluster's DNS, to another server (docs/security.md).
+# The handlers manage no groups in the namespaces below, so their ServiceAccount may write nothing there. Otherwise a
+# stolen token could point the Service of the webhook, or of the cluster's DNS, to another server (docs/security.md).
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -42,8 +42,8 @@ spec:
   policyName: redis-ha-handlers
   validationActions: [Deny]
 ---
-# In the other namespaces the account may change only what the handlers change. Otherwise a person with its token could lead
-# any address of the cluster to another server, or replace Secrets that other programs create by name.
+# In all other namespaces, the account may make only the changes that the handlers need. Otherwise a stolen token could
+# redirect any address of the cluster, or create a Secret under a name that another program uses.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -83,7 +83,8 @@ spec:
         variables.annotations.filter(key,
         !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) +
         variables.oldAnnotations.filter(key, !(key in variables.annotations))
-    # A policy sees an object after all mutating webhooks. An administrator lists the keys that those webhooks add.
+    # This policy runs after all mutating webhooks, so it also sees the labels and annotations that other webhooks add.
+    # An administrator can allow those keys in the namespace annotation redis-ha.io/allowed-keys.
     - name: allowedKeys
       expression: >-
         namespaceObject == null || !has(namespaceObject.metadata.annotations) ||
@@ -95,7 +96,8 @@ spec:
         oldObject == null && variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ?
         ['redis-ha.io/cluster', 'app.kubernetes.io/managed-by'] :
         request.resource.resource == 'services' ? ['redis-ha.io/cluster'] : []
-    # For Services: MARK and REQUEST in model/names.ts. The handlers remove all of them when they give a Service back.
+    # The list for Services is MARK and REQUEST in model/names.ts. The handlers remove all these annotations when a
+    # user's Service leaves its group.
     - name: ownAnnotations
       expression: >-
         request.resource.resource == 'pods' ? ['redis-ha.io/sentinel-slot', 'controller.kubernetes.io/pod-deletion-cost'] :
@@ -103,7 +105,7 @@ spec:
         ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted',
         'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready',
         'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []
-    # GKE adds cloud.google.com/neg to new Services. With this value it has no effect without an Ingress.
+    # GKE adds the annotation cloud.google.com/neg to new Services. The allowed value has no effect without an Ingress.
     - name: foreignKeys
       expression: >-
         (variables.changedLabels.filter(key, !(key in variables.ownLabels)) +
@@ -124,7 +126,8 @@ spec:
     - expression: request.resource.resource != 'secrets' || object.metadata.name.matches('-redis-ha(-key|-system)?$')
       reason: Forbidden
       message: The handlers of redis-ha can write only the Secrets of groups.
-    # The last line allows a repeated request that gives a Service back.
+    # The last line of the expression allows a patch that changes nothing. The handlers may repeat the patch that
+    # removes a user's Service from its group.
     - expression: >-
         request.resource.resource != 'services' || oldObject == null ||
         [oldObject.metadata.?labels.orValue({}), oldObject.metadata.?annotations.orValue({}), oldObject.spec.?selector.orValue({})]
@@ -156,7 +159,8 @@ spec:
         request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
       reason: Forbidden
       message: The handlers of redis-ha can bind only the role redis-ha-secrets, and only to their own account.
-    # `expose` changes the type later.
+    # A new Service always has the type ClusterIP. If a group has redis-ha.io/expose, the handlers change the type
+    # later.
     - expression: >-
         request.resource.resource != 'services' || oldObject != null ||
         object.spec.type == 'ClusterIP' && 'redis-ha.io/cluster' in object.spec.?selector.orValue({})
@@ -168,7 +172,8 @@ spec:
       messageExpression: >-
         'The handlers of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') +
         '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'
-    # The master Service owns the NetworkPolicy and the budgets of its group.
+    # The only allowed owner is a Service, because the master Service owns its group's NetworkPolicy and disruption
+    # budgets.
     - expression: >-
         object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) &&
         (oldObject != null ? object.metadata.?ownerReferences.orValue([]) == oldObject.metadata.?ownerReferences.orValue([]) :

@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
 {{- if .Values.monitoring.enabled }}
-# Not a ServiceMonitor: the webhook's Service lacks the metrics port, and unready replicas must be scraped too.
+# A ServiceMonitor would not work: the webhook's Service lacks the metrics port, and unready pods must be scraped too.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -17,8 +17,8 @@ spec:
       interval: 15s
 ---
 # Each alert has a runbook in docs/runbooks.md. A rollout, a drain or a single failover causes no alert.
-# Both replicas of redis-ha-handlers report every group. `max by` and `min by` combine them, and keep working while one is
-# replaced.
+# Both replicas of redis-ha-handlers report every group. `max by` and `min by` combine the two reports, so the alerts
+# keep working while one replica is replaced.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

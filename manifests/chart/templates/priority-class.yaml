@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# Keeps redis-ha from being evicted in favour of other pods. A separate class, because some providers (GKE) allow
-# system-cluster-critical outside kube-system only with a ResourceQuota.
+# Keeps redis-ha from being evicted in favour of other pods. redis-ha has its own class because some providers (GKE)
+# allow system-cluster-critical outside kube-system only with a ResourceQuota.
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata:
@@ -11,7 +11,8 @@ value: 1000000000
 globalDefault: false
 description: The webhook and the handlers of redis-ha.
 ---
-# Kubernetes lets every user name a PriorityClass. With this class, a tenant could evict the pods of others.
+# Restricts the use of the PriorityClass above. Kubernetes lets every user name any class, so a tenant could otherwise
+# use this class to evict the pods of other tenants.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,5 +1,6 @@
-# A CA that is valid for ten years signs the webhook's certificate. With a self-signed certificate, the API server would
-# trust the renewed one up to a minute before the pods have it, and admissions would fail in between.
+# A CA that is valid for ten years signs the webhook's certificate, so a renewal does not change the caBundle. With a
+# self-signed certificate, the caBundle would change up to a minute before the pods get the new certificate, and
+# admissions would fail meanwhile.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:

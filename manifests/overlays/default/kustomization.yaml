@@ -1,6 +1,6 @@
 # The default installation: kubectl apply -k manifests/overlays/default
-# No registry has the name registry.invalid. Load the images into your nodes under this name, or copy this file and put
-# the names in your registry here and into the patch (docs/images.md).
+# No registry has the name registry.invalid. Either load the images into your nodes under this name, or copy this file
+# and write your own image names into `images` and into the patch (docs/images.md).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -10,7 +10,7 @@ images:
     newName: registry.invalid/redis-ha
     newTag: 0.1.0
 patches:
-  # The image that is injected into users' pods. It is a plain value, so `images` above does not change it.
+  # The image that is injected into users' pods. It is set in an environment variable, which `images` does not change.
   - target:
       kind: Deployment
       name: redis-ha

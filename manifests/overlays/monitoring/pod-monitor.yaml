@@ -1,4 +1,4 @@
-# Not a ServiceMonitor: the webhook's Service lacks the metrics port, and unready replicas must be scraped too.
+# A ServiceMonitor would not work: the webhook's Service lacks the metrics port, and unready pods must be scraped too.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

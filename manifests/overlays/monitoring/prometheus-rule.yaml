@@ -1,6 +1,6 @@
 # Each alert has a runbook in docs/runbooks.md. A rollout, a drain or a single failover causes no alert.
-# Both replicas of redis-ha-handlers report every group. `max by` and `min by` combine them, and keep working while one is
-# replaced.
+# Both replicas of redis-ha-handlers report every group. `max by` and `min by` combine the two reports, so the alerts
+# keep working while one replica is replaced.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

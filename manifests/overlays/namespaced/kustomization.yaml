@@ -1,7 +1,6 @@
-# Installs redis-ha for one namespace, with Roles only. Copy this folder and replace `team-a`. Only the webhook configuration
-# and the admission policies are cluster-wide, and you write the caBundle yourself, once (docs/webhook.md, "In one namespace,
-# with Roles only").
-# redis-ha cannot replace the CA (valid for ten years) or see that a node is cordoned.
+# Installs redis-ha for one namespace. Copy this folder, replace `team-a`, and write the caBundle once by hand
+# (docs/webhook.md, "In one namespace, with Roles only"). Only the webhook configuration and the admission policies are
+# cluster-wide. So redis-ha cannot replace the CA (valid for ten years) or see that a node is cordoned.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: team-a
@@ -126,8 +125,8 @@ patches:
       - op: replace
         path: /spec/template/spec/containers/0/args
         value: [serve, --no-webhook, --watch-namespace=team-a]
-  # Name the webhook configuration after the namespace and limit it to that. Pods of redis-ha may run there too: they
-  # have no annotation of redis-ha.
+  # Give the webhook configuration the name of the namespace, and limit it to that namespace. The webhook does not block
+  # redis-ha's own pods there, because they have no annotation of redis-ha.
   - target: { kind: MutatingWebhookConfiguration, name: redis-ha }
     options:
       allowNameChange: true
@@ -142,7 +141,7 @@ patches:
       - op: replace
         path: /webhooks/2/namespaceSelector
         value: {matchLabels: {kubernetes.io/metadata.name: team-a}}
-  # The same for the policy that protects running groups.
+  # Rename and limit the policy that protects running groups in the same way.
   - target: { kind: ValidatingAdmissionPolicy, name: redis-ha }
     options:
       allowNameChange: true
@@ -157,7 +156,7 @@ patches:
     patch: |-
       - {op: replace, path: /metadata/name, value: redis-ha-team-a}
       - {op: replace, path: /spec/policyName, value: redis-ha-team-a}
-  # The same for the policies that limit the accounts of redis-ha.
+  # Rename and limit the policies for the ServiceAccounts of redis-ha in the same way.
   - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-account }
     options:
       allowNameChange: true

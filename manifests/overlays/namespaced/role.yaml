@@ -1,4 +1,5 @@
-# The rules of base/cluster-role.yaml and base/group-rights.yaml without cluster-wide objects. A unit test compares them.
+# The rules of base/cluster-role.yaml and base/group-rights.yaml, except the rules for cluster-wide objects. A unit test
+# compares this file with those two files.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
