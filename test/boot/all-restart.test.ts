@@ -71,7 +71,7 @@ test.concurrent.each([
       expect(await Promise.all([full, empty].map((pod) => pod.role()))).not.toContain("master");
       expect(await Promise.all([full, empty].map(priority))).toEqual(["0", "0"]);
 
-      // A user or the handlers do this.
+      // Promote the server with the data, as a user or the handlers would.
       await full.call("replicaof", "no", "one");
       await empty.call("replicaof", full.ip, "6379");
       await follows(empty, full);

@@ -1,6 +1,6 @@
 /**
- * How the boot script treats a container's command and arguments: the server starts as a waiting replica (law 1) with
- * the user's settings, or the start is refused with a reason.
+ * How the boot script treats a container's command and arguments. The server must start with the user's settings, as a
+ * replica that waits for a master (law 1: no server starts as a master). Otherwise the script must say why it refuses.
  */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -59,7 +59,9 @@ async function put(path: string, text: string, mode = 0o644): Promise<void> {
   await writeFile(path, text, { mode });
 }
 
-/** Law 1: the server replicates from the placeholder address, is read-only, and does not serve its data. */
+/**
+ * Checks that the server waits for a master: it replicates from a placeholder address, and refuses writes and reads.
+ */
 async function expectWaiting(pod: Pod, title: string): Promise<void> {
   expect(await pod.up(), title).toMatch(new RegExp(`^slave ${pod.ip} ${PLACEHOLDER.port} `));
   expect((await pod.call("get", "a"))[0], title).toMatch(/^MASTERDOWN/);
@@ -206,7 +208,8 @@ describe("what is refused or passed through", () => {
 describe("data of an earlier run", () => {
   test.each([
     ["rdb", ["--save", "1", "1"]],
-    // With everysec a crash can lose writes: the server does not write to the file while a slow disk still syncs.
+    // Use `always`: with `everysec`, the server postpones writes to the AOF during a slow fsync, and a crash loses
+    // them.
     ["aof", ["--appendonly", "yes", "--appendfsync", "always", "--save", ""]],
   ])(
     "%s: still a replica after a restart, the report describes the files, and the data is there when it becomes master",

@@ -10,7 +10,7 @@ export interface Login {
   readonly password: string;
   /**
    * `folder` has the certificate, the key and the CA of the servers. The tests trust the CA `authority` (PEM) and
-   * expect `name` in the certificate. undefined: no TLS
+   * expect `name` in the certificate. If `tls` is undefined, the servers use no TLS.
    */
   readonly tls: { readonly folder: string; readonly authority: string; readonly name: string } | undefined;
 }

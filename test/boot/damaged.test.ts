@@ -1,4 +1,4 @@
-/** A replica with damaged files copies the data of the master, and keeps the files. */
+/** A replica with damaged files copies the data of the master, and does not delete the damaged files. */
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -46,7 +46,7 @@ test.for(SUPPORTED)("%s moves only damaged files, and only while the group has a
     const [aside = "none"] = await foldersAside(pod);
     expect(await readdir(join(pod.data, aside), { recursive: true })).toContainEqual(expect.stringContaining(file));
 
-    // The snapshot from the master is intact, so a check leaves it in place.
+    // The snapshot from the master is intact, so the boot script's check at the next start must leave it in place.
     pod.kill();
     await pod.redis.ended;
     await writeFile(join(pod.home, "redis", "unsettled"), "");

@@ -9,8 +9,8 @@ import { PASSWORD, Sandbox, type Shell } from "./sandbox.ts";
 import { pause, until } from "./wait.ts";
 
 /**
- * The default grace period of a pod, in ms. preStop must end within this time, and within half of it if there is
- * nothing to hand over.
+ * The default grace period of a pod, in ms. preStop must end within this time. If there is nothing to hand over,
+ * preStop must end within half of this time.
  */
 const GRACE_MS = 30_000;
 

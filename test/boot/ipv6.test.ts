@@ -1,4 +1,4 @@
-/** A group in a cluster with IPv6: the boot scripts, the sentinels and the handlers' loop use the pods' IPv6 addresses. */
+/** A group in an IPv6 cluster: the boot scripts, the sentinels and the handlers use the pods' IPv6 addresses. */
 import { existsSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { serverBinary } from "../servers/supported.ts";

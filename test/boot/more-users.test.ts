@@ -42,7 +42,7 @@ test.concurrent.for(SUPPORTED)("%s", { timeout: 60_000 }, async (version, { expe
     expect(await as("app", password, "set", "shared:1", "x")).toMatch(/NOPERM/);
     expect(await as("reader", "r", "get", "app:1")).toBe("x");
     expect(await as("default", "any", "ping")).toMatch(NO_LOGIN);
-    // The script may still be at the later lines of the file.
+    // Poll the log, because the boot script may not have processed the later lines of the users file yet.
     const log = () => expect.poll(() => pod.redis.log(), { timeout: 30_000 });
     await log().toMatch(/error: the server refuses the rules of the user 'broken' .*no-such-command/);
     await log().toContain("has rules for the user 'default' of redis-ha, which are ignored; use another name");

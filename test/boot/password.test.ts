@@ -1,6 +1,6 @@
 /**
- * The password in the group's Secret changes while the group runs and parts of it restart: no write is lost, and every
- * part can log in.
+ * The password in the group's Secret changes while the group runs and some of its containers restart. No write may be
+ * lost, and all servers, sentinels and handlers must still be able to log in.
  */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -168,7 +168,7 @@ test.concurrent("another replica of redis-ha becomes the leader in the middle of
       const refused = await until(
         "the new leader carries out the next change",
         async () => {
-          // Once no server uses the second password any more, it may be refused.
+          // Refusing the second password is an error only while a server still uses that password.
           if ((await everywhere(pods, SECOND)).includes(false) && (await usesSecond())) return "refused";
           return (await everywhere(pods, THIRD)).includes(false) ? undefined : "never";
         },

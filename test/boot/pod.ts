@@ -25,7 +25,7 @@ export class Pod {
   readonly ip: string;
   readonly home: string;
   readonly uid: string;
-  /** the slot of the pod's sentinel in the facts that handlers.ts makes */
+  /** the number that gives the pod's sentinel its identity; handlers.ts reports it to the handlers */
   readonly slot: number;
   #redis: Running | undefined;
   #sentinel: Running | undefined;

@@ -102,7 +102,7 @@ test("preStop does not let Sentinel promote a replica with a higher offset of an
   await replica.callSentinel("sentinel", "debug", "info-period", "200");
   const listed = async (): Promise<string> => (await replica.callSentinel("sentinel", "replicas", GROUP)).join(" ");
   await until("the sentinel to know it", async () => (await listed()).includes(`${other.ip}:6379`));
-  // Like a former master: it has writes of its own, and waits for a full copy.
+  // Make `other` look like a former master: it has writes of its own, and waits for a full copy.
   await master.call("config", "set", "repl-diskless-sync", "yes", "repl-diskless-sync-delay", "60");
   await other.call("replicaof", "no", "one");
   await other.call("set", "own", "x".repeat(100_000));
@@ -135,8 +135,8 @@ test("preStop of a master without a replica waits for the group's other pods, an
   replica.redis.kill();
   await until("no replica", async () => (await master.info("replication")).connected_slaves === "0");
   const hook = master.preStop({ REDIS_HA_GRACE_S: "35", REDIS_HA_PRESTOP_HANDLERS_S: "1" });
-  // Without other pods, preStop would end within this time. Here the Service still lists a pod whose Redis is not
-  // running.
+  // If the group had no other pod, preStop would end within these 6 s. Here preStop must keep waiting, because the
+  // Service still lists a pod whose Redis is not running.
   await pause(6000);
   expect(await master.role()).toBe("master");
   replica.startRedis([]);

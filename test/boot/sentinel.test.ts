@@ -1,4 +1,7 @@
-/** A sentinel's identity comes from its slot, and a new sentinel copies the state of its peers. */
+/**
+ * A sentinel's identity comes from its slot, a number that a new pod takes over from the pod that it replaces. A new
+ * sentinel copies the state of its peers.
+ */
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
@@ -46,7 +49,7 @@ describe("identity", () => {
   test("the identity comes from the slot, even if the pod gets its slot late, else from the pod's uid; the group's password is required", async () => {
     sandbox = await Sandbox.make(await serverBinary("redis 7.0"));
     const [early, late, none] = [await sandbox.pod("0"), await sandbox.pod(), await sandbox.pod()];
-    // Two groups can have the same chosen name, but their sentinels must have different identities.
+    // Two groups can have the same `master-name`, but their sentinels must have different identities.
     early.startSentinel({ [ENV.chosenMasterName]: "mymaster" });
     late.startSentinel({ REDIS_HA_SLOT_WAIT_S: "10" });
     none.startSentinel({ REDIS_HA_SLOT_WAIT_S: "1" });
@@ -177,7 +180,7 @@ test("a new sentinel follows the promoted server while its peer still leads the 
     await until(
       "one replica that can be promoted",
       async () => {
-        // The watcher of the boot script restores the priority once, so set it again in each try.
+        // The boot script's watcher restores replica-priority once, so set the priority again in each try.
         await third.call("config", "set", "replica-priority", "0");
         const lines = await first.callSentinel("sentinel", "replicas", GROUP);
         const valuesOf = (name: string): string =>

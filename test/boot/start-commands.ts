@@ -14,7 +14,9 @@ export interface StartCommand extends Start {
   readonly says?: RegExp;
 }
 
-/** Like the entrypoint of Valkey's image and of Redis' image before version 8: it recognizes the server by its name. */
+/**
+ * Like the entrypoint of Valkey's image, and of Redis' image before version 8, which recognizes the server by its name.
+ */
 const ENTRYPOINT = `
 if [ "\${1#-}" != "$1" ] || [ "\${1%.conf}" != "$1" ]; then set -- {server} "$@"; fi
 [ "$1" != {server} ] || set -- "$@" --maxclients 777
@@ -27,7 +29,7 @@ found=$(command -v "$1")
 [ "$(realpath "$found")" != "{bin}/{server}" ] || set -- "$@" --databases 7
 exec "$@"`;
 
-/** Like Bitnami's images: the entrypoint makes the configuration, and both scripts put the real server first in PATH. */
+/** Like Bitnami's images: the entrypoint writes the configuration. Both scripts put the real server first in PATH. */
 const BITNAMI = {
   "opt/bitnami/scripts/redis/entrypoint.sh": `
 PATH={bin}:$PATH
@@ -256,7 +258,7 @@ export const START_COMMANDS: readonly StartCommand[] = [
     title: "settings of the group",
     words: ["--min-replicas-to-write", "0"],
     env: { REDIS_HA_MIN_REPLICAS_TO_WRITE: "1", REDIS_HA_MIN_REPLICAS_MAX_LAG: "7", REDIS_HA_PRIORITY: "42" },
-    // The server gets its priority, here 42, only when it follows a master (all-restart.test.ts).
+    // The server gets the user's priority (42) only when it follows a master. all-restart.test.ts explains why.
     expected: { "min-replicas-to-write": "1", "min-replicas-max-lag": "7", "replica-priority": "0" },
   },
 ];

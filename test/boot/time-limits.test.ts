@@ -111,7 +111,7 @@ async function processes(pod: Pod): Promise<string[]> {
 
 test("an answer of a sentinel cannot add a line to the configuration", async () => {
   const pod = await sandbox.pod();
-  // Any pod with the label of a sentinel can answer like this.
+  // Any pod that has the sentinel label can send such a malicious answer.
   const answer = String.raw`printf '%s\n' ip ${pod.ip} port '6379\nloadmodule\040/tmp/x.so' config-epoch 99 num-other-sentinels 0`;
   await sandbox.fake(
     "redis-cli",

@@ -1,6 +1,5 @@
 /**
- * Separate users (`redis-ha.io/users`): what an application may do, and how a running group gets these users and loses
- * them again.
+ * Separate ACL users (`redis-ha.io/users`): what an application may do, and how a running group turns them on and off.
  */
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -71,8 +70,8 @@ describe("what an application may do", () => {
         for (const words of DENIED)
           expect((await pod.call(...words)).join("\n"), words.join(" ")).toMatch(/NOPERM|ACL failure|can't publish/);
 
-        // ACL rules cannot hide the settings masteruser and masterauth. With the login in these settings, an
-        // application can only copy the data.
+        // ACL rules cannot hide the settings masteruser and masterauth, so an application can read this login. The
+        // login must allow nothing but replication.
         const { masteruser = "", masterauth = "" } = await pod.config("masteruser", "masterauth");
         expect([masteruser, masterauth]).toEqual([USER.replica, replicaPassword(SYSTEM_PASSWORD)]);
         for (const words of [
@@ -265,7 +264,7 @@ test.concurrent("a plain Redis with data becomes a group with separate users, an
     const replicates = async (): Promise<boolean> => (await master.config("masteruser")).masteruser === USER.replica;
     await until("the replicas' user in masteruser again, after the copy from the plain Redis", replicates);
 
-    // The release: the group has one pod, which is being deleted, and a plain Redis takes its data.
+    // The workload leaves the group. The last pod is being deleted, and a plain Redis takes over its data.
     for (const pod of pods) if (pod !== master) pod.kill();
     handlers.pods = [master];
     await sandbox.publish(handlers.pods);

@@ -19,6 +19,6 @@ export function pause(ms: number): Promise<void> {
 }
 
 /**
- * A step that takes longer than this, in ms, is stuck. If a wait had no time limit, its step would take 25 s or more.
+ * A step that takes longer than this, in ms, is stuck. A boot script without its time limit would take 25 s or more.
  */
 export const STUCK_MS = 15_000;
