@@ -135,8 +135,8 @@ test("cert-manager makes the certificate, and no admission fails while it is ren
       expect(failures.slice(0, 20)).toEqual([]);
       expect(second.ca, "the CA stays").toBe(first.ca);
     });
-    // Check only the new replicas. The old replicas managed their own certificate, and lost that right while they still
-    // ran.
+    // Check only the new replicas. The old replicas managed their own certificate, and the overlay removed their right
+    // to do so while they were still running.
     const pods = replicas.map(({ name }) => name);
     const asked = await askedBy(SYSTEM, cluster, { name: "redis-ha-webhook", pods });
     expect([...asked.used.keys(), ...asked.denied.keys()], "the webhook needs no rights").toEqual([]);
