@@ -28,14 +28,11 @@ interface Holder {
   readonly closed: { at: number; server: string }[];
 }
 
-/**
- * The time limit of a command. Tests stop a server for a shorter time, so the connections to the stopped server stay
- * open.
- */
+/** The time limit of a command. Tests stop a server for less than this time, so connections to the server stay open. */
 const PATIENCE_MS = 60_000;
 const CONNECT_MS = 1000;
 const READ_PAUSE_MS = 20;
-/** Very short: the hardest case is a client that reconnects before kube-proxy has moved the Service. */
+/** The pause is very short, to test the hardest case: a client reconnects before kube-proxy has moved the Service. */
 const RECONNECT_MS = 2;
 
 export class Holders {

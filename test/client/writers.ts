@@ -46,7 +46,7 @@ export interface Verdict {
   readonly examples: readonly string[];
 }
 
-/** The pause after an error. Short, to measure the gap exactly, but no busy loop. */
+/** The pause after an error. It is short so that gaps are measured exactly, but not 0, which would be a busy loop. */
 const RECONNECT_MS = 10;
 const ERRORS_SHOWN = 8;
 const BATCH = 500;
@@ -125,7 +125,7 @@ export class Writers {
     try {
       for (let start = 0; start < keys.length; start += BATCH) {
         const batch = keys.slice(start, start + BATCH);
-        // Ask for single keys only if some of the batch are missing.
+        // Check the keys one by one only if some keys of the batch are missing.
         if ((await connection.command(["EXISTS", ...batch])) === batch.length) continue;
         const found = await Promise.all(batch.map(async (key) => await connection.command(["EXISTS", key])));
         missing.push(...batch.filter((_, index) => found[index] !== 1));
@@ -160,8 +160,8 @@ export class Writers {
   }
 
   /**
-   * Records how long this process did not run. Each acknowledged write calls it too, so that a pause just before the
-   * write counts for the gap that the write ends.
+   * Records how long this process did not run. Also called for each acknowledged write, so that a stall just before the
+   * write is attributed to the gap before that write.
    */
   #checkStall(now: number): void {
     this.#stallSinceAckMs = Math.max(this.#stallSinceAckMs, now - this.#checkedAt - TICK_MS);
