@@ -10,13 +10,13 @@ export interface Environment {
   readonly faults: Readonly<Record<string, string>>;
   /** the command line that runs a client program in this environment */
   place(command: readonly string[]): string[];
-  /** Waits until the group is healthy, and in a cluster some seconds more. */
+  /** Waits until the group is healthy. In a cluster, waits some more seconds for kube-proxy. */
   calm(): Promise<void>;
-  /** Causes the fault, ends it if it has an end, and returns when the group is healthy again. */
+  /** Causes the fault, undoes it if necessary, and returns when the group is healthy again. */
   fault(name: string): Promise<void>;
   /** Returns the keys that the master does not have. */
   missing(keys: readonly string[]): Promise<string[]>;
-  /** Returns the clients that are still connected to a replica and whose last command was a write, one text each. */
+  /** Describes each client that is still connected to a replica and whose last command was a write. */
   strays(): Promise<string[]>;
   flush(): Promise<void>;
   close(): Promise<void>;

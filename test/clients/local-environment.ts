@@ -1,6 +1,7 @@
 /**
- * Two servers on this machine behind a relay, to develop client programs. The relay changes its target as the master
- * Service does. Only the cluster shows what depends on lost packets, such as TCP_USER_TIMEOUT.
+ * Two servers on this machine behind a relay, for developing client programs. The relay changes its target as the
+ * master Service does. The relay loses no packets, so settings such as TCP_USER_TIMEOUT can be tested only in a
+ * cluster.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -74,7 +75,7 @@ class Relay {
     }
   }
 
-  /** Closes all connections to the port, as when a network that was cut off comes back. */
+  /** Closes all connections to the port, as happens when a network partition ends. */
   dropAll(port: number): void {
     for (const { client, server } of [...this.#pairs].filter((pair) => pair.port === port)) {
       client.resetAndDestroy();
