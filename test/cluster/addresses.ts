@@ -1,6 +1,6 @@
 /**
- * The pod addresses of a node. The CNI plugin host-local keeps a file for each address in use. Another file contains
- * the address that it gave last; the next pod gets the next free address after it.
+ * The pod addresses of a node. The CNI plugin host-local keeps a file for each address in use, and one file with the
+ * address that was assigned last. A new pod gets the first free address after that last address.
  */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +21,7 @@ export function addressInUse(address: string, place: Place): boolean {
   return existsSync(join(folderOf(place), address));
 }
 
-/** Makes the next pod on the node get this address. Throws if it is in use. */
+/** Makes the next pod on the node get `address`. Throws if the address is in use. */
 export function giveNext(address: string, place: Place): void {
   if (addressInUse(address, place)) throw new Error(`${address} is in use on ${place.node}`);
   const [, network = "", host = ""] = /^(.*\.)(\d+)$/.exec(address) ?? [];

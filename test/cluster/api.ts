@@ -15,7 +15,7 @@ export type Api = {
   get: <T>(path: string) => Promise<T | undefined>;
   /** Creates an object, unless it exists. */
   create: (path: string, object: object) => Promise<void>;
-  /** Calls `wake` when something below a path has changed, until the connection ends. The caller reads what changed. */
+  /** Calls `wake` whenever an object below `path` changes, until the connection ends. `wake` gets no details. */
   watch: (path: string, wake: () => void) => Promise<void>;
   close: () => void;
 };

@@ -107,7 +107,7 @@ function common(
 } {
   const name: x509.JsonName = [...groups.map((group) => ({ O: [group] })), { CN: [commonName] }];
   const now = Date.now();
-  // Valid since an hour ago, for tests that change a clock.
+  // The validity begins an hour ago, so that tests can set a clock back.
   const validity = { notBefore: new Date(now - 3_600_000), notAfter: new Date(now + YEAR_MS) };
   return { name, subject: name, serialNumber: `01${randomBytes(8).toString("hex")}`, ...validity, signingAlgorithm: ALGORITHM };
 }

@@ -4,8 +4,8 @@ import { kill } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /**
- * Each machine (the control plane or a node) has a control group with all its daemons and containers. Through this
- * group the processes are found and killed. A kubelet creates the groups of its pods below the group of its node.
+ * Each machine (the control plane or a node) has a control group with all its daemons and containers. The control group
+ * is used to find and kill these processes. A kubelet creates the groups of its pods below the group of its node.
  */
 type Hierarchies = {
   /** true if the host has only cgroup v2 */
@@ -47,7 +47,7 @@ export function makeCgroup(path: string): void {
       if (unified) enableControllers(current);
       current = join(current, part);
       mkdirSync(current, { recursive: true });
-      // In cgroup v1 a new cpuset group has no CPU and no memory node, and accepts no process until it has both.
+      // In cgroup v1 a new cpuset group has no CPUs and no NUMA nodes. No process can join until both are set.
       for (const file of ["cpuset.cpus", "cpuset.mems"]) inherit(current, file);
     }
     if (unified) enableControllers(current);
@@ -119,7 +119,7 @@ export async function killCgroup(cgroup: string): Promise<void> {
     if (!unified) writeFileSync(freezer, "THAWED");
     await sleep(20);
   }
-  // The host's init process removes the dead processes. If it is slow, that does no harm.
+  // The host's init process reaps the killed processes. Wait only briefly, because remaining zombies do no harm.
   const reapUntil = performance.now() + REAP_PATIENCE_MS;
   while ([...killed].some((id) => existsSync(`/proc/${id}`)) && performance.now() < reapUntil) await sleep(20);
 }
@@ -128,7 +128,7 @@ function killQuietly(id: number): void {
   try {
     kill(id, "SIGKILL");
   } catch {
-    // It has already ended.
+    // The process has already ended.
   }
 }
 

@@ -81,7 +81,7 @@ export async function limitMemory(
   writeFileSync(join(folder, isV1 ? "memory.limit_in_bytes" : "memory.max"), String(bytes));
 }
 
-/** Limits how many bytes a second the container of this process writes to each disk. 0: no limit. */
+/** Limits the disk writes of the container that runs `pid`, in bytes per second for each disk. 0 means no limit. */
 export function limitWrites(pid: number, bytes: number): void {
   const { folder, isV1 } = cgroupOf(pid, "blkio");
   for (const disk of readdirSync("/sys/block").filter((name) => existsSync(`/sys/block/${name}/device`))) {
@@ -91,7 +91,7 @@ export function limitWrites(pid: number, bytes: number): void {
   }
 }
 
-/** @param controller its name in cgroup v1 */
+/** @param controller the controller's name in cgroup v1 */
 function cgroupOf(pid: number, controller: string): { folder: string; isV1: boolean } {
   const groups = readFileSync(`/proc/${pid}/cgroup`, "utf8")
     .split("\n")

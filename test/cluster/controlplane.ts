@@ -112,7 +112,7 @@ export async function startControllers(layout: Layout, binaries: Binaries): Prom
     `--kubeconfig=${kubeconfig("controller-manager")}`,
     "--leader-elect=false",
     "--use-service-account-credentials=true",
-    // With the default of 20, creating the service accounts of all controllers takes five seconds.
+    // With the default of 20 requests per second, creating the service accounts of all controllers takes 5 s.
     "--kube-api-qps=200",
     "--kube-api-burst=300",
     `--service-account-private-key-file=${cert("service-accounts.key")}`,

@@ -4,7 +4,7 @@ import { daemonsFile, processesIn } from "./cgroups.ts";
 import type { Layout, Machine } from "./layout.ts";
 import { commandOf, startDaemon } from "./process.ts";
 
-/** Joins the control group of a machine, and then becomes the wanted program. */
+/** A shell script that joins the control group of a machine, and then executes the given program. */
 const JOIN = 'echo $$ > "$1" && shift && exec "$@"';
 
 /** A process that has just started may need this long to join its machine's control group. */
@@ -33,7 +33,7 @@ export function withRestarts(command: readonly string[]): string[] {
  * process `mountsOf`.
  */
 export function insideMachine(machine: Machine, command: readonly string[], mountsOf?: number): string[] {
-  // `ip netns exec` would mount /sys again, without the control groups that a kubelet needs.
+  // Use nsenter, because `ip netns exec` would mount /sys again, without the control groups that a kubelet needs.
   const mounts = mountsOf === undefined ? [] : [`--mount=/proc/${mountsOf}/ns/mnt`];
   return ["sh", "-c", JOIN, "sh", daemonsFile(machine.cgroup), "nsenter", `--net=${machine.netns}`, ...mounts, "--", ...command];
 }

@@ -27,7 +27,7 @@ import { kubernetesVersion, PAUSE_IMAGE } from "./versions.ts";
 export type UpOptions = {
   name?: string;
   nodes?: number;
-  /** a minor version ("1.37") or a full one */
+  /** a minor version ("1.37") or a full version ("1.37.2") */
   kubernetes?: string;
   /** images that every node has at the start, by name or as tar files; default: redis:7 */
   images?: readonly string[];

@@ -4,8 +4,8 @@ import { dirname } from "node:path";
 import { say } from "./progress.ts";
 
 /**
- * Runs `work` while it holds an exclusive lock on a file. flock(1) holds the lock until its input closes, so the lock
- * is released however this process ends.
+ * Holds an exclusive lock on a file while `work` runs. flock(1) keeps the lock until its input closes, so the lock is
+ * released even if this process is killed.
  */
 export async function withLock<T>(file: string, what: string, work: () => Promise<T>): Promise<T> {
   mkdirSync(dirname(file), { recursive: true });

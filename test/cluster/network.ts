@@ -54,13 +54,13 @@ async function connect(layout: Layout, machine: Machine): Promise<void> {
     "link set lo up",
     `address add ${machine.address}/${NETWORK_PREFIX} dev eth0`,
     "link set eth0 up",
-    // Packets without a better route are dropped, like those to a former pod's address on a real network.
+    // Drop packets that have no other route. A real network also drops packets to the address of a deleted pod.
     "route add blackhole default",
     // Without a route, local connections to a Service fail before they reach the rules of kube-proxy.
     services,
     ...pods,
-    // Fixed neighbour entries: traffic to a machine that was cut off gets no answer, as behind a router. Else it would
-    // fail with "no route to host" after some seconds.
+    // With fixed ARP entries, traffic to a disconnected machine gets no answer, as behind a router. Without the
+    // entries, a connection would fail with "no route to host" after some seconds.
     ...neighbours,
   ]);
   await inNamespace(layout.switchNetns, [`link set ${machine.name} master ${BRIDGE}`, `link set ${machine.name} up`]);

@@ -13,8 +13,8 @@ import { readRecord } from "./state.ts";
 const SOCKET_TIMEOUT_MS = 20_000;
 
 /**
- * A node has its own mount namespace with its own /run and /var/log. So its programs use their usual paths and do not
- * change these folders of the host. The mounts end with the last process of the node.
+ * A node has its own mount namespace with its own /run and /var/log. Its programs can then use their usual paths
+ * without changing the host's /run and /var/log. The mounts end with the last process of the node.
  */
 const OWN_MOUNTS = 'mount --make-rshared / && mount --bind "$1/run" /run && mount --bind "$1/log" /var/log && shift && exec "$@"';
 
@@ -24,8 +24,8 @@ export function containerdSocket(node: NodeMachine): string {
 }
 
 /**
- * Starts containerd on a node and waits until it answers. Returns the ID of the process that restarts containerd when
- * it ends. Other programs of the node join the mount namespace of this process.
+ * Starts containerd on a node and waits until it answers. Returns the process ID of the shell loop that restarts
+ * containerd. The other programs of the node join the mount namespace of that loop.
  */
 export async function startContainerd(layout: Layout, binaries: Binaries, node: NodeMachine): Promise<number> {
   // Begin with an empty /run, as after a boot.
@@ -100,8 +100,8 @@ export async function startKubelet(layout: Layout, binaries: Binaries, node: Nod
 }
 
 /**
- * Kills all processes of a node at once, like a power failure. Its disk stays. Removes the control groups of its pods,
- * because the kubelet would wait 3 s for each of them at the next start.
+ * Kills all processes of a node at once, like a power failure. The node's files stay. Also removes the control groups
+ * of the pods, because the kubelet would wait 3 s for each leftover group at its next start.
  */
 export async function killNode(node: NodeMachine): Promise<void> {
   await killCgroup(node.cgroup);

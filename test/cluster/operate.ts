@@ -90,7 +90,7 @@ export function nodeCommand(machine: string, command: readonly string[], choice:
   return insideMachine(machineOf(layoutFor(choice), machine), command);
 }
 
-/** Runs a program in a machine's network until it ends. `poweroff` kills it too. */
+/** Runs a program in a machine's network until the program ends. `poweroff` of that machine kills the program too. */
 export async function nodeExec(
   machine: string,
   command: readonly string[],

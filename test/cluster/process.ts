@@ -8,7 +8,7 @@ export type RunOptions = {
   cwd?: string;
   /** after this time the command is killed and the call fails */
   timeoutMs?: number;
-  /** the command's output is also appended to this file, and errors name it */
+  /** the command's output is also appended to this file, and error messages contain the file's path */
   log?: string;
   /** return the result of a command that fails, instead of throwing an error */
   allowFailure?: boolean;
@@ -84,7 +84,7 @@ export async function runAttached(
   });
 }
 
-/** Starts a process that outlives this one, with its output in a log file. Returns its process id. */
+/** Starts a process that outlives the calling process, with its output in a log file. Returns its process ID. */
 export async function startDaemon(
   command: string,
   args: readonly string[],

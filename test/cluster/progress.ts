@@ -11,9 +11,7 @@ export function say(text: string): void {
   stderr.write(`${stderr.isTTY ? "\r\u001b[K" : ""}[${seconds(start).padStart(6)} s] ${text}\n`);
 }
 
-/**
- * Runs one step and prints a line when it starts and when it ends. On a terminal it also shows the seconds in between.
- */
+/** Runs one step and prints a line when it starts and when it ends. A terminal also shows the elapsed seconds. */
 export async function step<T>(what: string, work: () => Promise<T>): Promise<T> {
   const began = performance.now();
   say(`${what} …`);

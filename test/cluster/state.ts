@@ -17,7 +17,7 @@ export type ClusterRecord = {
   restartBackoffMaxS?: number;
   /** the mode of kube-proxy; without it, iptables */
   proxyMode?: string;
-  /** the folders of its programs; without them, those that `buildBinaries` returns */
+  /** the folders of the cluster's programs; default: the result of `buildBinaries` */
   binaries?: Binaries;
   /** false until `up` has finished */
   ready: boolean;

@@ -5,7 +5,7 @@ import { buildPause, buildRuntime, type Runtime } from "./node-tools.ts";
 /** The folders of all programs of a cluster. */
 export type Binaries = Runtime & { kubernetes: string; pause: string };
 
-/** Builds every program that is not in the cache. One at a time, because each build uses all cores. */
+/** Builds every program that is not in the cache. The builds run one at a time, because each uses all cores. */
 export async function buildBinaries(kubernetesVersion: string): Promise<Binaries> {
   await installPackages();
   const pause = await buildPause();

@@ -54,9 +54,7 @@ async function removeParts(target: string): Promise<void> {
   }
 }
 
-/**
- * Of the artifacts whose names differ from this one only in the hash, keeps the newest `kept` and removes the others.
- */
+/** Keeps the newest `kept` versions of an artifact. The names of the versions differ only in the hash. */
 function removeOld(path: string, kept: number): void {
   const family = basename(path).replace(/-[0-9a-f]+(\.\w+)?$/, "");
   const hashed = new RegExp(`^${family}-[0-9a-f]+(\\.\\w+)?$`);

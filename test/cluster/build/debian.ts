@@ -12,7 +12,7 @@ export async function installPackages(): Promise<void> {
   await install(DEBIAN_PACKAGES);
 }
 
-/** Installs a Debian package if `file`, which it contains, is missing. */
+/** Installs the Debian package `name`, unless `file`, a file of that package, already exists. */
 export async function installPackage(name: string, file: string): Promise<void> {
   await install({ [name]: file });
 }
@@ -32,7 +32,8 @@ async function install(packages: Readonly<Record<string, string>>): Promise<void
     const quiet = { log, env: { ...env, DEBIAN_FRONTEND: "noninteractive" } };
     const command = ["install", "-y", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=300", ...names];
     await step(`install the Debian packages ${names.join(", ")}`, async () => {
-      // An old package list names versions that the mirror no longer has. Update it and try again.
+      // The installation fails if the package list is old and names versions that the mirror no longer has. In that
+      // case, update the list and try again.
       const first = hasLists() ? await run("apt-get", command, { ...quiet, allowFailure: true }) : undefined;
       if (first?.code === 0) return;
       await run("apt-get", ["update", "-o", "DPkg::Lock::Timeout=300"], quiet);
@@ -55,8 +56,8 @@ export async function downloadPackage(name: string, folder: string, log: string)
 }
 
 /**
- * Downloads the current packages of another suite into a folder. apt checks Debian's signature, and keeps its lists in
- * that folder.
+ * Downloads the current packages of a Debian suite into `folder`. apt checks Debian's signature. apt keeps the package
+ * lists in `folder` too, so the host's lists do not change.
  */
 export async function downloadFromSuite(suite: string, names: readonly string[], folder: string, log: string): Promise<void> {
   const [sources, lists] = [join(folder, "sources.list"), join(folder, "lists")];

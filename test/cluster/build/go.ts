@@ -6,7 +6,7 @@ export type GoOptions = { log: string; cwd?: string; cgo?: boolean; bin?: string
 
 const BUILD_TIMEOUT_MS = 3_600_000;
 const STRIPPED = "-s -w";
-/** The compiler collects garbage later than by default (100): builds are faster and need more memory. */
+/** The value of GOGC (default: 100). A higher value makes builds faster, but they need more memory. */
 const GARBAGE_PERCENT = "400";
 
 /** Runs the go command with the environment that all builds share. */

@@ -5,9 +5,7 @@ import { go, goBuild } from "./go.ts";
 
 const PACKAGE = "helm.sh/helm/v3/cmd/helm";
 
-/**
- * Builds helm; returns the path of the program. Not with `go install`, which refuses modules with `replace` directives.
- */
+/** Builds helm and returns its path. `go install` cannot be used: it refuses modules with `replace` directives. */
 export async function buildHelm(): Promise<string> {
   return await cached({
     path: `bin/helm-${HELM}`,

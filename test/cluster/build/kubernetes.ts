@@ -23,9 +23,9 @@ const MAIN = join(SOURCES, "go", "kubernetes", "main.go");
 /** The compiler writes no debug data, and collects garbage only above this many MiB. */
 const LESS_WORK = "-dwarf=false -d=gcstart=768";
 const QUICK = {
-  // No optimization and no inlining, except in the standard library: it has the garbage collector and TLS.
+  // Turn off optimization and inlining, except in the standard library, whose garbage collector and TLS must be fast.
   buildFlags: [`-gcflags=all=-N -l ${LESS_WORK}`, `-gcflags=std=${LESS_WORK}`, `-p=${availableParallelism()}`],
-  // Each processor has a compiler, so more threads only cost time. `gcstart` expects the default of GOGC.
+  // One compiler runs per processor, so more threads per compiler only cost time. `gcstart` needs the default GOGC.
   env: { GOMAXPROCS: "1", GOGC: "" },
 };
 
@@ -35,14 +35,14 @@ const BUILDS = {
   quick: {
     name: "kubernetes-quick",
     time: "about 8 minutes",
-    // `go mod tidy` also downloads the modules of tests and of other systems.
+    // Use `go list`, because `go mod tidy` would also download the modules for tests and for other operating systems.
     download: ["list", "-mod=mod", "."],
     options: QUICK,
   },
 };
 type Build = keyof typeof BUILDS;
 
-/** Go downloads only as many modules at once as it has processors. */
+/** Go downloads at most GOMAXPROCS modules at once. */
 const PARALLEL_DOWNLOADS = { GOMAXPROCS: "16" };
 
 /** The path of a build below the cache. */

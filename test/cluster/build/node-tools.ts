@@ -12,7 +12,7 @@ const CNI_MODULE = "github.com/containernetworking/plugins/plugins";
 /** The folders of the programs that run containers. */
 export type Runtime = { containerd: string; runc: string; cni: string };
 
-/** Builds those of these programs that are not in the cache. */
+/** Builds containerd, runc and the CNI plugins, unless they are in the cache. */
 export async function buildRuntime(): Promise<Runtime> {
   return { containerd: await buildContainerd(), runc: await buildRunc(), cni: await buildCniPlugins() };
 }
@@ -39,7 +39,7 @@ async function buildContainerd(): Promise<string> {
   });
 }
 
-/** Builds runc. Every pod needs its seccomp support, which needs Debian's libseccomp. */
+/** Builds runc with seccomp support, which every pod needs. The build needs Debian's libseccomp. */
 async function buildRunc(): Promise<string> {
   return await cached({
     path: `bin/runc-${RUNC}`,

@@ -1,4 +1,4 @@
-/** The programs of a cluster from the releases of their projects, checked by the published checksums (ADR 0086). */
+/** Downloads the official releases of a cluster's programs, and verifies their published checksums (ADR 0086). */
 import { chmodSync, mkdirSync, renameSync } from "node:fs";
 import { basename, join } from "node:path";
 import { sha256 } from "../images/archive.ts";
@@ -9,7 +9,7 @@ import type { Binaries } from "./all.ts";
 import { cached } from "./artifact.ts";
 
 type Folders = Omit<Binaries, "pause">;
-/** A single program with its name, or an archive with the number of folders above its programs. */
+/** A file to download: a single program named `program`, or an archive whose programs are `depth` folders deep. */
 type Download = { folder: keyof Folders; url: string; sums: string } & ({ program: string } | { depth: number });
 type Sites = { kubernetes: string; github: string };
 
@@ -20,7 +20,7 @@ const CURL = ["--fail", "--silent", "--show-error", "--location"];
 const CHECKSUM_LIMIT = ["--max-time", "5"];
 const STALL_LIMIT = ["--connect-timeout", "10", "--speed-limit", "1000", "--speed-time", "20"];
 
-/** A file cannot be downloaded. A wrong checksum is not such an error. */
+/** Thrown if a file cannot be downloaded. A wrong checksum causes a plain Error instead. */
 export class Unreachable extends Error {}
 
 function downloadsOf(version: string, sites: Sites): Download[] {
@@ -61,7 +61,7 @@ export async function downloadOfficial(version: string, sites: Sites = SITES): P
     path: officialPath(version),
     what: `download the official binaries of Kubernetes ${version} and its container runtime`,
     make: async (target) => {
-      // The small files come first, so that no large download begins if a site is blocked.
+      // Fetch the small checksum files first, so that no large download begins if a site is blocked.
       const all = await Promise.all(downloadsOf(version, sites).map(async (one) => ({ one, sum: await publishedSum(one) })));
       for (const { one, sum } of all) await step(`download ${basename(one.url)}`, () => install(one, sum, target));
     },
@@ -78,7 +78,7 @@ async function curl(url: string, args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-/** A file of checksums has only the checksum, or lines as sha256sum prints them. */
+/** Returns the published checksum of a download. The file has only the checksum, or lines in sha256sum's format. */
 async function publishedSum({ url, sums }: Download): Promise<string> {
   const lines = [...(await curl(sums, CHECKSUM_LIMIT)).matchAll(/^([0-9a-f]{64})(?: [ *](\S+))?$/gm)];
   const sum = lines.find(([, , name = url]) => basename(name) === basename(url))?.[1];

@@ -21,7 +21,7 @@ export async function buildPromtool(): Promise<string> {
       await go(["mod", "init", "redis-ha.test/promtool"], { cwd: source, log });
       writeFileSync(join(source, "tools.go"), `//go:build tools\n\npackage tools\n\nimport _ "${PACKAGE}"\n`);
       await go(["mod", "edit", `-require=github.com/prometheus/prometheus@v${PROMETHEUS}`], { cwd: source, log });
-      // `go mod tidy` would download the modules that the tag leaves out.
+      // Do not run `go mod tidy`: it would also download the modules that `remove_all_sd` leaves out.
       await goBuild([PACKAGE], target, { cwd: source, log, buildFlags: ["-mod=mod", "-tags", "remove_all_sd"] });
       rmSync(source, { recursive: true });
     },

@@ -1,4 +1,4 @@
-/** The programs of a cluster for the demo. They are built sooner than those of the tests, and run slower (ADR 0086). */
+/** The programs of the demo's cluster. They build faster than the programs for the tests, but run slower (ADR 0086). */
 import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../process.ts";
@@ -10,7 +10,10 @@ import { downloadFromSuite, downloadPackage, installPackages } from "./debian.ts
 import { buildKubernetes } from "./kubernetes.ts";
 import { buildPause, buildRuntime, type Runtime } from "./node-tools.ts";
 
-/** Compiles Kubernetes without optimization. Takes the container runtime from Debian, or compiles it if that fails. */
+/**
+ * Compiles Kubernetes without optimization. Takes the container runtime from Debian. If Debian's runtime cannot be
+ * downloaded or used, compiles the runtime too.
+ */
 export async function quickBinaries(version: string): Promise<Binaries> {
   await installPackages();
   const runtime = debianRuntime().catch(async (error: unknown) => {
@@ -29,7 +32,7 @@ async function debianRuntime(): Promise<Runtime> {
       const download = `${target}-download`;
       mkdirSync(download);
       await downloadFromSuite(RUNTIME_SUITE, ["containerd", "containernetworking-plugins"], download, log);
-      // The runc of that suite needs a newer C library than Debian 12 has.
+      // Take runc from the host's suite, because the runc of RUNTIME_SUITE needs a newer C library than Debian 12 has.
       await downloadPackage("runc", download, log);
       for (const name of readdirSync(download).filter((file) => file.endsWith(".deb")))
         await run("dpkg-deb", ["--extract", join(download, name), target], { log });
@@ -45,7 +48,7 @@ const foldersIn = (root: string): Runtime => ({
   cni: join(root, "usr/lib/cni"),
 });
 
-/** Throws if a program does not start on this machine, or if containerd cannot read the configuration of node-config.ts. */
+/** Throws if a program does not start on this machine, or if containerd cannot use the settings of node-config.ts. */
 async function checkRuntime({ containerd, runc, cni }: Runtime): Promise<void> {
   const { stdout } = await run(join(containerd, "containerd"), ["--version"]);
   if (!/ v?2\.[1-9]/.test(stdout)) throw new Error(`the nodes need containerd 2.1 or a later 2.x, not ${stdout.trim()}`);

@@ -6,7 +6,7 @@ import { type RunResult, run } from "../process.ts";
 const STORAGE = join(CACHE, "buildah");
 const STORAGE_LIMIT_MB = 6000;
 const TIMEOUT_MS = 900_000;
-/** The folder in which buildah records the layers that it knows, wherever its storage is. */
+/** buildah keeps its cache of layer information in this folder, even if its storage is elsewhere. */
 const LAYER_RECORDS = "/var/lib/containers";
 
 /** Mounts a folder of the cache over `LAYER_RECORDS`. The mounts end with the process. */
@@ -49,8 +49,8 @@ export async function buildImage({ context, dockerfile, target, name, file, log 
 }
 
 /**
- * Removes all images and layers from buildah's storage if they need more than STORAGE_LIMIT_MB. Each build leaves
- * layers for the next build.
+ * Empties buildah's storage if it is larger than STORAGE_LIMIT_MB. The storage grows because each build keeps its
+ * layers as a cache.
  */
 export async function limitStorage(log: string): Promise<void> {
   const { stdout } = await run("du", ["--summarize", "--block-size=1M", STORAGE], { allowFailure: true, timeoutMs: 60_000 });

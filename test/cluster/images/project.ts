@@ -34,9 +34,9 @@ export function projectImageName(target: string): string {
 }
 
 /**
- * Makes the files of a release and builds the project's images from them. Images of unchanged files come from the
- * cache.
- * @param how "built": from the Dockerfile, with Docker or else buildah. "packed": as in a release, which needs no base image.
+ * Makes the files of a release and builds the project's images from them. Unchanged images come from the cache.
+ * @param how "built": from the Dockerfile, with Docker or else buildah. "packed": as in a release, without a base
+ * image.
  */
 export async function buildProjectImages(how: "built" | "packed" = "built"): Promise<ProjectImage[]> {
   const dockerfile = join(PROJECT, DOCKERFILE);
@@ -69,7 +69,7 @@ export async function build(wanted: Build): Promise<void> {
   writeFileSync(dockerfile, withoutDigests(readFileSync(wanted.dockerfile, "utf8")));
   for (const base of baseImages(readFileSync(dockerfile, "utf8"))) {
     const archive = await imageArchive(base);
-    // The archive's name contains a hash of the sources, so a hash of the name changes with the sources.
+    // The archive's name contains a hash of its sources, so hashing the name is enough to identify the content.
     await importImage(base, archive, createHash("sha256").update(archive).digest("hex").slice(0, 16), log);
   }
   await buildImage({ ...wanted, dockerfile });
@@ -86,7 +86,9 @@ export async function dockerAnswers(): Promise<boolean> {
   return await succeeds("docker", ["version", "--format", "{{.Server.Version}}"]);
 }
 
-/** The tool's own base images have the names of the official images, but other digests. */
+/**
+ * Removes the digests from a Dockerfile. The base images of test/cluster have the official names, but other digests.
+ */
 export const withoutDigests = (dockerfile: string): string => dockerfile.replaceAll(/@sha256:[0-9a-f]{64}/g, "");
 
 /** The images that a Dockerfile starts from, without its own stages and `scratch`. */

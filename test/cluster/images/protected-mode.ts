@@ -12,8 +12,8 @@ const RELA_SECTION = 4;
 const RELA_BYTES = 24;
 
 /**
- * Changes the default of `protected-mode` to "no" in a server's program. The official images are compiled that way,
- * because clients connect from other addresses. Debian's packages are not.
+ * Changes the default of `protected-mode` to "no" in a server's program. Debian's packages have the default "yes". The
+ * official images have "no", because clients connect from other addresses.
  */
 export function patchProtectedMode(program: Buffer): Buffer {
   const setting = findSetting(program, "protected-mode");

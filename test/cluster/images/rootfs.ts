@@ -17,7 +17,7 @@ const USELESS = [
   "tmp",
 ];
 
-/** Also removed, except from a base image: the images that are built on it install packages and copy licences. */
+/** Removed from all images except base images. Builds on a base image install packages and copy licences. */
 const FOR_BASES = [
   "usr/share/doc",
   "usr/lib/x86_64-linux-gnu/gconv",

@@ -14,7 +14,7 @@ const TOOLS = ["server", "cli", "sentinel", "benchmark", "check-aof", "check-rdb
  * image has written.
  */
 const UID = "999";
-/** If another package's group already has the ID `UID`, that group gets this ID instead. */
+/** If another package's group already has the ID `UID`, that group is moved to SPARE_GID. */
 const SPARE_GID = "899";
 
 /** Makes an image of Redis or Valkey from Debian's packages that behaves like the official image. */
@@ -40,7 +40,7 @@ export async function makeServerImage(server: Server, tags: readonly string[], t
   await writeArchive(root, tags, config, target, log);
 }
 
-/** Gives the server's user the ID of the official images. Debian's package takes the next free ID. */
+/** Gives the server's user the ID that it has in the official images. Debian's package assigns the next free ID. */
 async function renumberUser(root: string, user: string, log: string): Promise<void> {
   const other = readFileSync(join(root, "etc/group"), "utf8")
     .split("\n")

@@ -28,9 +28,7 @@ export async function seedStore(binaries: Binaries, archives: readonly string[])
   });
 }
 
-/**
- * Identifies the content of an archive. The name of a cached archive contains a hash; other archives are hashed here.
- */
+/** Identifies the content of an archive: by its path if the name contains a hash, and otherwise by its SHA-256. */
 async function identityOf(archive: string): Promise<string> {
   return /-[0-9a-f]{10,}\.tar$/.test(archive) ? archive : await sha256(archive);
 }
