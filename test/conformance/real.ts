@@ -104,7 +104,7 @@ export async function realServers(binary: ServerBinary, password?: string): Prom
     freeze: (server) => running.get(server)?.signal("SIGSTOP"),
     thaw: (server) => running.get(server)?.signal("SIGCONT"),
     reload: async (server) => {
-      // The server refuses SAVE until it has noticed the end of the process that made the copy for a replica.
+      // The server refuses SAVE until it has reaped the child process that wrote the snapshot for a replica.
       const saving = await connection(server);
       await until("the snapshot", async () => (await saving.send("SAVE")) === "OK");
       const old = running.get(server);

@@ -290,8 +290,8 @@ export const watching: Script = async (servers) => {
 };
 
 /**
- * A master becomes a waiting replica, like a server that the boot script has just started. Its former replica tries to
- * reconnect again and again (ADR 0056).
+ * Turns a master into a replica that waits for a master, as the boot script would start it. The server's former replica
+ * then tries to reconnect again and again (ADR 0056).
  */
 async function refused(servers: TestServers): Promise<Record<string, unknown>> {
   const seen: Record<string, unknown> = {};
