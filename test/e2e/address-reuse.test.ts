@@ -21,8 +21,8 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const ALONE = { replicas: 0, sentinels: 1 };
 const KEYS = 1000;
 /**
- * How long the test watches both groups, in ms. Sentinel turns a master at a remembered replica's address into a
- * replica after about 12 s.
+ * How long the test watches both groups, in ms. If a master appears at the address of a known replica, Sentinel turns
+ * that master into a replica after about 12 s.
  */
 const WATCHED_MS = 20_000;
 
@@ -103,8 +103,8 @@ async function atTheAddress(k8s: K8s, space: Space, start: (node: string) => Pro
     if (found.name === master) throw new Error(`it is ${master}`);
     return found;
   });
-  // The handlers reset the sentinels only if all of them answer. While one sentinel is stopped, the others remember the
-  // address.
+  // Stop one sentinel, so that the other sentinels keep the old address. The handlers reset sentinels only if all of
+  // them answer.
   const stopped = old.find((name) => name !== master && name !== successor) ?? "";
   await signal(k8s, space.namespace, stopped, INJECTED.sentinelContainer, "SIGSTOP");
   await freed(address, clusterOf(k8s), node);

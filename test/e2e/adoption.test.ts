@@ -21,8 +21,8 @@ const COUNT = `local n = 0 for i = 1, ${KEYS} do n = n + redis.call('exists', 's
 /** The longest gap in writes that the adoption may cause, in ms. */
 const GAP_MS = 1000;
 /**
- * The longest gap in writes that the release may cause, in ms. The new plain pod copies the data while the old pod is
- * being deleted.
+ * The longest gap in writes, in ms, while the group gives its data back to a plain Redis. The new plain pod copies the
+ * data while the old pod is being deleted.
  */
 const BACK_GAP_MS = 3000;
 const TEST_MS = 300_000;
@@ -158,7 +158,9 @@ async function release(group: Adopted): Promise<void> {
   });
 }
 
-/** Checks that the Service is as the user wrote it: with its former selector, and only the annotation that consents. */
+/**
+ * Checks that the Service has its former selector again, and that only the user's own annotation of redis-ha is left.
+ */
 async function expectGivenBack(group: Adopted): Promise<void> {
   const { spec, metadata } = await group.service();
   expect(spec?.selector).toEqual({ app: "legacy" });

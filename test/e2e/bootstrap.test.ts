@@ -1,7 +1,7 @@
 /**
- * Bootstrap with faults: the preferred first master starts slowly. The leading replica of the handlers is stopped right
- * after its claim, another replica takes the Lease, and the stopped replica resumes. The group must be bootstrapped
- * exactly once, even if it loses all pods later.
+ * Bootstrap with faults. The preferred first master starts slowly. The leading replica of the handlers is stopped right
+ * after it has recorded its choice (the claim), and resumes after another replica has taken the Lease. The group must
+ * be bootstrapped exactly once, even if it loses all pods later.
  */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
@@ -79,7 +79,8 @@ test("the leading handler is stopped in the middle, replaced and resumed; then i
     const { name } = await group.master();
     expect(name).toMatch(/^preferred-/);
     expect(await group.history(), "there was no master before").toEqual([]);
-    // If the stopped handler has promoted the pod, the Event comes only after this handler resumes.
+    // Wait for the Event: if the stopped handler promoted the pod, the Event is written only after that handler
+    // resumes.
     await waitForEvent(k8s, space.namespace, "Service", masterServiceName(group.cluster), REASON.Bootstrapped);
     expect((await firstMasters(group)).size, "told for one pod").toBe(1);
     await seed(group, "kept", KEYS, "1", EXPECTED.replicas);

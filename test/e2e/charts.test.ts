@@ -1,7 +1,7 @@
 /**
- * Small charts that imitate well-known charts for Redis and Valkey, and the well-known charts themselves with the values
- * in docs/charts. They run with REDIS_HA_CHARTS=all (npm run test:charts). Set REDIS_HA_CHARTS_FROM to a folder with the
- * well-known charts. Each has the name of its values file, and its dependencies (`helm dependency build`).
+ * Tests small imitations of well-known Redis and Valkey charts, and the real charts with the values in docs/charts. Run
+ * with `npm run test:charts` (REDIS_HA_CHARTS=all). REDIS_HA_CHARTS_FROM is the folder with the real charts. Name each
+ * chart's folder like its values file, and run `helm dependency build` in it.
  */
 import { cp, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -25,7 +25,7 @@ const VALKEY = { repository: "docker.io/valkey/valkey", tag: "8" };
 const OFF = { enabled: false };
 const NONE = { replicas: 0 };
 
-/** `values`: images of the test cluster, known passwords, and none of the other programs of a larger application */
+/** `values` selects the test cluster's images, sets known passwords, and turns off all components except Redis. */
 const WELL_KNOWN = [
   {
     name: "valkey-io",

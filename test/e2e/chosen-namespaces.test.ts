@@ -33,7 +33,7 @@ async function restore(k8s: K8s, cli: CommandLine): Promise<void> {
   await inOtherNamespace(k8s, async (namespace) => await untilInjected(k8s, namespace));
 }
 
-/** Grants the handlers only the right by which the API server recognizes a chosen namespace. */
+/** Grants the handlers only `patch pods/status`. The webhooks use this right to tell whether a namespace is chosen. */
 async function grantInPart(k8s: K8s, namespace: string): Promise<void> {
   await k8s.kubectl(["-n", namespace, "create", "role", "part", "--verb=patch", "--resource=pods/status"]);
   await k8s.kubectl(["-n", namespace, "create", "rolebinding", "part", "--role=part", `--serviceaccount=${SYSTEM}:redis-ha`]);
@@ -84,7 +84,9 @@ test("with --only-namespaces a group without all rights gets no master, until th
   }
 });
 
-/** Checks that the account of the webhook can remove none of the rules, and can make no namespace meet them. */
+/**
+ * Checks that the webhook's account can neither remove the rules for namespaces nor change a namespace to meet them.
+ */
 async function expectRulesProtected(k8s: K8s, namespace: string): Promise<void> {
   const attempt = (...words: string[]): Promise<string> =>
     k8s.kubectl([`--as=system:serviceaccount:${SYSTEM}:redis-ha-webhook`, ...words, "--dry-run=server"]).then(String, messageOf);
@@ -111,7 +113,9 @@ async function createPods(k8s: K8s, namespace: string): Promise<void> {
     await k8s.kube.create(PATH.pods(namespace), { metadata, spec });
 }
 
-/** Checks that no pod or Service can get a label by which the handlers watch, and that older objects can change. */
+/**
+ * Checks that no pod or Service can get a label that the handlers watch. Objects with such a label can still change.
+ */
 async function expectLabelsRefused(k8s: K8s, namespace: string, policy: string): Promise<void> {
   const refused = `ValidatingAdmissionPolicy '${policy}'`;
   const label = (...words: string[]): Promise<string> =>
@@ -145,7 +149,8 @@ test("the webhook gets only objects of chosen namespaces with Pod Security; else
 
         await k8s.kubectl(await untilRefused(k8s, chosen, WITH_POD_SECURITY));
         await untilReached(k8s, chosen);
-        // Pod Security gets a pod after the webhook, so it refuses this container also if the webhook has added it.
+        // Pod Security checks a pod after the webhook, so it would also refuse a privileged container that the webhook
+        // added.
         const privileged = podWith({ [ANNOTATION.cluster]: "probe" }, { securityContext: { privileged: true } });
         expect(await tryCreate(k8s, chosen, privileged)).toContain("violates PodSecurity");
         await enforce(chosen, "privileged");

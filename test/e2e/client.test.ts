@@ -8,12 +8,14 @@ import { test } from "./lib/scenario.ts";
 import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
-/** Time limit in ms for ten counts, 0.2 s apart. It includes the time to unpack the image and until DNS works. */
+/**
+ * Time limit in ms for the application to count ten times, 0.2 s apart. Includes unpacking the image and waiting for
+ * DNS.
+ */
 const COUNTS_MS = 60_000;
 /**
- * An application that gets the password from the Secret through an environment variable. Each command has a time limit,
- * as docs/clients/README.md says: a connection to the old master's address gets no answer just after the old pod has
- * ended.
+ * An application that gets the password from the Secret through an environment variable. Each command has a time limit
+ * (docs/clients/README.md), because a connection to a master whose pod has just ended gets no answer.
  */
 const APPLICATION = `
 apiVersion: v1

@@ -1,7 +1,7 @@
 /**
  * The leading replica of the handlers is killed or stopped before or during a failover or a hand-over. The other
- * replica completes the change or reverts it, from the facts alone. REDIS_HA_CRASH=all tries every step (npm run
- * test:crash); by default only a few are tried.
+ * replica must complete or revert the change, using only the state of Kubernetes, Redis and Sentinel. By default the
+ * test interrupts a few steps. `npm run test:crash` (REDIS_HA_CRASH=all) interrupts every step.
  */
 import { join } from "node:path";
 import { env } from "node:process";
@@ -37,11 +37,13 @@ const BREAKPOINTS: typeof EVERY = ALL
 const KILL_LOST = 8;
 /** How often the test tries to set a breakpoint: the Lease may change its holder meanwhile. */
 const ARM_TRIES = 5;
-/** Time limit in ms for another replica to get the Lease. It expires after 3 s; a busy machine needs more time. */
+/**
+ * Time limit in ms for another replica to get the Lease. The Lease expires after 3 s; a busy machine needs more time.
+ */
 const TAKEN_OVER_MS = 20_000;
 /**
- * Time limit in ms for the first write after another process has taken the Lease. The server itself ends the pause of a
- * hand-over after 10 s; the new leader must lift the pause earlier.
+ * Time limit in ms for the first write after another process has taken the Lease. The pause of a hand-over expires
+ * after 10 s. The limit is lower, to prove that the new leader has lifted the pause.
  */
 const GAP_MS = 9000;
 /** The longest gap in writes, in ms, that a hand-over may cause. */
@@ -54,8 +56,8 @@ const WITHOUT_LEADER_GAP_MS = 9000;
 /** Only after this time (down-after, in ms) does Sentinel itself begin a failover. */
 const DOWN_AFTER_MS = 5000;
 /**
- * The handlers' own proofs (handlers/policies/proof.ts). A failover after the detection by the sentinels has the cause
- * "… sentinels report it as down".
+ * Matches the causes of a failover for which the handlers have their own proof of the master's death
+ * (handlers/policies/proof.ts). If the sentinels detect the death, the cause is "… sentinels report it as down".
  */
 const PROOF = /connections to it are refused, and replica|the kubelet reports that its container ended|its process restarted/;
 
@@ -96,10 +98,7 @@ async function armed(k8s: K8s, moment: Moment): Promise<{ holder: string; stop: 
   throw new Error(`the Lease moved each time: ${moves.join("; ")}`);
 }
 
-/**
- * Starts a hand-over or a failover, and waits until the leading process stops at that moment. Returns the identity of
- * this process.
- */
+/** Starts a hand-over or a failover, and waits until the leading process stops at `moment`. Returns its identity. */
 async function stopLeaderAt(k8s: K8s, group: Group, moment: Moment): Promise<string> {
   await twoHandlers(k8s);
   await group.client.calm();
@@ -149,7 +148,7 @@ describe.each(moments(STEPS))("the leader dies in a $kind at: $step", (moment) =
     await waitUntil("writes", GAP_MS, async () => {
       await group.client.command(await group.throughService(), "SET", "e2e:goes-on", "yes");
     });
-    // Delete the pod: the kubelet would delay each further restart of its container.
+    // Delete the pod, because the kubelet would delay each further restart of its container (CrashLoopBackOff).
     await k8s.kubectl(["-n", SYSTEM, "delete", "pod", podOf(dead), "--wait=false"]);
     await finished(group, moment, "killed", leaseMs);
   });
@@ -169,7 +168,7 @@ describe.each(ALL ? ALONE : [])("the replica of the handlers that leads is dead 
     const group = await startGroup(space);
     await twoHandlers(k8s);
     const dead = await leader(k8s);
-    // Stopped, not killed: its Lease must expire, and the kubelet restarts the container only after 2 minutes.
+    // SIGSTOP keeps the process from releasing its Lease. The liveness probe restarts it only after 2 minutes.
     const stop = async (): Promise<void> => await signal(k8s, SYSTEM, dead, "redis-ha", "SIGSTOP");
     const other = async (): Promise<number> => await takenOver(dead, async () => await leader(k8s));
     try {
@@ -210,7 +209,7 @@ describe.each(moments(BREAKPOINTS))(
       const group = await startGroup(space);
       const stopped = await stopLeaderAt(k8s, group, moment);
       const leaseMs = await takenOver(stopped, async () => await leadingProcess(k8s));
-      // Give the new leader time to begin to act from its own facts.
+      // Give the new leader time to read the group's state and to begin to act.
       await sleep(1000);
       breakpoint?.resume();
       await finished(group, moment, "stopped", leaseMs);

@@ -1,4 +1,6 @@
-/** All Redis containers crash and keep their emptyDir. The server with the oldest data is back long before the others. */
+/**
+ * All Redis containers crash and keep their emptyDir. The server with the oldest data restarts long before the others.
+ */
 import { expect } from "vitest";
 import { countOf, seed } from "./lib/data.ts";
 import { WHOLE_MS } from "./lib/group.ts";
@@ -9,7 +11,9 @@ import { waitUntil } from "./lib/wait.ts";
 const THREE = { replicas: 2, sentinels: 3 };
 const KEYS = 1000;
 
-/** With the file /data/slow a container starts later than PENDING_PATIENCE_MS in handlers/policies/recover.ts. */
+/**
+ * If /data/slow exists, the container's start takes longer than PENDING_PATIENCE_MS in handlers/policies/recover.ts.
+ */
 const MANIFEST = `
 apiVersion: apps/v1
 kind: Deployment

@@ -1,7 +1,7 @@
 /**
- * How a group runs in a cluster: its pods are spread, a drain waits for the data, and redis-ha's disruption budget
- * selects no pod while a user's budget exists. Like clients outside the cluster, the client reaches the master through
- * a node's port and a load balancer.
+ * Tests that a group's pods are spread, and that a drain waits for the data. Also tests that redis-ha's disruption
+ * budget selects no pod while a user's budget exists. The client connects through a NodePort and a load balancer, like
+ * a client outside the cluster.
  */
 import { expect, inject } from "vitest";
 import { NO_ADDRESS } from "../../handlers/watch/service-fact.ts";
@@ -78,7 +78,7 @@ test("spread, a drain under the budget, and kill -9 and hand-over through a node
   await k8s.kube.mergePatch(PATH.podDisruptionBudgets(space.namespace, GROUP_BUDGET), { spec: { maxUnavailable: 3 } });
   await waitUntil("the repaired budget", 20_000, inForce);
 
-  // Connect through a node without the client, because kube-proxy has a shortcut for local clients.
+  // Connect through a node that does not run the client, because kube-proxy treats local clients differently.
   const client = await k8s.kube.get<Pod>(PATH.pods(space.namespace, "client"));
   const otherNode = nodes.find(({ metadata }) => metadata?.name !== client.spec?.nodeName);
   const nodePort = (await group.service()).spec?.ports?.[0]?.nodePort ?? 0;

@@ -51,7 +51,9 @@ async function patchJson(k8s: K8s, kind: string, name: string, operations: reado
   await k8s.kubectl(["patch", kind, name, "--type=json", "-p", JSON.stringify(operations)]);
 }
 
-/** Creates the problems of one group. Returns a function that undoes what `redis-ha install` does not restore. */
+/**
+ * Breaks one group in several ways. Returns a function that undoes the changes that `redis-ha install` does not repair.
+ */
 async function breakGroup(k8s: K8s, { namespace, apply }: Space): Promise<() => Promise<void>> {
   await apply({
     yaml: "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: deny }\nspec: { podSelector: {}, policyTypes: [Ingress] }\n",
@@ -112,7 +114,7 @@ async function breakCluster(k8s: K8s): Promise<() => Promise<void>> {
 }
 
 async function expectAllProblems(k8s: K8s, { namespace }: Space, cli: CommandLine): Promise<void> {
-  // Change the selector once more in each try, because each replica of the handlers counts only its own repairs.
+  // Change the selector again in each try, because each replica of the handlers counts only its own repairs.
   await misroute(k8s, namespace);
   // A renewTime in the future looks like a wrong clock. The kubelet corrects it within 10 s.
   const renewTime = new Date(Date.now() + HOUR_MS).toISOString().replace("Z", "000Z");
@@ -190,8 +192,8 @@ test("doctor finds every problem and the command that fixes it; after the repair
     ]);
   } finally {
     await mendDns();
-    // Follow doctor's advice: the manifests restore replicas, rights and the failure policy; the server publishes its
-    // CA.
+    // Follow doctor's advice. The installation restores the replicas, the rights and the failure policy. The webhook
+    // then publishes its CA again.
     const installed = await cli.run("install");
     expect(installed.code, installed.stderr).toBe(EXIT.ok);
   }

@@ -30,7 +30,7 @@ const OF_THE_GROUP: readonly Reason[] = [
   REASON.SecretRestored,
   REASON.Recovered,
 ];
-/** Without the Events of the first second, in which redis-ha does not know the pods' workload yet. */
+/** The Deployment lacks the Events of the first second, because redis-ha does not know the pods' workload yet. */
 const OF_THE_WORKLOAD: readonly Reason[] = [REASON.FailedOver, REASON.SecretRestored, REASON.Recovered];
 
 test("a start, a failover, a deleted Secret and the loss of all pods: the Events of the master Service explain them", {

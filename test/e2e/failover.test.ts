@@ -11,7 +11,7 @@ import { test } from "./lib/scenario.ts";
 import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
-/** The longest gaps in writes, on a busy machine. The benchmark measures them; the tests only detect extreme ones. */
+/** The longest allowed gaps in writes. The limits allow for a busy machine; bench/failover measures the exact gaps. */
 const KILL_GAP_MS = 4000;
 const HANDOVER_GAP_MS = 3000;
 /**
@@ -21,8 +21,8 @@ const HANDOVER_GAP_MS = 3000;
 const KILL_LOST = 8;
 
 /**
- * Checks that there is one timeline, with at least these steps, that both replicas of the handlers serve it, and that
- * each step is in the metrics.
+ * Checks that the change of master has one timeline with at least these steps. Both replicas of the handlers must serve
+ * the timeline, and each step must be in the metrics.
  */
 async function checkTimeline(k8s: K8s, group: Group, kind: Timeline["kind"], steps: readonly string[]): Promise<void> {
   const found = await waitUntil("the timeline of the change", 15_000, async () => {

@@ -14,7 +14,7 @@ import { test } from "./lib/scenario.ts";
 import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
-/** Longer than Sentinel's own detection (down-after, 5 s), in ms. */
+/** How long the firewall refuses the handlers, in ms. Longer than Sentinel's down-after (5 s). */
 const REFUSED_MS = 7000;
 /** The longest gap in writes, in ms. Before the test, `calm` accepts gaps of up to half this time. */
 const PAUSE_MS = 1000;
@@ -23,7 +23,8 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
   timeout: 300_000,
 }, async ({ k8s, space }) => {
   const group = space.group();
-  // The guards report a separated master after 0.8 s. That can be earlier than the kubelet's report, which this test needs.
+  // Disable the guard. It reports an unreachable master after 0.8 s, possibly before the kubelet's report, which the
+  // last part of this test needs.
   await space.apply({ yaml: annotatedQuickstart(ANNOTATION.guard, "disabled") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   await space.client.startWriters(await group.throughService());
@@ -54,7 +55,7 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
     expect(noticedIn(undisturbed), JSON.stringify(undisturbed)).toEqual([]);
     expect(servedGapMs(undisturbed)).toBeLessThan(PAUSE_MS);
 
-    // With the same firewall, the replicas now lose their links too. That is the second proof.
+    // Kill the master behind the same firewall. The replicas lose their links, which is a second proof of its death.
     await underFault(group, "kill -9 behind the firewall", EXPECTED, async (pod) => {
       await signal(k8s, space.namespace, pod, "redis", "SIGKILL");
       await waitUntil("a promotion", 20_000, async () => {
@@ -70,14 +71,14 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
     for (const node of nodes) await unfilter(k8s, node);
   }
 
-  // Now only the kubelet reports the death: the replicas cannot see it, and the container waits 10 s for its second
-  // restart.
+  // In this part only the kubelet can report the death. A firewall hides the death from the replicas, and the container
+  // stays down for 10 s, because this is its second restart.
   await handBack(k8s, group, master.name);
   const groupNodes = await nodesOf(group);
   try {
     const killed = await underFault(group, "kill -9 that only the kubelet sees", EXPECTED, async (pod) => {
-      // Cut the connections only just before the kill. Some seconds later the master refuses writes, because it has no
-      // replicas, and the sentinels report it as down, because they cannot reach it.
+      // Cut the connections only just before the kill. After some seconds of a cut, the master would refuse writes for
+      // lack of replicas, and the sentinels would report it as down.
       await separate(k8s, group, pod, groupNodes);
       await signal(k8s, space.namespace, pod, "redis", "SIGKILL");
       await waitUntil("a promotion", 20_000, async () => {

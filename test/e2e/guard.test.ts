@@ -15,7 +15,7 @@ import { waitUntil } from "./lib/wait.ts";
 
 const THREE = { replicas: 2, sentinels: 3 };
 const TEST_MS = 240_000;
-/** Longer than a test, so only the guard can cause a failover. */
+/** A down-after that is longer than a test, so that only the guard can cause a failover. */
 const NEVER_MS = 600_000;
 
 async function guardedGroup(space: Space, downAfterMs: number): Promise<Group> {

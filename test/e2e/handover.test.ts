@@ -21,7 +21,7 @@ import { test } from "./lib/scenario.ts";
 import { say, waitUntil } from "./lib/wait.ts";
 
 const ALL = env.REDIS_HA_HANDOVER === "all";
-/** The first test requests this many hand-overs, and causes one fewer by deleting the master's pod. */
+/** The first test requests ROUNDS hand-overs, and causes ROUNDS - 1 more by deleting the master's pod. */
 const ROUNDS = ALL ? 4 : 2;
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /** The longest allowed time without writes in a hand-over on a busy machine, in ms. */
@@ -189,8 +189,8 @@ describe.each(ALL ? ["deleted"] : [])("without handlers the master's pod is %s",
       });
       say(`${how} without handlers: ${before.name} → ${after}`);
     });
-    // If the ReplicaSet could not create the new pod, it waits longer after each try. Any change of the ReplicaSet
-    // makes it try at once.
+    // After a failed attempt to create a pod, the ReplicaSet controller backs off. Any change of the ReplicaSet makes
+    // the controller retry at once.
     await k8s.kubectl(["-n", space.namespace, "annotate", "replicasets", "--all", "redis-ha-test/again=now"]);
     await whole(group);
     expect((await verdict(group)).missing).toBe(0);

@@ -82,8 +82,8 @@ test("overlays/namespaced: a group runs and fails over with Roles only, and othe
     await withNamespace(
       k8s,
       async (other) => {
-        // No installation serves this namespace. The label also excludes it from the usual installation, whose webhook
-        // has no replicas now and would refuse the pod.
+        // No installation serves this namespace. The label also excludes the namespace from the cluster-wide
+        // installation. That installation's webhook has no replicas now, so the API server would refuse the pod.
         const pod = await k8s.kube.create<Pod>(PATH.pods(other), plainPod("asks", ANNOTATED));
         expect(pod.metadata?.labels ?? {}).not.toHaveProperty([LABEL.instance]);
         const { items } = await k8s.kube.list<object>(PATH.services(other));

@@ -1,6 +1,6 @@
 /**
  * No client stays connected to a former master. Open connections (idle, reading and subscribed) are closed within a
- * second after new ones reach the new master, and never before.
+ * second after new connections reach the new master, and never earlier.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
@@ -28,8 +28,8 @@ const REFUSED = "READONLY";
 /** Connections of each kind. */
 const EACH = 3;
 /**
- * At most this many writes of the four writers may be lost: those that the master acknowledged but did not send before
- * it was stopped, and those that it accepts in the first 0.1 s after it was resumed (docs/promise.md).
+ * The most writes of the four writers that may be lost. The master loses the writes that it had not replicated when it
+ * was stopped, and the writes that it accepts in the first 0.1 s after it resumes (docs/promise.md).
  */
 const STOPPED_LOST = 20;
 /** The second test waits for Sentinel's own detection; 2 s is the smallest allowed value. */
@@ -157,7 +157,7 @@ test("a hand-over while every kube-proxy is busy, and one while the EndpointSlic
   try {
     await requestHandover(k8s, group);
     await another(group, between);
-    // This Event comes after the time for which a hand-over waits for the endpoints.
+    // redis-ha writes this Event when a hand-over has waited too long for the endpoints.
     const late = await waitForEvent(k8s, space.namespace, "Service", "cache-master", REASON.EndpointsLate);
     say(late.message);
     expect(late.message).toContain(`lead to ${between}`);
@@ -199,7 +199,7 @@ test("a master that was stopped, and one that was cut off with its clients: demo
   const gone = await allLeft(client, server, 10_000);
   say(`SIGCONT: the last one left ${gone.last - resumedAt} ms after it`);
   expect(gone.last - resumedAt).toBeLessThan(CLOSED_MS + BUSY_MS);
-  // The resumed server still accepts the writes that were in its socket buffers. They are lost, and an Event says so.
+  // The resumed server still accepts the writes in its socket buffers. These writes are lost, and an Event says so.
   const lost = await waitForEvent(k8s, space.namespace, "Service", "cache-master", REASON.WritesLost);
   say(lost.message);
   expect(lost.message).toMatch(new RegExp(`^lost \\d+ (bytes|kB) of writes taken by ${stopped.name} between .* and `));

@@ -1,6 +1,6 @@
 /**
- * The container of a killed master restarts, empty, before any sentinel reports it as down. No replica may copy the
- * empty data.
+ * The container of a killed master restarts without data, before any sentinel reports the master as down. No replica
+ * may copy the empty dataset.
  */
 import { expect } from "vitest";
 import { ANNOTATION } from "../../model/names.ts";
@@ -31,8 +31,8 @@ async function groupWithKeys(space: Space): Promise<Group> {
 }
 
 /**
- * Throws until the container of a pod has restarted once; returns how long it was down, in ms. The kubelet reports
- * whole seconds, so the result can be up to 2 s too large, but never too small.
+ * Returns how long the container of a pod was down, in ms. Throws if the container has not restarted yet. The kubelet
+ * reports whole seconds, so the result can be up to 2 s too large, but never too small.
  */
 async function awayMs(group: Group, pod: string): Promise<number> {
   const found = (await group.pods()).find(({ metadata }) => metadata?.name === pod);

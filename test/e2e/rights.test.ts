@@ -10,8 +10,9 @@ import { test } from "./lib/scenario.ts";
 import { say } from "./lib/wait.ts";
 
 test.for([
-  // Refusals do not count for two kinds of rights. `unbound`: a namespace can lack their binding for a while.
-  // `former`: the account had them in version 0.1, and webhook-rollout.test.ts restores that state for a while.
+  // Refusals are ignored for two kinds of rights.
+  // `unbound`: a namespace can lack the RoleBinding for these rights for a while.
+  // `former`: the account had these rights in version 0.1, and webhook-rollout.test.ts restores that state for a while.
   {
     name: "redis-ha",
     roles: ["base/cluster-role.yaml", "base/group-rights.yaml", "base/secret-rights.yaml", "base/role.yaml"],

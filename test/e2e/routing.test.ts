@@ -75,10 +75,10 @@ test("another program resets the selector again and again: it is repaired, count
   say(`the selector was reset ${resets} times in ${RESETS_MS} ms, counted ${repairs} times`);
   expect(resets, "repaired again and again").toBeGreaterThan(3);
   expect(resets, "but not in a race").toBeLessThanOrEqual(MOST_REPAIRS);
-  // Each replica reports what it saw. Two resets in quick succession can count as one.
+  // Each replica of the handlers counts the resets that it sees. Two resets in quick succession can count as one.
   expect(repairs).toBeGreaterThanOrEqual(resets / 2);
   await waitUntil("the Events about all of it", 5000, async () => expect(await countEvents()).toBeGreaterThanOrEqual(resets / 2));
   expect(await group.history(), "no change of master").toHaveLength(0);
-  // Connections to the wrongly selected pod are closed, also those of the test.
+  // redis-ha closes all connections to the wrongly selected pod, including the test's. So the check may need retries.
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
 });

@@ -1,6 +1,6 @@
 /**
- * Sentinels are replaced one by one or all at once: the settings stay, dead sentinels are forgotten, and the group can
- * elect.
+ * Sentinels are replaced one by one or all at once. The settings must stay, dead sentinels must be forgotten, and the
+ * group must still be able to elect a master.
  */
 import { join } from "node:path";
 import { expect } from "vitest";

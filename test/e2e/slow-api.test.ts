@@ -25,11 +25,13 @@ const REFUSED_MS = 2000;
  * failover.
  */
 const TRIED_MS = 10_000;
-/** The upper limit in s for the time with refused requests. The test ends it earlier. */
+/** The longest time for which the API server refuses requests, in s. The test ends the refusals earlier. */
 const NO_SEATS_S = 30;
 /** How long the rest of the failover may take on a busy machine, in ms. */
 const FAILOVER_MS = 8000;
-/** How long a change of a Service takes, in s. Longer than redis-ha waits before it starts a second patch (2 s). */
+/**
+ * How long a change of a Service takes, in s. redis-ha starts a second patch after 2 s, so this value must be higher.
+ */
 const SLOW_S = 4;
 
 test("refused for lack of seats (429), then delayed by a dead webhook: the master Service moves nevertheless", async ({

@@ -1,6 +1,6 @@
 /**
- * Sends requests with which a thief of redis-ha's ServiceAccounts could take over the cluster. The API server must
- * refuse them, and still allow what redis-ha needs. The requests are dry runs, which pass the same checks.
+ * Sends requests with which a thief of redis-ha's ServiceAccount tokens could take over the cluster. The API server
+ * must refuse these requests, and still allow what redis-ha needs. All are dry runs, which get the same checks.
  */
 import { expect } from "vitest";
 import { givenBack } from "../../handlers/act/give-back.ts";
@@ -57,8 +57,8 @@ async function as(account: string, k8s: K8s, args: readonly string[], input?: st
 }
 
 /**
- * The answer to a dry run of a merge patch by the handlers' account. Not with kubectl, which would first read the
- * object: the account has no right to do that for most kinds.
+ * The answer to a dry run of a merge patch by the handlers' account. kubectl cannot be used: it reads the object first,
+ * and the account may not read most kinds.
  */
 async function patchedByHandlers(k8s: K8s, path: string, patch: object): Promise<string> {
   const transport = createTransport(async () => accessOf(k8s.where), "test");
@@ -202,7 +202,7 @@ test("the webhook can write only its own Secret, and no metadata of other progra
     as(WEBHOOK, k8s, ["-n", SYSTEM, "patch", ...target, "--type=merge", "-p", JSON.stringify(body)]);
   for (const metadata of [{ name: "sh.helm.release.v1.redis-ha.v9" }, { generateName: name }])
     expect(await create(metadata)).toContain("can write only the Secret of its certificates");
-  // The API server checks the policies before it finds the existing Secret.
+  // The API server checks the policies before it detects the existing Secret. So "already exists" means "allowed".
   expect(await create({ name, labels: OWN })).toContain("already exists");
   for (const metadata of [...FOREIGN, { labels: { [LABEL.managedBy]: "Helm" } }]) {
     expect(await create({ name, ...metadata })).toMatch(NOT_ITS_METADATA);

@@ -17,7 +17,9 @@ const ORDERS = [
   ["replica", "sentinel", "first"],
 ] as const;
 
-/** Throws until the containers of at least `least` pods run. Only then the test applies the next file. */
+/**
+ * Throws unless the containers of at least `least` pods run. The test waits for that before it applies the next file.
+ */
 async function allStarted(group: Group, least: number): Promise<void> {
   const pods = await group.pods();
   const started = pods.filter((pod) => pod.status?.containerStatuses?.every(({ state }) => state?.running !== undefined));

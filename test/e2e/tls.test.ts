@@ -1,6 +1,6 @@
 /**
- * A group with TLS and a server certificate for the names of the Service. With REDIS_HA_TLS=all (npm run test:tls) also
- * a renewal under another CA, for which the sentinels restart in turns.
+ * A group with TLS and a server certificate for the names of the Service. `npm run test:tls` (REDIS_HA_TLS=all) also
+ * tests a renewal under another CA, for which the sentinels restart one after the other.
  */
 import { join } from "node:path";
 import { env } from "node:process";
@@ -19,7 +19,9 @@ import { waitUntil } from "./lib/wait.ts";
 
 const ALL = env.REDIS_HA_TLS === "all";
 const EXPECTED = { replicas: 2, sentinels: 3 };
-/** Long, because the sentinels restart in turns of 10 s after a renewal. */
+/**
+ * The test is long because after a renewal the sentinels restart one after the other, each in its own 10 s interval.
+ */
 const TEST_MS = 400_000;
 /** The longest allowed times without writes on a busy machine, in ms. */
 const HANDOVER_GAP_MS = 3000;
@@ -28,8 +30,8 @@ const KILL_GAP_MS = 4000;
 const KILL_LOST = 8;
 
 /**
- * Changes the Secret, and also the group's pods, so that the kubelets read the Secret at once and not after up to a
- * minute.
+ * Changes the Secret, and then the group's pods. A change of a pod makes the kubelet read the Secret at once, instead
+ * of up to a minute later.
  */
 async function renew(k8s: K8s, namespace: string, authority: PemPair): Promise<void> {
   await renewTlsSecret(k8s, namespace, authority);

@@ -26,16 +26,16 @@ async function claims(k8s: K8s, { namespace }: Group, pods: readonly string[]): 
 }
 
 /**
- * The claims of the last master (now `fresh`) and of one replica (`stale`) are deleted and recreated empty, under their
- * old names. The third pod (`last`), with the data, cannot start. No empty pod may become the master. Then a user
- * requests the third pod.
+ * The PVCs of `fresh` (the master by now) and `stale` are recreated empty, under their old names. Only the third pod,
+ * `last`, still has data, but it cannot start. No empty pod may become the master. Then a user requests the promotion
+ * of `last`.
  */
 async function volumesMadeAnew(k8s: K8s, { group, last, fresh, stale, node, other }: Outage): Promise<void> {
   const { namespace } = group;
   const emptied = [fresh, stale].sort();
   const before = await claims(k8s, group, emptied);
   try {
-    // Remove this pod first, else it could be elected while the others end.
+    // Remove `last` first. Otherwise it could be elected while the other pods end.
     await goneFrom(k8s, group, [last], [node]);
     // Kubernetes removes a claim only after its pod.
     await k8s.kubectl(["-n", namespace, "delete", ...emptied.map((pod) => `pvc/data-${pod}`), "--wait=false"]);
@@ -171,7 +171,7 @@ describe("all pods of a StatefulSet are deleted at once", () => {
     expect(await masters(group)).toEqual([]);
     const event = await waitForEvent(k8s, space.namespace, "Service", "store-master", REASON.HaltedManualRecovery);
     expect(event.type).toBe("Warning");
-    // `redis-ha promote` makes the request that the text of the halt describes.
+    // `redis-ha promote` makes the request that the halt message on the Service describes.
     const { run, atTerminal } = await commandLine(inject("cluster"));
     const name = `${space.namespace}/store`;
     await waitUntil("status to show the halt", 30_000, async () => {

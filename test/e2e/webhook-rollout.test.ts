@@ -13,7 +13,7 @@ import { test } from "./lib/scenario.ts";
 import { say, waitUntil } from "./lib/wait.ts";
 
 /**
- * How many times the test damages the Secret: more than there are replicas, so one replica repairs it at least twice.
+ * How often the test damages the Secret. With more damages than replicas, one replica must repair it at least twice.
  */
 const DAMAGES = 3;
 /** The number of admissions per second. */
@@ -78,7 +78,7 @@ test("the Secret with the certificates deleted, then spoiled", async ({ k8s }) =
     const before = await state();
     await k8s.kube.remove(secret);
     let now = await repaired(before);
-    // Wait until the new CA is used: it is first published for 5 s (--propagation-ms).
+    // Wait until the webhook uses the new CA. The webhook publishes a CA for 5 s before using it (--propagation-ms).
     await sleep(8000);
     for (let time = 0; time < DAMAGES; time += 1) {
       await k8s.kube.mergePatch(secret, { data: { "tls.key": "Z2FyYmFnZQ==" } });
@@ -93,7 +93,7 @@ test("the Secret with the certificates deleted, then spoiled", async ({ k8s }) =
   expect(Math.max(...matching.map(({ count }) => count ?? 1))).toBeGreaterThan(1);
 });
 
-/** Undoes the division into two Deployments: the state of an installation of version 0.1. */
+/** Runs the webhook and the handlers in one Deployment, as version 0.1 did. */
 async function asOneDeployment(k8s: K8s): Promise<void> {
   const subjects = [HANDLERS_ACCOUNT, "redis-ha-webhook"].map((name) => ({ kind: "ServiceAccount", name, namespace: SYSTEM }));
   for (const kind of ["clusterrolebinding", "rolebinding"])
@@ -101,7 +101,7 @@ async function asOneDeployment(k8s: K8s): Promise<void> {
   const pod = { serviceAccountName: HANDLERS_ACCOUNT, containers: [{ name: "redis-ha", args: ["serve"] }] };
   const patch = JSON.stringify({ spec: { template: { spec: pod } } });
   await k8s.kubectl(["-n", SYSTEM, "patch", "deployment", DEPLOYMENT.webhook, "--type=strategic", "-p", patch]);
-  // As `helm rollback` does: it does not wait for the pods of the older version.
+  // Like `helm rollback`, delete the Deployment without waiting for the pods of the older version.
   await k8s.kubectl(["-n", SYSTEM, "delete", "deployment", DEPLOYMENT.handlers, "--wait=false"]);
   await k8s.kubectl(["-n", SYSTEM, "rollout", "status", `deployment/${DEPLOYMENT.webhook}`, "--timeout=120s"], {
     timeoutMs: 130_000,

@@ -1,4 +1,5 @@
-# A Service that leads to pod 0, an ACL file, an exporter and volumes, as in CloudPirates and in valkey-io with replicas.
+# Imitates the charts of CloudPirates and of valkey-io with replicas: the Service selects pod 0, and the pods have an
+# ACL file, an exporter and volumes.
 apiVersion: v1
 kind: Secret
 metadata: { name: {{ .Release.Name }}-redis }

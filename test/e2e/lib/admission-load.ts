@@ -29,9 +29,11 @@ export interface AdmissionLoad {
 /** While this many requests wait for an answer, no further request is sent (see `leftOut`). */
 const MOST_WAITING = 60;
 const ANSWER_MS = 15_000;
-/** After a stall, send the missed requests of at most this time. A larger burst would distort the measurement. */
+/**
+ * After a stall of this process, catch up on at most this many ms of requests. A larger burst would distort the result.
+ */
 const CATCH_UP_MS = 200;
-/** Protobuf contains strings as plain text. */
+/** Answers in Protobuf contain strings as plain text, so they can be searched without parsing. */
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 
 export const plainPod = (name: string, annotations: Readonly<Record<string, string>> = {}): object => ({

@@ -1,5 +1,5 @@
 /**
- * The test client (test/client) as a pod in a namespace, controlled through the API server, so it works in any cluster.
+ * Runs the test client (test/client) as a pod. Requests go through the API server, so the client works in any cluster.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -37,13 +37,13 @@ export class ClientFailed extends Error {
   }
 }
 
-/** The kinds of errors that the client saw, without timeouts, which a busy machine causes too. */
+/** The kinds of errors that the client saw. Timeouts are left out, because a busy machine causes them too. */
 export const noticedIn = ({ errors }: Window): string[] => Object.keys(errors).filter((kind) => !kind.endsWith("-timeout"));
 
 /** The longest time without an acknowledged write, in ms, not counting a stall of the client's own process. */
 export const servedGapMs = ({ gapMs, gapStallMs }: Window): number => gapMs - gapStallMs;
 
-/** The gap as text. If the client did not run for over 100 ms of it, the text says so. */
+/** The gap in writes as text. The text mentions a stall of the client's own process if it was longer than 100 ms. */
 export const gapText = ({ gapMs, gapStallMs }: Window): string =>
   `gap ${gapMs} ms${gapStallMs > 100 ? ` (the client itself did not run for ${gapStallMs} ms of it)` : ""}`;
 
@@ -103,9 +103,8 @@ export class ClientPod {
   }
 
   /**
-   * Waits for 2 s in which writes are acknowledged without an error and without a gap of over 0.5 s, so that the fault
-   * starts from a calm group. kube-proxy syncs at most once a second, so it applies a change late if another change
-   * came just before.
+   * Waits until writes have been acknowledged for 2 s without an error and without a gap of over 0.5 s. Call it before
+   * a fault: kube-proxy syncs at most once a second, so a recent change would delay the change after the fault.
    */
   async calm(withinMs = 20_000): Promise<void> {
     await this.window(true);

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 
 const UNKNOWN = "unknown";
-/** All files except *.md and *.json, to which the measuring runs write their results. */
+/** The files whose changes make a commit "dirty". *.md and *.json are left out, because measurements write to them. */
 const MEASURED = [".", ":!*.md", ":!*.json"];
 
 /** The short hash of the current commit, with `-dirty` if files differ from it; "unknown" outside a repository. */
@@ -13,7 +13,7 @@ export function commit(): string {
   return changed === "" ? head : `${head}-dirty`;
 }
 
-/** Adds this version to the field `commit` of `about`, if it is not listed there yet. */
+/** Adds the commit `now` to the field `commit` of `about`, unless the field already lists it. */
 export function withCommit<T>(about: Readonly<Record<string, T>>, now: string = commit()): Record<string, T | string> {
   const before = about.commit === undefined ? [] : String(about.commit).split(" and ");
   return { ...about, commit: (before.includes(now) ? before : [...before, now]).join(" and ") };

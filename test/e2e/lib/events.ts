@@ -1,6 +1,6 @@
 /**
- * The Events of an object, as `kubectl describe` shows them. They are written after the action, so a test must wait for
- * them.
+ * The Events of an object, as `kubectl describe` shows them. redis-ha writes an Event after its action, so a test must
+ * wait for the Event.
  */
 import { PATH } from "../../../kube/paths.ts";
 import type { CoreEvent } from "../../../kube/types.ts";
@@ -19,7 +19,7 @@ export interface EventSeen {
 const WRITTEN_MS = 10_000;
 
 export interface EventOptions {
-  /** the time limit in ms; for an action that is still to come, longer than the default */
+  /** the time limit in ms; raise it if the action has not happened yet */
   readonly withinMs?: number;
   /** text that the message of the Event must contain */
   readonly containing?: string;

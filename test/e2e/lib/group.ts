@@ -35,7 +35,10 @@ import type { K8s } from "./k8s.ts";
 
 export type { Expected, RedisSeen, SentinelSeen } from "./group-answers.ts";
 
-/** Time limit in ms for a group to become whole: a sentinel that was stalled for 2 s does nothing for 30 s. */
+/**
+ * Time limit in ms for `Group.whole` to succeed. It is long because a sentinel that stalls for 2 s enters TILT mode,
+ * and then does nothing for 30 s.
+ */
 export const WHOLE_MS = 90_000;
 
 export class Group {
@@ -43,7 +46,7 @@ export class Group {
   readonly client: ClientPod;
   readonly namespace: string;
   readonly cluster: string;
-  /** of a group with TLS: the CA that its clients trust (PEM) */
+  /** for a group with TLS: the CA that its clients trust (PEM) */
   authority: string | undefined;
   /** for a group with the user's own Service and password; `password` undefined: the servers need none */
   own: { readonly service: string; readonly password: string | undefined } | undefined;
@@ -126,7 +129,7 @@ export class Group {
   }
 
   async at(ip: string, port = REDIS_PORT): Promise<Target> {
-    // The certificate has only the names of Services, so the client must ask for such a name.
+    // The certificate has only the names of Services, so verify it against a Service name and not the pod's address.
     return { host: ip, port, ...(await this.#login()), ...this.#tls(this.#serviceName) };
   }
 
@@ -134,10 +137,7 @@ export class Group {
     return this.authority === undefined ? {} : { tls: { ca: this.authority, servername } };
   }
 
-  /**
-   * The server's replication history now (master_replid) and before. After a promotion, `before` is the history of the
-   * former master.
-   */
+  /** The server's current and previous replication IDs. After a promotion, `before` is the ID of the former master. */
   async histories(target: Target): Promise<{ now: string; before: string }> {
     const info = String(await this.client.command(target, "INFO", "replication"));
     const field = (name: string): string => new RegExp(`^${name}:(\\w+)`, "m").exec(info)?.[1] ?? "";
@@ -166,8 +166,8 @@ export class Group {
   }
 
   /**
-   * Throws unless `ready` succeeds, all pods are Ready, and all servers and sentinels have the same master. `lists:
-   * false`: ignores the sentinels' lists of replicas and peers, which Sentinel updates seconds later.
+   * Throws unless `ready` succeeds, all pods are Ready, and all servers and sentinels have the same master.
+   * `lists: false` ignores the sentinels' lists of replicas and peers, which Sentinel updates seconds later.
    */
   async whole(expected: Expected, { lists = true }: { lists?: boolean } = {}): Promise<{ master: string }> {
     const pods = await this.pods();
@@ -198,7 +198,7 @@ export class Group {
     return { label: LABEL.sentinel, port: SENTINEL_PORT, commands };
   }
 
-  /** Asks all servers of these pods in one request to the client, which costs the API server least. */
+  /** Asks all servers of these pods. One request to the client pod carries all questions, to spare the API server. */
   async #ask(pods: readonly Pod[], questions: readonly Question[]): Promise<Answered[]> {
     const asked = questions.flatMap(({ label, port, commands }) =>
       pods

@@ -110,8 +110,8 @@ export async function outage(k8s: K8s, { group, last, fresh, stale, node, other 
 }
 
 /**
- * Deletes the pods, cordons their nodes, and waits until the pods are gone. To cordon the nodes first would cause a
- * hand-over.
+ * Deletes the pods, cordons their nodes, and waits until the pods are gone. The order matters: cordoning the nodes
+ * first would cause a hand-over.
  */
 export async function goneFrom(k8s: K8s, group: Group, pods: readonly string[], nodes: readonly string[]): Promise<void> {
   const before = new Set(

@@ -36,7 +36,7 @@ interface AuditEvent {
   readonly responseStatus?: { readonly code?: number };
 }
 
-/** Priority and fairness comes before authorization, so a 429 says nothing about rights. */
+/** The API server applies API Priority and Fairness before authorization, so a 429 says nothing about rights. */
 const TOO_MANY_REQUESTS = 429;
 
 interface Rule {
@@ -49,9 +49,9 @@ interface Rule {
 const POD_NAME = "authentication.kubernetes.io/pod-name";
 
 /**
- * Reads the audit log of a cluster of test/cluster, for an account of redis-ha in that namespace.
- * @param name the account; default: that of the handlers
- * @param pods only the requests of these pods; default: of all pods with that account
+ * Reads the requests of a service account in `namespace` from the audit log of a cluster of test/cluster.
+ * @param name the account; default: the handlers' account
+ * @param pods only the requests of these pods; default: all pods with the account
  */
 export async function askedBy(
   namespace: string,

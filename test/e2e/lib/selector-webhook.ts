@@ -1,4 +1,4 @@
-/** Changes of a Service's selector that bypass the webhook of redis-ha, as while redis-ha is down. */
+/** Lets a test change a Service's selector without the webhook of redis-ha, as if redis-ha were down. */
 import { PATH } from "../../../kube/paths.ts";
 import type { Service } from "../../../kube/types.ts";
 import { LABEL } from "../../../model/names.ts";

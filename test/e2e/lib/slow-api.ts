@@ -1,6 +1,6 @@
 /**
- * Makes the API server slow for redis-ha: by an admission webhook that does not answer, or by refusing requests for
- * lack of seats (429).
+ * Makes the API server slow for redis-ha, in two ways: an admission webhook never answers, or API Priority and Fairness
+ * refuses requests with 429 because no seat (concurrency slot) is free.
  */
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
@@ -17,8 +17,8 @@ const HELD = "held-";
 const PROBE_MS = 10_000;
 const HOLD_AGAIN_MS = 1500;
 /**
- * The API server waits at most this long, in s, for a server that accepts the connection but does not answer, whatever
- * the webhook's timeout is.
+ * The API server waits at most this long, in s, for a webhook that accepts the connection but does not answer. A longer
+ * `timeoutSeconds` has no effect.
  */
 const SILENT_S = 10;
 
@@ -39,9 +39,11 @@ async function deadServer(k8s: K8s, namespace: string): Promise<string> {
 
 /** Slows down the API server with a webhook that never answers. */
 export interface DeadWebhook {
-  /** Delays every change of a Service in the namespace by this time, 10 s at most. Returns a function that ends it. */
+  /**
+   * Delays every change of a Service in the namespace by `seconds` (at most 10). The result ends the delay when called.
+   */
   slowServices(seconds: number): Promise<() => Promise<void>>;
-  /** Refuses every request of the handlers with 429, for at most `withinS`. Returns a function that ends it. */
+  /** Refuses all requests of the handlers with 429, for at most `withinS` seconds. The result ends that when called. */
   noSeats(withinS: number): Promise<() => Promise<void>>;
 }
 
@@ -110,7 +112,7 @@ export async function deadWebhook(k8s: K8s, namespace: string): Promise<DeadWebh
         kind: "FlowSchema",
         spec: {
           priorityLevelConfiguration: { name },
-          // Comes before every other schema except that of the administrators.
+          // This FlowSchema takes precedence over all others, except the schema for administrators.
           matchingPrecedence: 2,
           rules: [
             {
@@ -129,8 +131,8 @@ export async function deadWebhook(k8s: K8s, namespace: string): Promise<DeadWebh
       const end = async (): Promise<void> => {
         for (const one of ends) await one();
       };
-      // A priority level without seats still serves one request at a time. So one slow request, which waits for the
-      // dead webhook, must occupy it. The first refused request is the renewal of the Lease (PUT), within a second.
+      // A priority level without seats still serves one request at a time. So occupy the level with a request that
+      // waits for the dead webhook. Within a second, the API server then refuses the renewal of the Lease (a PUT).
       const before = await refusedOf(k8s, "PUT");
       let holders = 0;
       let heldAt = 0;

@@ -18,11 +18,11 @@ export interface Chart {
   readonly folder: string;
   /** more arguments of `helm install` and `helm upgrade` */
   readonly args?: readonly string[];
-  /** the values that are other annotations of the pods; a change of them replaces the pods */
+  /** the names of chart values that set a pod annotation; the test changes them to cause a roll-out */
   readonly podAnnotations: readonly string[];
   /** the Service to which the applications of this chart write */
   readonly service: string;
-  /** the chart has no value for annotations of this Service */
+  /** true: the chart cannot annotate `service`, so the test adds the annotation that lets redis-ha use the Service */
   readonly needsConsent?: boolean;
   readonly container: string;
   readonly password?: string;
@@ -36,7 +36,7 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = Array.from({ length: 1000 }, (_, at) => `key-${at}`);
 /** Writes that a killed master may have acknowledged and not sent to its replicas; see failover.test.ts. */
 const KILL_LOST = 8;
-/** The longest time in which the Service may take no writes, in ms. A change that meets a busy kube-proxy takes longer. */
+/** The longest allowed gap in writes, in ms. A step can exceed this limit if kube-proxy is busy with another change. */
 const GAP_MS = 1000;
 
 async function hasAllKeys(group: Group): Promise<void> {

@@ -8,7 +8,9 @@ import { messageOf, waitUntil } from "./wait.ts";
 /** The API server reads policies, webhooks, bindings and labels through watches, so they apply after a delay. */
 const IN_FORCE_MS = 30_000;
 const GROUP = { [ANNOTATION.cluster]: "probe" };
-/** The webhook refuses this value, and it is asked before the policies. So its message shows that it got the object. */
+/**
+ * The webhook refuses these annotations before the policies run. So the webhook's message proves that it was called.
+ */
 const INVALID = { ...GROUP, [ANNOTATION.quorum]: "many" };
 
 /** A pod with these annotations; `container` has more fields of its only container. */
@@ -38,7 +40,7 @@ export async function tryCreate(k8s: K8s, namespace: string, object: object): Pr
   return await k8s.kubectl(create, { input: JSON.stringify(object) }).then(({ stdout }) => stdout, messageOf);
 }
 
-/** Creates a Service that the webhook takes for a master Service, and a plain Deployment without pods. */
+/** Creates a Service that the webhook treats as a master Service, and a plain Deployment without pods. */
 export async function createProbes(k8s: K8s, namespace: string): Promise<void> {
   await k8s.kube.create(PATH.services(namespace), {
     metadata: { name: "probe", labels: { [LABEL.cluster]: "probe" }, annotations: { [MARK.master]: "{}" } },
@@ -69,8 +71,8 @@ export async function untilReached(k8s: K8s, namespace: string): Promise<void> {
 }
 
 /**
- * Waits until no webhook is called in a namespace with `createProbes`, and the policy refuses groups but not plain
- * objects. Returns the arguments of the kubectl command in the refusal.
+ * Waits until no webhook is called in a namespace that `createProbes` has prepared. `policy` must then refuse groups,
+ * but allow plain objects. Returns the arguments of the kubectl command that the refusal suggests.
  */
 export async function untilRefused(k8s: K8s, namespace: string, policy: string): Promise<string[]> {
   const refused = `ValidatingAdmissionPolicy '${policy}'`;
