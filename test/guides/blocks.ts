@@ -1,7 +1,7 @@
 /** Reads the command blocks of a guide. test/guides/README.md describes the syntax. */
 
 export interface Block {
-  /** its first line, for messages */
+  /** the number of the block's first line, for messages */
   readonly line: number;
   readonly kind: "shown" | "hidden" | "words";
   readonly commands: string;
@@ -60,8 +60,8 @@ function unindented(lines: readonly string[]): string {
 const KINDS: Readonly<Record<string, Block["kind"]>> = { sh: "shown", run: "hidden", words: "words" };
 
 /**
- * Returns the blocks of a guide in order: `sh` blocks, each with the expected output of a `text` block after it, and
- * the comments `run` and `words`.
+ * Returns the blocks of a guide in order: the `sh` code blocks, and the HTML comments that begin with `run` or `words`.
+ * A `text` block after an `sh` block is its expected output.
  */
 export function blocksOf(markdown: string): Block[] {
   const all = pieces(markdown);

@@ -1,4 +1,4 @@
-/** The list of guides. Every command block of a guide is run, or says why not. */
+/** The list of guides. Each command block of a guide is either run, or marked with the reason why it is not run. */
 
 /** In the order of reading. Each guide runs in its own namespace. */
 export const GUIDES = [

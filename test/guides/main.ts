@@ -1,6 +1,6 @@
 /**
- * `npm run guides` runs the command blocks of all guides on a new cluster and removes it afterwards. `-- --cluster
- * NAME` uses a running cluster of test/cluster. `--only docs/quickstart.md` runs one guide.
+ * `npm run guides` runs the command blocks of all guides on a new cluster, and then removes the cluster.
+ * `-- --cluster NAME` uses a running cluster of test/cluster. `--only docs/quickstart.md` runs one guide.
  */
 import { argv } from "node:process";
 import { parseArgs } from "node:util";
