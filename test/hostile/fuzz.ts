@@ -26,8 +26,8 @@ let first = 0;
 let most = 0;
 
 /**
- * Runs eight rounds of a group. Each call opens new connections, because an old one pauses for seconds after an invalid
- * reply.
+ * Reads the state of a group eight times. Each call of this function opens new connections, because a connection pauses
+ * for seconds after an invalid reply.
  */
 async function group(): Promise<void> {
   const links = new GroupLinks({

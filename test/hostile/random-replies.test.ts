@@ -17,7 +17,7 @@ interface Container {
   readonly resources: { readonly limits: { readonly memory: string } };
 }
 
-/** The container of the Deployment `redis-ha`. That of `redis-ha-handlers` has the same memory limit, and about the same heap. */
+/** The container of the Deployment `redis-ha`. The handlers' container has the same memory limit and a similar heap. */
 async function installed(): Promise<Container> {
   const deployment = parse(await readFile(join(PROJECT, "manifests/base/deployment.yaml"), "utf8")) as {
     spec: { template: { spec: { containers: [Container] } } };

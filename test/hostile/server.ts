@@ -1,5 +1,5 @@
 /**
- * Hostile servers. They run in their own process, so that their load does not count as that of redis-ha. Arguments: the
+ * Hostile servers. They run in their own process, so that their load is not counted as load of redis-ha. Arguments: the
  * kind (see KINDS), a seed, and the addresses as HOST:PORT.
  */
 import { createServer, type Socket } from "node:net";
@@ -43,7 +43,7 @@ const KINDS: Readonly<Record<string, (socket: Socket, name: string) => string>> 
     if (name === "psubscribe") setImmediate(() => forever(socket, FLOOD));
     return name === "psubscribe" ? CONFIRMED : (answerHandshake(name) ?? "-ERR No such master with that name\r\n");
   },
-  /** a string almost as long as permitted, in each answer */
+  /** answers each command with a string of almost the largest permitted size */
   large: (_, name) => answerHandshake(name) ?? `$1000000\r\n${"slave1:,\r\n".repeat(100_000)}\r\n`,
   /** closes each connection as soon as it is ready */
   closer: (socket, name) => {
