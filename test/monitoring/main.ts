@@ -28,7 +28,7 @@ async function check(what: string, args: readonly string[], input?: string): Pro
   console.log(`${code === 0 ? "passed" : "FAILED"}: ${what}${code === 0 ? "" : `\n${stdout}${stderr}`}`);
 }
 
-/** Removes the texts of an alert. Else the tests would have to repeat them word for word. */
+/** Removes the annotations of an alert. Otherwise the tests would have to repeat their texts word for word. */
 const bare = ({ annotations: _, ...rule }: Rule): object => rule;
 
 function untested(): string[] {
