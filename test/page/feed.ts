@@ -18,7 +18,7 @@ const C = "cache-6f9d7b5c4-q9w3c";
 const CYCLE_MS = 20_000;
 
 export interface Feed extends PageSource {
-  /** moves the groups to this time; the command calls it four times a second, tests when they need it */
+  /** advances the groups to the time `now`; `npm run page` calls it four times a second, and tests call it as needed */
   step(now: number): void;
 }
 

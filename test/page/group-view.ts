@@ -1,6 +1,6 @@
 /**
- * Makes the data that the handlers would send for a group. The facts are in the language of the scenarios, and the real
- * policies decide. The time is an argument, so every run gives the same result.
+ * Makes the data that the handlers would send for a group. The group's state is written in the notation of
+ * test/scenarios, and the real policies decide. The time is an argument, so every run gives the same result.
  */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import type { GroupView } from "../../handlers/group.ts";

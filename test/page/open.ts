@@ -31,13 +31,14 @@ export async function openPage(browser: Browser, address: string, options: Brows
   return { page, errors, hosts, close: () => context.close() };
 }
 
-/** Resolves when the arrow has stopped. */
+/** Resolves when the page's arrow from the Service to the master has stopped moving. */
 export async function arrowAtRest(page: Page): Promise<void> {
   const arrow = page.locator(".arrow");
   for (const deadline = Date.now() + 5000; ; ) {
     const wanted = await arrow.getAttribute("data-y");
     const shaft = (await arrow.locator(".shaft").getAttribute("d")) ?? "";
-    // The shaft ends at the height `wanted`. In the narrow layout a horizontal line follows.
+    // At rest, the arrow's SVG path ends at y = `wanted`. In the narrow layout, a horizontal line (H) follows that
+    // point.
     if (wanted === null || shaft.endsWith(` ${wanted}`) || shaft.includes(` ${wanted}H`)) return;
     if (Date.now() > deadline) throw new Error(`the arrow is drawn as ${shaft} and should end at ${wanted}`);
     await page.waitForTimeout(20);

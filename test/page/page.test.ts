@@ -10,7 +10,7 @@ import { arrowAtRest, LAPTOP, openPage, PHONE } from "./open.ts";
 
 const A = "cache-6f9d7b5c4-x8k2a";
 const B = "cache-6f9d7b5c4-m4t7b";
-/** At this time of the sample data the master has died and B has replaced it. */
+/** At this time in the sample data, the master has died and pod B has replaced it. */
 const AFTER_FAILOVER_MS = 10_000;
 const VIEWS = [
   "",
