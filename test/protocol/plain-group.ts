@@ -21,8 +21,8 @@ export const NAME = "default.cache";
 const PASSWORD = "handlers-password";
 
 /**
- * passwords: all log in as the user `default`. acl: only the handlers do. The replicas and the sentinels log in as
- * separate users with only the documented rights.
+ * passwords: handlers, replicas and sentinels all log in as the user `default`.
+ * acl: the handlers log in as `default`. Replicas and sentinels have separate users with only the documented rights.
  */
 export type Access = "passwords" | "acl";
 

@@ -1,6 +1,6 @@
 /**
  * Checks the rules of sentinel.c on which promotions rely (handlers/act/votes.ts, hello.ts), on every supported server.
- * If a new version changes one of these rules, this test fails, and not a promotion in production.
+ * If a new version changes one of these rules, this test fails before a promotion fails in production.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { agrees, makeAgree, sayHello } from "../../handlers/act/hello.ts";
@@ -207,7 +207,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const candidate = await until("the candidate to be the master", async () => {
         const ip = group.hints.hint(Date.now())?.address.ip;
         const named = members.find(({ pod }) => pod.ip === ip);
-        // The promotion closes all connections to the new master, also this one.
+        // The promotion closes all connections to the new master, including the test's connection.
         const role =
           named === undefined
             ? undefined
@@ -346,7 +346,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const [first] = await group.read();
       const replid = before[0]?.redis.replid ?? "";
       if (first === undefined || replid === "") throw new Error("no master");
-      // As the boot script configures it (docker/boot/config.sh).
+      // Configure the server as the boot script does (docker/boot/config.sh).
       await group.redisLink(first).call(["CONFIG", "SET", "replica-serve-stale-data", "no"]);
       await group.redisLink(first).call(["REPLICAOF", "127.0.0.1", "1"]);
       await group.redisLink(first).call(["CLIENT", "KILL", "TYPE", "replica"]);
