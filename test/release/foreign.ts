@@ -3,7 +3,10 @@ import { readFileSync } from "node:fs";
 import { installPackage } from "../cluster/build/debian.ts";
 import { run } from "../cluster/process.ts";
 
-/** Returns what llvm-objdump prints about the headers. It throws if their positions and sizes do not fit the file. */
+/**
+ * Returns what llvm-objdump prints about the headers. Throws if the positions and sizes in the headers do not fit the
+ * file.
+ */
 export async function headersOf(file: string): Promise<string> {
   await installPackage("llvm", "/usr/bin/llvm-objdump");
   return (await run("llvm-objdump", ["--private-headers", file])).stdout;

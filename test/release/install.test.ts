@@ -47,7 +47,8 @@ const from = (path: string) => (line: string) => `${line.replace(EXAMPLE, `${reg
 beforeAll(async () => {
   await up({ ...CLUSTER, images: [IMAGE] });
   k8s = connectK8s({ cluster: CLUSTER.name });
-  // containerd pulls over HTTP only from its own loopback address, so each node gets a server of the same registry.
+  // containerd pulls over plain HTTP only from a loopback address. So each node runs a registry server on the same
+  // files.
   registry = await startRegistry(folder, {
     open: true,
     alsoIn: nodeNames(CLUSTER).map((node) => nodeCommand(node, [], CLUSTER)),
