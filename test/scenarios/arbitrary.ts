@@ -231,8 +231,8 @@ const anything: fc.Arbitrary<GroupFacts> = fc.subarray(NAMES, { minLength: 1 }).
 );
 
 /**
- * This process leads, every server that answers waits for a master, and every sentinel that answers monitors none:
- * `recover` or `bootstrap` decides.
+ * Facts after a total outage, for the policies `recover` and `bootstrap`. This process holds the Lease. Every server
+ * that answers waits for a master, and no sentinel that answers monitors a master.
  */
 const outage: fc.Arbitrary<GroupFacts> = anything.map((given) => ({
   ...given,

@@ -110,8 +110,8 @@ describe("no facts lead to an action", () => {
         const allowed = ["copy", "adopt", "release"].includes(action.kind) ? [...own, ...plain] : own;
         for (const address of ledTo(action)) {
           if (allowed.some((one) => same(one, address))) continue;
-          // An election needs a majority that monitors the lost master. So new and outdated sentinels get the address
-          // that the others monitor, even if another server has it now.
+          // An election needs a majority of sentinels that monitor the lost master. So new and outdated sentinels get
+          // the address that the other sentinels monitor, even if another server has that address now.
           const watched = given.members.some(
             ({ sentinel }) => sentinel?.state === "up" && sentinel.master !== undefined && same(sentinel.master.address, address),
           );
@@ -130,7 +130,7 @@ describe("no facts lead to an action", () => {
           const uid = redis?.state === "up" ? redis.report?.podUid : "none";
           expect(uid ?? (pod.ended || pod.orphan ? "unknown" : pod.uid), `${action.kind} ${pod.name}`).toBe(pod.uid);
         }
-        // A sentinel is identified by the master that it monitors. If it monitors none, its pod must exist.
+        // A sentinel is known to belong to the group if it monitors the group's master. Otherwise its pod must exist.
         for (const member of sentinelsOf(action)) {
           const watches = member.sentinel?.state === "up" && member.sentinel.master !== undefined;
           expect(gone(member) && !watches, `${action.kind} ${member.pod.name}`).toBe(false);
@@ -147,7 +147,7 @@ describe("no facts lead to an action", () => {
         for (const ip of action.deadEntries) {
           expect(listed).toContain(ip);
           const living = given.members.filter(({ pod }) => pod.ip === ip && !pod.ended);
-          // The former identity of a sentinel at this address may be forgotten.
+          // If the sentinel at this address has a new run ID, its entry with the former run ID may be removed.
           const former = action.monitored.sentinels.some(
             (peer) => peer.ip === ip && living.some(({ sentinel }) => sentinel?.state === "up" && peer.runId !== sentinel.myId),
           );

@@ -12,12 +12,13 @@ import { ipOf, START } from "./words.ts";
 const FORMER_PODS = ["x", "y"];
 const FORMER_ADDRESSES = FORMER_PODS.map(ipOf).join(",");
 
-/** Mostly `usual`: if most servers were broken, the policies would only wait. */
+/** Returns `usual` most of the time. If most servers were broken, the policies would only wait. */
 const mostly = (usual: string, ...others: string[]): fc.Arbitrary<string> =>
   fc.oneof({ weight: 8, arbitrary: fc.constant(usual) }, { weight: 3, arbitrary: fc.constantFrom(...others) });
 
 /**
- * Servers that have the address of a member but do not run in its pod: they have another pod's boot report, or none.
+ * Servers that have the address of a member but do not run in its pod. Their boot report, which names the server's pod,
+ * is missing or names another pod.
  */
 const THEIRS = ["master 1000 of-pod=uid-x", "replica y 900 of-pod=uid-x", "master 800 no-report", "replica x 900 no-report"];
 const REPLICAS = [

@@ -108,7 +108,8 @@ describe("no facts lead to a plan that", () => {
     always((plan, given, before) => {
       const known = before.master?.replid ?? given.masterService?.record?.replid ?? "";
       const of = (redis: RedisUp, history: string): boolean => [redis.replid, redis.replid2].includes(history);
-      // A server that is ahead of a replica of the lost master, in a history of that replica, has that replica's data.
+      // Whether `redis` has all data of `other`, a replica of the lost master. That is so if `redis` has one of the
+      // replication IDs of `other`, and a higher offset.
       const continues = (redis: RedisUp, other: RedisUp | undefined): boolean =>
         other !== undefined && of(other, known) && of(other, redis.replid) && redis.offset > other.offset;
       for (const action of plan.actions) {
@@ -121,8 +122,8 @@ describe("no facts lead to a plan that", () => {
           .flatMap((one) => up(one) ?? [])
           .filter((one) => one.role === "replica" && one.linkDownMs === 0 && !one.syncing && !one.loading)
           .filter(({ keys, offset }) => keys > 0 && offset > 0);
-        // A master that was emptied empties its replicas. So the replica with the highest offset is right, even if it
-        // is empty. If the history is unknown, this conclusion is not possible.
+        // If the master's data was flushed, its replicas are flushed too. So the replica with the highest offset is the
+        // right choice, even if it is empty. Offsets prove that only if the master's replication ID is known.
         if (known === "") expect(rivals).toEqual([]);
         else expect(of(chosen, known) || action.candidates.some((one) => continues(chosen, up(one)))).toBe(true);
         for (const rival of rivals) if (of(rival, known)) expect(rival.offset).toBeLessThan(chosen.offset);
@@ -218,8 +219,8 @@ describe("no facts lead to a plan that", () => {
       for (const action of plan.actions) {
         if (action.kind !== "promote" || action.cause === "person" || action.cause === "bootstrap") continue;
         const promoted = action.candidates.every((member) => up(member)?.role === "master");
-        // A server is already promoted and only the sentinels must be told. The old master must be proven dead
-        // nevertheless.
+        // A server is already promoted, and the action only tells the sentinels. Even then the old master must be
+        // proven dead.
         const announcesOnly = action.byMonitor === true && promoted;
         // Otherwise a promotion without votes needs Sentinel's own election, which the candidate's ROLE confirms.
         if (action.cause === "failover" && action.votes === 0 && !announcesOnly) {
@@ -228,8 +229,8 @@ describe("no facts lead to a plan that", () => {
           continue;
         }
         const named = found.kind === "named" ? found.member : undefined;
-        // The master may be silent if a majority of the sentinels reports it as down. Then the promotion needs at least
-        // as many votes.
+        // If a majority of the sentinels reports the master as down, the master need not be proven dead. The promotion
+        // then needs the votes of a majority.
         const watching = given.members.flatMap(({ sentinel }) =>
           sentinel?.state === "up" && !sentinel.tilt && sentinel.master !== undefined ? [sentinel.master] : [],
         );
@@ -261,7 +262,7 @@ describe("no facts lead to a plan that", () => {
     always((plan, given) => {
       const found = findMaster(given);
       const sentinels = livingSentinels(given);
-      // A sentinel in TILT without a master counts like the others without one.
+      // A sentinel that monitors no master counts, even in TILT mode.
       const answering = given.members.filter(
         ({ sentinel }) => sentinel?.state === "up" && (!sentinel.tilt || sentinel.master === undefined),
       );
@@ -294,7 +295,7 @@ describe("no facts lead to a plan that", () => {
       const first = actions.filter(({ kind }) => ACTIONS[kind].phase === "first");
       const inOrder = [...first, ...actions.filter(({ kind }) => ACTIONS[kind].phase === "parallel")].map(({ kind }) => kind);
       const change = inOrder.findIndex((kind) => ["promote", "handover", "adopt", "release"].includes(kind));
-      // `cut` asks the server for its role again.
+      // The action `cut` (disconnect clients) is allowed, because it asks the server for its role again.
       if (change >= 0) expect(inOrder.slice(change + 1).filter((kind) => kind !== "cut")).toEqual([]);
     });
   });

@@ -1,6 +1,6 @@
 /**
- * Runs every scenario file: facts in, plan and reason out, over several rounds with the same memory. See README.md in
- * this folder.
+ * Runs every scenario file. A scenario gives the facts of several rounds, and the plan and reasons that the policies
+ * must return in each round. See README.md in this folder.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** The upkeep policies never stop a round, and decide the same in any order. */
+/** The upkeep policies (handlers/policies/order.ts) never stop a round, and their order does not change the result. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { findMaster } from "../../handlers/policies/find-master.ts";
