@@ -110,7 +110,7 @@ async function fetchServer(name: "redis" | "valkey", suite: string, folder: stri
   });
 }
 
-/** Fills a folder of the cache. It gets its final name when it is complete. */
+/** Fills a folder of the cache. The folder gets its final name only when it is complete. */
 async function assemble(folder: string, fill: (work: string) => Promise<void>): Promise<void> {
   const work = `${folder}.${process.pid}`;
   await rm(work, { recursive: true, force: true });
