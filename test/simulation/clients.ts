@@ -41,7 +41,7 @@ export class Writer {
   }
 
   #retry(why: string): void {
-    // As if a person had restarted the client with the other password: the first or the newest.
+    // The password was refused. Switch between the first and the newest password, as if a user restarted the client.
     if (why.includes("NOAUTH")) this.#password = this.#password === PASSWORD ? this.#newest() : PASSWORD;
     this.trouble = why;
     this.#turn += 1;

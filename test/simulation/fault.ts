@@ -68,7 +68,7 @@ export type Fault = { readonly at: number } & (
       readonly to: "master" | "any";
       readonly times: number;
       readonly lateMs: number;
-      /** the faults of the run last at least this long, so that the handlers have time to send such commands */
+      /** the fault phase of the run lasts at least this long, so that the handlers have time to send `command` */
       readonly ms: number;
     }
   /** the Deployment becomes one plain Redis, and joins the group again after ms */
@@ -79,7 +79,7 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "merge selector"; readonly everyMs: number; readonly ms: number }
 );
 
-/** Planned work of a user or the cluster. It may lose no write, whichever process ends. */
+/** Planned work of a user or of the cluster. Planned work must lose no write, even if it ends the master's process. */
 const PLANNED: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
   "delete pod",
   "delete sentinel",

@@ -317,8 +317,8 @@ export class Faults {
   }
 
   /**
-   * A new template: the pods are replaced one after the other, each when the group is healthy again. Separate sentinel
-   * pods stay.
+   * Simulates a new pod template: replaces the Redis pods one at a time, and waits for a healthy group before each.
+   * Separate sentinel pods are not replaced.
    */
   #rollout(): void {
     const workloads = this.#group.workloads.filter(({ part }) => part.redis);

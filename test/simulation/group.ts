@@ -144,7 +144,7 @@ export class SimGroup {
       started: (server, pod) => {
         this.servers.push(server);
         this.ledger.add(server);
-        // A boot script that was running can start its server after a forced deletion.
+        // After a forced deletion, a boot script that is still running can start its server.
         if (pod.object === undefined) this.markDeletedByForce(server, pod);
         // A roll-out deletes a plain Redis only after its adoption. Any other deletion can remove the only copy of the
         // data.
@@ -202,10 +202,13 @@ export class SimGroup {
     return new Membership({ world, api, workload, service: SERVICE, replicas: shape.replicas, admitted });
   }
 
-  /** The pod is gone from the API, and its redis still runs for a moment. A promotion may miss its newest data. */
+  /**
+   * Records that a Redis still runs for a moment after its pod object was deleted. A promotion may then miss its newest
+   * data.
+   */
   markDeletedByForce(server: RedisServer, { part }: SimPod): void {
-    // redis-ha finds a plain Redis by its pod object. Without the object no hand-over is possible, so the loss of its
-    // writes is no error.
+    // redis-ha finds a plain Redis only through its pod object, so no hand-over is possible now. The kind "frozen"
+    // makes the check of the data accept the loss of this server's writes.
     this.ledger.trouble(server, part.plain === true ? "frozen" : "slow");
   }
 
@@ -281,7 +284,7 @@ export class SimGroup {
     return service === undefined ? undefined : serviceFact(service as unknown as Service)?.record;
   }
 
-  /** INV3 (docs/simulation.md): what is not healthy yet; undefined if everything is. */
+  /** Returns what is not healthy yet, or undefined if the group is healthy (invariant INV3 in docs/simulation.md). */
   unwell(): string | undefined {
     const { pods, all } = this;
     if (this.membership?.complete === false) return "the Deployment is not completely in the group";

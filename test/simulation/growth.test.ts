@@ -1,4 +1,4 @@
-/** Compares 100 simulated groups with 10. It counts calls and simulated time, so the machine's speed does not matter. */
+/** Compares 100 simulated groups with 10. Only calls and simulated time count, so the machine's speed is irrelevant. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -13,6 +13,6 @@ test("ten times as many groups make a round no more costly, and a failover no sl
   expect(many.callsPerRound / few.callsPerRound).toBeLessThan(1.2);
   expect(many.roundsPerSecond / few.roundsPerSecond).toBeLessThan(5);
   expect(many.failoverMs.stopped / few.failoverMs.stopped).toBeLessThan(1.2);
-  // This failover takes about 10 ms, of which the simulated network draws several at random.
+  // A wider limit: this failover takes only about 10 ms, and random network delays account for several of them.
   expect(many.failoverMs.killed / few.failoverMs.killed).toBeLessThan(2);
 });

@@ -38,7 +38,7 @@ function logTo(tell: (text: string) => void): Logger {
   } as unknown as Logger;
 }
 
-/** One replica of the handlers' Deployment. After a kill it restarts with a delay. */
+/** One replica of the handlers' Deployment. After a kill, the replica restarts with a delay. */
 export class HandlerReplica {
   readonly name: string;
   readonly host: Host;

@@ -1,6 +1,6 @@
 /**
- * Checks the handlers' own laws during a run. A broken law does not always lose a write, because another law may
- * prevent the loss. So the check of the data is not enough.
+ * Checks the laws of docs/simulation.md during a run. A law is a safety rule of the handlers. Checking only for lost
+ * writes is not enough: if one law is broken, another law may still prevent the loss.
  */
 import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -17,8 +17,7 @@ export interface Breach {
 }
 
 /**
- * Time in ms for which a vote counts for a promotion. A handler that was stopped for longer after the votes no longer
- * leads.
+ * How long a vote counts for a promotion, in ms. A handler that stalls for longer after the votes has lost its Lease.
  */
 const VOTED_LATELY_MS = 8000;
 /**
@@ -27,7 +26,7 @@ const VOTED_LATELY_MS = 8000;
  */
 const PAUSE_MS = 40_000;
 const LOOK_MS = 500;
-/** How long the guards let a master be busy, in ms, as docs/guard.md promises. */
+/** How long a master may be busy before the guards allow a failover, in ms (docs/guard.md). */
 const BUSY_MS = 30_000;
 /**
  * Time limit in ms for the repair of a changed selector. The handlers repair it at once, and once a second if the
@@ -55,9 +54,9 @@ export class Laws {
   readonly #planned: boolean;
   /** true: the plan has only planned work and changes of the selector, so the handlers always run */
   readonly #attended: boolean;
-  /** true: servers are only busy, each time for less than half of down-after, which the guards extend */
+  /** true: the only faults are busy servers, in total for less than half of down-after (with armed guards: BUSY_MS) */
   readonly #onlyBusy: boolean;
-  /** true: the only fault is a cut of the network, and the guards are armed by then */
+  /** true: the only fault is a cut of the network, which begins after the guards are armed */
   readonly #onlyCut: boolean;
   #promotions = 0;
   /** since when the selector of the master Service has another program's label without a repair */
@@ -68,7 +67,7 @@ export class Laws {
   readonly #lastPaused = new Map<string, string>();
   readonly #pauses = new Map<string, number>();
   readonly #pausedSince = new Map<RedisServer, number>();
-  /** the end of the pause that each server had at its last promotion */
+  /** for each server, the value of `pausedUntil` at its last promotion */
   readonly #pauseAtPromotion = new Map<RedisServer, number>();
 
   constructor(group: SimGroup, plan: Plan) {
@@ -100,8 +99,8 @@ export class Laws {
   }
 
   /**
-   * Called when a handler sends a command. Before `REPLICAOF NO ONE` and `CLIENT PAUSE` it must check its Lease in the
-   * same moment.
+   * Called when a handler sends a command. A handler must hold the Lease at the moment when it sends `REPLICAOF NO ONE`
+   * or `CLIENT PAUSE`.
    */
   sent(handler: string, command: readonly string[], to: string): void {
     if (command[0] !== "REPLICAOF" && command[0] !== "CLIENT") return;
@@ -124,17 +123,17 @@ export class Laws {
     if (this.#onlyCut && this.#promotions > 1)
       this.#broken("KEPT", `${server.name} was promoted although the new master had no fault`);
     this.#fenced();
-    // A stale replica is no candidate for a failover. Only `recover` can promote it, and may do so without votes.
+    // A stale replica is no candidate for a failover. Only the policy `recover` can promote it, and needs no votes.
     if (by !== "redis-ha" || deafMs > FAILOVER.staleReplicaMs || server.following.syncing) return;
     const { sentinelPods, world, sentinels, record, pods } = this.#group;
-    // After the annotation was removed a plain Redis takes over, and the group ends.
+    // The workload is leaving the group, and a plain Redis takes over. That promotion needs no votes.
     if (pods.some(({ redis, part }) => redis === server && part.plain === true)) return;
-    // The new master has another history than the last master, so only `recover` can have chosen it.
+    // The new master has another replication ID than the last master, so only the policy `recover` can have chosen it.
     if (record?.replid !== undefined && record.replid !== server.replid2) return;
     const watching = sentinelPods.filter(({ sentinel }) => sentinel?.proc.alive === true && sentinel.master !== undefined);
     const needed = Math.floor(sentinels / 2) + 1;
-    // Only sentinels that watch the group can vote. If they are fewer than a majority, no sentinel can win an election
-    // at the same time.
+    // Only sentinels that monitor the group can vote. If they are fewer than a majority, no sentinel can win a
+    // competing election, so the handlers need no votes.
     if (watching.length < needed) return;
     const identities = new Set(sentinelPods.map(({ sentinel }) => sentinel?.myId));
     const votes = Math.max(
@@ -159,15 +158,15 @@ export class Laws {
     this.#votes.set(candidate, voters);
   }
 
-  /** In a run with only planned work, no server may end while clients can write to it, except the last one. */
+  /** In a run with only planned work, a writable server must not end, unless it is the last running server. */
   #held(server: RedisServer): void {
     if (!this.#planned || !server.writable) return;
     if (this.#group.running.length > 1) this.#broken("HELD", `${server.name} was let end while it was the master`);
   }
 
   /**
-   * While the sentinels name another master, no handler lifts the pause of the old master before its demotion (ADR
-   * 0068).
+   * While the sentinels name another master, a handler must demote the old master before it lifts that server's pause
+   * (ADR 0068).
    */
   #lifted(handler: string, ip: string): void {
     const { running, master } = this.#group;
@@ -178,7 +177,7 @@ export class Laws {
     this.#broken("PAUSE", `${handler} lifts the pause of ${server.name}, which is still a master beside ${master.name}`);
   }
 
-  /** After a failed hand-over the old master must take writes again, as the notice says. */
+  /** After a failed hand-over the old master must take writes again, as the notice HandoverAborted promises. */
   #givenUp(handler: string): void {
     const { world } = this.#group;
     const at = world.now;
@@ -209,7 +208,7 @@ export class Laws {
     world.schedule(LOOK_MS, () => this.#look());
   }
 
-  /** Notes since when the selector has had the label of another program. A repair ends this time. */
+  /** Records since when the selector has had the label of another program. A repair clears the record. */
   #selects(selector: Readonly<Record<string, string>>): void {
     const { membership, world } = this.#group;
     const foreign = Object.keys(selector).some((key) => key !== LABEL.cluster && key !== LABEL.instance);

@@ -1,4 +1,4 @@
-/** What a mutant is: a version of the product that breaks one law on purpose. */
+/** A mutant is a version of the product that breaks one law (a safety rule, see docs/simulation.md) on purpose. */
 import type { Fault } from "./fault.ts";
 import type { Plan } from "./plan.ts";
 import type { Change } from "./world/hooks.ts";
@@ -8,7 +8,7 @@ const hasFault =
   ({ faults }: Plan): boolean =>
     faults.some((fault) => fault.kind === kind);
 
-/** Kinds of faults and groups that only some seeds have, each with the test whether a plan has it. */
+/** Kinds of faults and groups that only some seeds have. Each function returns whether a plan is of that kind. */
 export const KINDS = {
   adoption: ({ shape }) => shape.plain === true,
   release: hasFault("leave and return"),
@@ -25,9 +25,9 @@ export const KINDS = {
 
 export interface Mutant {
   readonly name: string;
-  /** the law that it breaks */
+  /** the law that the mutant breaks */
   readonly law: string;
-  /** only plans of this kind can find it; absent: any plan may */
+  /** only plans of this kind can detect the mutant; absent: any plan may detect it */
   readonly needs?: keyof typeof KINDS;
   readonly changes: readonly Change[];
 }

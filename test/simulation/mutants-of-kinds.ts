@@ -1,4 +1,7 @@
-/** For each kind of `KINDS`, a mutant that only this kind finds. It proves that the kind tests something of its own. */
+/**
+ * For each entry of `KINDS` in mutant.ts, a mutant that only plans of that kind detect. Such a mutant proves that the
+ * kind adds test coverage.
+ */
 import { change, type Mutant } from "./mutant.ts";
 
 export const MUTANTS_OF_KINDS: readonly Mutant[] = [
@@ -70,7 +73,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
         "this.#since = steadyNow();",
         "this.#since = this.#options.endpoint.silences > 2 ? 0 : steadyNow();",
       ),
-      // Only silences of a second count, which a slow network does not cause.
+      // Count only long silences, so that a slow network alone does not trigger this mutant.
       change(
         "handlers/observe/silence-watch.ts",
         "() => this.#trySecond(), CONNECTION.besideMs",

@@ -49,7 +49,7 @@ export const MUTANTS: readonly Mutant[] = [
         "if (isDemoted(last) || performance.now() > deadline) return last;",
         'return { end: "replica" };',
       ),
-      // Without this second change `fence` would hide the mutant: it demotes a second master in the next round.
+      // Also disable the policy `fence`. It would demote the second master in the next round, and so hide the mutant.
       change("handlers/policies/fence.ts", "if (others.length === 0) return NOTHING;", "if (others.length >= 0) return NOTHING;"),
     ],
   },
@@ -100,7 +100,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: "no votes are needed",
     law: "no promotion without a majority of the sentinels",
     changes: [
-      // Both checks must go: without enough voters the handlers do not even ask for votes.
+      // Remove both checks, because without enough voters the handlers would not even ask for votes.
       change("handlers/act/votes.ts", "if (granted >= needed)", "if (granted >= 0)"),
       change("handlers/policies/failover.ts", "if (watching.length < majority(facts)) return", "if (watching.length < 1) return"),
     ],

@@ -30,7 +30,9 @@ export class Partitions {
     return [...new Set([...nodes, ...handlers.map(({ host }) => host), control, ...proxies.map(({ host }) => host)])];
   }
 
-  /** Marks redis processes for the check of the data; returns a function that ends the mark. */
+  /**
+   * Marks Redis processes as faulty for the check of lost writes (verdict.ts). Returns a function that ends the mark.
+   */
   troubles(servers: readonly RedisServer[], kind: Trouble["kind"]): () => void {
     const begun = servers.map((server) => this.#group.ledger.trouble(server, kind));
     return () => {
@@ -44,16 +46,15 @@ export class Partitions {
   }
 
   /**
-   * Like `troublesOn`, for hosts that are cut off from the others. A master there takes writes only if it still has
-   * enough replicas for min-replicas-to-write. Even then the other side can elect a master, if the sentinels have their
-   * own pods or a new pod started on these hosts during the partition (ADR 0069).
-   * @param reached the hosts that these hosts can still reach
+   * Like `troublesOn`, for `hosts` that can reach only `reached`. A master on `hosts` stays writable if it reaches
+   * enough replicas for min-replicas-to-write. The other side can still elect a master if the sentinels have their own
+   * pods, or if a new pod started on `hosts` during the partition (ADR 0069).
    */
   severed(hosts: readonly Host[], reached = hosts): () => void {
     const { ledger, shape } = this.#group;
     const here = new Set(hosts);
-    // The rule of ADR 0069, written a second time: a check that uses the product's own function cannot find an error in
-    // that function.
+    // This repeats the rule of ADR 0069 on purpose. A check that called the product's function could not find an error
+    // in that function.
     const minReplicas = Math.floor((shape.replicas - 1) / 2);
     const writesOn = (): boolean => this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
     return ledger.troubleOn(here, () => (writesOn() ? "parted" : "cut off"));
@@ -70,7 +71,10 @@ export class Partitions {
     return sentinelPods.filter((pod) => pod.host !== host && others.includes(pod.host)).length * 2 > sentinels;
   }
 
-  /** Marks the nodes that lose most sentinels only by a new cut together with the cuts that still last. */
+  /**
+   * Marks each node that loses most sentinels through the new cut and the earlier cuts together, but through neither
+   * alone.
+   */
   #severedByBoth(pairs: readonly Pair[]): (() => void)[] {
     const { network, nodes } = this.#group;
     return nodes.flatMap((node) => {
@@ -83,7 +87,7 @@ export class Partitions {
 
   cutOff(host: Host, others: readonly Host[], way: Way, ms: number, from: Others): void {
     const end = from === "handlers" || from === "api" ? this.#partlySevered(host, others) : this.severed([host]);
-    // With several members on `host`, the other nodes can be the minority.
+    // If `host` runs several members of the group, the other nodes can be the minority.
     const ends = [end, ...others.map((other) => this.#partlySevered(other, [host]))];
     const pairs = others
       .filter((other) => other !== host)
@@ -132,7 +136,7 @@ export class Partitions {
 
   /** Delays all traffic to and from a host. */
   slow(host: Host, delayMs: number, ms: number): void {
-    // To a handler on that host all other servers can seem silent.
+    // A handler on the slow host gets all answers late, so every server can seem silent to that handler.
     const seemSlow = this.hosts("handlers").includes(host) ? this.hosts("all") : [host];
     const end = this.troublesOn(seemSlow, "slow");
     const pairs = this.hosts("all").flatMap((other): Pair[] => [[host, other] as const, [other, host] as const]);
@@ -143,8 +147,8 @@ export class Partitions {
   lag(to: SimPod, delayMs: number, ms: number): void {
     const from = this.#group.master?.host;
     if (from === undefined || from === to.host) return;
-    // A handler on the replica's host also gets all traffic of the master's host late, so other servers on the master's
-    // host can seem silent to it.
+    // The delay affects whole hosts. So a handler on the replica's host gets late answers from all servers on the
+    // master's host.
     const end = this.troublesOn([from, to.host], "slow");
     this.#late([[from, to.host]], delayMs, ms, end);
   }

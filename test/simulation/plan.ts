@@ -45,7 +45,9 @@ export interface Plan {
   readonly early?: readonly Fault[];
 }
 
-/** Commands of the handlers. When a server receives one of them, a handler or the master can fail. */
+/**
+ * Commands of the handlers that can trigger a fault: a handler or the master fails when a server receives the command.
+ */
 const COMMANDS = [
   "IS-MASTER-DOWN-BY-ADDR",
   "REPLICAOF NO",
@@ -65,7 +67,9 @@ const WINDOW_MS = 20_000;
 /** This long after the group has become healthy, all guards are armed, in ms. */
 export const ARMED_AFTER_MS = 6000;
 
-/** Commands of a first start: for the first master, its replicas and the sentinels. */
+/**
+ * Commands that the handlers send during a group's first start, to the first master, its replicas and the sentinels.
+ */
 const FIRST_COMMANDS = ["REPLICAOF NO", "REPLICAOF", "MONITOR", "SENTINEL SET", "CONFIG SET"];
 
 /** If a plain Redis joins the group, the `early` faults begin within this time, in ms. */
@@ -75,9 +79,9 @@ const JOINED_MS = 12_000;
 const EARLY_MS = 8000;
 
 /**
- * Generates a run. Most seeds have arbitrary faults. About two of five have a situation that tests one law, and one of
- * ten has a plain Redis that joins the group. Newer kinds of groups and faults use their own random numbers, so that
- * all other seeds keep their plans.
+ * Generates the plan of a seed. Most plans have random faults, about 40 % have a situation of situations.ts, and about
+ * 10 % have a plain Redis that joins the group. Kinds of groups and faults that were added later use separate random
+ * streams, so that the other seeds keep their plans.
  */
 export function drawPlan(seed: number): Plan {
   const plan = drawWithoutGuard(seed);
@@ -86,7 +90,7 @@ export function drawPlan(seed: number): Plan {
   return random.chance(1 / 2) ? { ...plan, shape: { ...plan.shape, downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true } } : plan;
 }
 
-/** One fault of the master, when all guards are armed. The laws FENCED and KEPT apply to these plans. */
+/** A plan with one fault of the master, after all guards are armed. laws.ts checks FENCED and KEPT in these plans. */
 function drawForGuard(seed: number, random: Random): Plan {
   const replicas = random.pick([3, 3, 4, 5, 7]);
   const shape: Shape = { ...drawShape(random), replicas, downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true };
@@ -217,7 +221,7 @@ function drawOtherShape(random: Random, shape: Shape): Shape {
   };
 }
 
-/** Slow commands, such as KEYS or a long script: the server answers only between them. */
+/** A fault with slow commands, such as KEYS or a long script. The server answers only between these commands. */
 const drawBusy = (random: Random, at: number): Fault => ({
   at,
   kind: "busy redis",

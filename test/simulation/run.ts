@@ -36,7 +36,9 @@ const LOOK_MS = 250;
 /** The longest time in ms for which two servers may be writable after the last fault has begun or ended. */
 const FENCE_WINDOW_MS = 15_000;
 
-/** Checks INV1, which must be true at every moment, and measures for how long the group has been healthy. */
+/**
+ * Checks the invariant INV1 (docs/simulation.md) throughout a run, and measures how long the group has been healthy.
+ */
 class Watch {
   broken: string | undefined;
   #dualSince: number | undefined;
@@ -93,7 +95,7 @@ class Watch {
 
 /** Runs a plan. The same plan always gives the same verdict and the same hash. */
 export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
-  // Errors are usual answers here, and their stacks are slow to make. Only a run with a log has them.
+  // Errors are frequent in a run, and stack traces are slow to create. So only a run with a log gets stack traces.
   Error.stackTraceLimit = withLog ? 10 : 0;
   const world = new World(plan.seed, withLog);
   inhabit(world);

@@ -61,7 +61,7 @@ test(
       const seed = /^seed (\d+)/.exec(line)?.[1];
       console.log(`${line}\n  to make its plan smaller and replay it: npm run simulate -- --first ${seed} --seeds 1`);
     }
-    // Until 30,000 new seeds in a row have passed, a failure of these seeds is only printed.
+    // A failure of these seeds is only printed. Make it fail the test once 30,000 new seeds in a row have passed.
     console.log(`fresh seeds ${first} to ${first + FRESH - 1}: ${broken.length} broke an invariant`);
   },
   5 * 60_000,

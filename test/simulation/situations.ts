@@ -9,7 +9,7 @@ const REPLICAS: readonly Target[] = ["replica", "other replica"];
 const round = (ms: number): number => Math.round(ms);
 const tenth = (ms: number): number => Math.round(ms * 10) / 10;
 
-/** A reason for a change of master. */
+/** Returns a random fault that calls for a change of master. */
 function wanted(random: Random, at: number): Fault {
   return random.pick<Fault>([
     { at, kind: "ask for a handover" },
@@ -19,7 +19,7 @@ function wanted(random: Random, at: number): Fault {
   ]);
 }
 
-/** Only planned work, partly at the same time: no write may be lost. */
+/** Only planned work, partly overlapping. No write may be lost. */
 const planned: Situation = (random) => {
   const faults: Fault[] = [];
   let at = round(random.between(0, 2000));

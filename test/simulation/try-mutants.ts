@@ -1,7 +1,7 @@
 /**
- * `npm run simulate:mutants -- [--seeds N] [--others N] [--jobs N] [--only WORDS]`: for each mutant, runs seeds until the
- * simulator detects the broken law. Prints the tables of docs/simulation.md. --only selects the mutants by a part of
- * their names. A mutant that needs a kind of fault must also pass the first --others seeds without that kind.
+ * `npm run simulate:mutants -- [--seeds N] [--others N] [--jobs N] [--only WORDS]` runs seeds until each mutant is
+ * detected, and prints the tables of docs/simulation.md. --only selects mutants by a part of their names. A mutant that
+ * needs a kind of fault must also pass the first --others seeds without that kind.
  */
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";

@@ -1,7 +1,7 @@
 /**
- * INV2: finds lost acknowledged writes, and decides which losses are errors. A loss is an error if no fault of the
- * server that acknowledged the write explains it, or if redis-ha promoted a server without the write while a healthy
- * server had it. The functions below describe the exceptions.
+ * Checks the invariant INV2 (docs/simulation.md). The loss of an acknowledged write is an error if no fault of the
+ * acknowledging server explains the loss. It is also an error if redis-ha promoted a server without the write while a
+ * healthy server had the write. The functions below describe the exceptions.
  */
 import { COUNTED_LATE_MS } from "../../model/settings.ts";
 import { type Entry, writesOf } from "./servers/data.ts";
@@ -10,9 +10,9 @@ import type { Host } from "./world/world.ts";
 
 export interface Trouble {
   /**
-   * parted: cut off with enough replicas to take writes. ended: a normal end during planned work, which must lose no
-   * write. slow: the server answers late, or not to all handlers. A promotion may then overlook its data, but its own
-   * writes must not get lost.
+   * parted: the server is cut off, but has enough replicas to take writes.
+   * ended: the server ended normally during planned work, which must lose no write.
+   * slow: some handlers get late answers or none. A promotion may miss its data, but its own writes must survive.
    */
   readonly kind: "died" | "ended" | "frozen" | "cut off" | "parted" | "slow";
   readonly from: number;
@@ -23,7 +23,7 @@ export interface Trouble {
 interface RecordedPromotion {
   readonly at: number;
   readonly by: RedisServer;
-  /** true: Sentinel chose by INFO replies that may be seconds old, so a replica with more data may be passed over */
+  /** true: Sentinel chose the server. Its INFO replies can be seconds old, so it may miss a replica with more data */
   readonly bySentinel: boolean;
   readonly entry: Entry;
   readonly others: readonly { readonly server: RedisServer; readonly head: Entry; readonly healthy: boolean }[];
@@ -38,13 +38,13 @@ interface AcceptedWrite {
 }
 
 /**
- * Time in ms for which a server may still take writes after a freeze or a partition. `handlers`: a leading handler
- * demotes the server; `sentinel`: only Sentinel does.
+ * How long a server may still take writes after a freeze or a partition has ended, in ms. `handlers` applies if a
+ * handler holds the Lease and can demote the server. Otherwise `sentinel` applies.
  */
 const FENCE_MS = { sentinel: 15_000, handlers: 4000 };
 /**
- * Time in ms, after min-replicas-max-lag, for which a master that is cut off may still take writes. If only one
- * direction is cut, one more report of a replica arrives (world/network.ts).
+ * How long a master that is cut off may still take writes after min-replicas-max-lag, in ms. The time allows for one
+ * more report of a replica, which arrives if only one direction is cut (world/network.ts).
  */
 const STOPS_LATE_MS = COUNTED_LATE_MS + 1500;
 /**
@@ -53,16 +53,21 @@ const STOPS_LATE_MS = COUNTED_LATE_MS + 1500;
  * ends.
  */
 const FIRST_COPY_MS = 3000;
-/** Time in ms that the handlers need after an absence: one must take the expired Lease and read all facts. */
+/**
+ * Time in ms that the handlers need after an outage: one replica must take the expired Lease and read the group's
+ * state.
+ */
 const LEASE_MS = 6000;
 
 /** How long an election of Sentinel may last until a replica is promoted, in ms. */
 const ELECTION_MS = 15_000;
 
-/** TCP sends the data of an open connection again up to this time after a path has healed (world/network.ts), in ms. */
+/** After a network path is restored, TCP may take this long to retransmit waiting data, in ms (world/network.ts). */
 const SLOW_AFTER_MS = 3500;
 
-/** After this time in ms the handlers know of a server that loads its files, and must wait for its data. */
+/**
+ * The handlers must have noticed a loading server this long after its start, in ms, and must then wait for its data.
+ */
 const LOADING_SEEN_MS = 2500;
 
 interface HostTrouble {
@@ -140,7 +145,7 @@ export class Ledger {
     };
   }
 
-  /** Marks the processes without a mark. If the kind of the fault has changed, all get a new mark. */
+  /** Marks the unmarked processes on these hosts as faulty. If the kind of the fault has changed, marks all anew. */
   #begin(hosts: ReadonlySet<Host>, { kindOf, begun }: HostTrouble): void {
     const kind = kindOf();
     for (const one of begun) if (one.kind !== kind) one.to = Math.min(one.to, this.#now());
@@ -152,9 +157,9 @@ export class Ledger {
   }
 
   /**
-   * Whether the last master's own pod is the master again, with the data from its disk. That data may lack the newest
-   * writes: docs/promise.md, "all pods with volumes are killed at once". A later master does not count if it took no
-   * write, for example because the outage interrupted its election.
+   * Whether `promotion` makes the last master's pod the master again, from its AOF. The AOF may lack the newest writes
+   * (docs/promise.md, "all pods with volumes are killed at once"). Another promoted pod counts as the last master only
+   * if it took a write: the outage may have interrupted its election.
    */
   #lastMastersDisk(promotion: RecordedPromotion, at: number): boolean {
     const earlier = this.#promotions.slice(0, this.#promotions.indexOf(promotion));
@@ -163,9 +168,9 @@ export class Ledger {
   }
 
   /**
-   * Whether the promoted server should have had a write that `holder` has. If `holder` restarted after the write, it
-   * can be the server that acknowledged the write and died. Then only a server that restarted too is compared with it.
-   * Their files are compared by time, so the clocks of their nodes must agree.
+   * Whether `promoted` should have had the write from time `at` that `holder` has. A `holder` that restarted since may
+   * be the server that acknowledged the write and died. Such a `holder` counts only if `promoted` restarted too, and if
+   * the clocks of both nodes agree, because redis-ha compares the files of restarted servers by time.
    */
   #comparable(holder: RedisServer, promoted: RedisServer, at: number): boolean {
     const started = (server: RedisServer): number => this.#startedAt.get(server) ?? 0;
@@ -183,8 +188,8 @@ export class Ledger {
   }
 
   /**
-   * A sentinel that was cut off from a healthy master began an election alone, because it still counted the others'
-   * answers about the former master. redis-ha cannot prevent that (docs/simulation.md).
+   * Records a false election: a sentinel was cut off from a healthy master, and reached the quorum with its peers' old
+   * answers about the former master. redis-ha cannot prevent such an election (docs/simulation.md).
    */
   falseElection(): void {
     this.#falseElections.push(this.#now());
@@ -268,8 +273,9 @@ export class Ledger {
   }
 
   /**
-   * When this promotion replaced `server`. A promotion that was given up counts from its first write. It was given up if
-   * `server` was promoted later, or if the same replica was promoted again before that write.
+   * Returns the time at which `promotion` replaced `server`. For an abandoned promotion, that is the time of the
+   * promoted server's first write. A promotion was abandoned if `server` was promoted later, or if the same replica was
+   * promoted again before its first write.
    */
   #replacedAt(server: RedisServer, promotion: RecordedPromotion): number {
     const firstWriteAt = this.#firstWrite(promotion)?.at;
@@ -285,8 +291,8 @@ export class Ledger {
 
   #whyWrong(accepted: AcceptedWrite, line: ReadonlySet<Entry>): string | undefined {
     const { server, entry, at } = accepted;
-    // The promotion that discarded this write: the first in the final history after the last entry that both histories
-    // share.
+    // Find the promotion that discarded this write. It is the first promotion in the final data (`line`) after the
+    // point at which the final data and the write's own chain diverge.
     let common: Entry | undefined = entry;
     const own = new Set<Entry>();
     for (let one: Entry | undefined = entry; one !== undefined; one = one.before) own.add(one);

@@ -17,7 +17,7 @@ interface PoolWorker {
   busy: boolean;
 }
 
-/** Most objects of a run end with it. With this much room they are not copied to the old generation before. */
+/** Most objects live only for one run. A large young generation avoids copying them to the old generation. */
 const MEMORY = { maxYoungGenerationSizeMb: 384 } as const;
 
 export class WorkerPool {

@@ -5,7 +5,7 @@ import { ask } from "../servers/server.ts";
 import type { Network } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
 
-/** A sentinel's answer about the master: a line of ask_sentinel. */
+/** A sentinel's answer about the master. It models one output line of ask_sentinel in lib.sh. */
 export interface Word {
   readonly from: string;
   readonly epoch: number;
@@ -53,14 +53,17 @@ export async function askSentinels(asker: Asker, addresses: readonly string[]): 
   return words.filter((word) => word !== undefined);
 }
 
-/** While a sentinel leads a failover, SENTINEL MASTER has the new epoch and still the old address. */
+/**
+ * Returns the new master's address if this sentinel leads a failover. During a failover, SENTINEL MASTER already
+ * reports the new epoch, but still the old address.
+ */
 async function promoted(asker: Asker, from: string, fields: ReadonlyMap<string, string>): Promise<string | undefined> {
   if (fields.get("flags")?.includes("failover_in_progress") !== true) return undefined;
   const [current] = (await call(asker, from, SENTINEL_PORT, [["SENTINEL", "GET-MASTER-ADDR-BY-NAME", asker.group]])) ?? [];
   return Array.isArray(current) && typeof current[0] === "string" ? current[0] : undefined;
 }
 
-/** best_answer: the highest config-epoch; in a tie, the most frequent answer */
+/** best_answer: the answer with the highest config-epoch; in a tie, the most frequent answer */
 export function bestAnswer(words: readonly Word[]): Best | undefined {
   const epoch = Math.max(-1, ...words.map((word) => word.epoch));
   const top = words.filter((word) => word.epoch === epoch);
@@ -98,7 +101,7 @@ export async function info(asker: Asker, ip: string): Promise<Map<string, string
 
 export const hasKeys = async (asker: Asker, ip: string): Promise<boolean> => (await info(asker, ip)).has("db0");
 
-/** records: the entries of SENTINEL REPLICAS */
+/** The entries of SENTINEL REPLICAS, as the function `records` in lib.sh reads them. */
 export async function replicasOf(asker: Asker, sentinel: string): Promise<{ ip: string; flags: string; runId: string }[]> {
   return entries(asker, sentinel, "REPLICAS");
 }

@@ -132,7 +132,7 @@ export class ApiServer {
     return () => this.#watchers.delete(watcher);
   }
 
-  /** An object that no longer has the labels of a watch counts as deleted there. */
+  /** Notifies the watches. If an object stops matching the selector of a watch, that watch reports a deletion. */
   #notify(plural: string, before: Thing | undefined, now: Thing | undefined, last = now): void {
     if (last === undefined) return;
     for (const watcher of this.#watchers) {
@@ -152,7 +152,7 @@ export class ApiServer {
     this.state = state;
     if (state === "refuses") this.breakWatches();
     if (before !== "hangs" || state === "hangs") return;
-    // The server carries out some of the requests, although their clients may no longer wait.
+    // The hang is over. Some of the waiting requests are still carried out, even if their clients have timed out.
     for (const run of this.#hung.splice(0)) if (this.world.random.chance(0.5)) run();
   }
 
@@ -184,7 +184,7 @@ export class ApiServer {
 
   #listing(plural: string, namespace: string, query: URLSearchParams): unknown {
     const matches = selector(query);
-    // Shallow copies, as after a transfer: the product's watch removes fields that it does not need.
+    // Return shallow copies, because the product's watch deletes the fields that it does not need from each object.
     const items = this.list(plural)
       .filter((one) => (namespace === "" || one.metadata.namespace === namespace) && matches(one))
       .map((one) => ({ ...one, metadata: { ...one.metadata } }));
@@ -270,7 +270,9 @@ export function merge(target: unknown, patch: unknown): unknown {
   return result;
 }
 
-/** labelSelector with `!key`, `key` and `key=value`, fieldSelector with metadata.name. */
+/**
+ * Returns a filter for a query. Supports labelSelector (`!key`, `key`, `key=value`) and fieldSelector (metadata.name).
+ */
 export function selector(query: URLSearchParams): (thing: Thing) => boolean {
   const labels = (query.get("labelSelector") ?? "").split(",").filter((one) => one !== "");
   const name = /^metadata\.name=(.+)$/.exec(query.get("fieldSelector") ?? "")?.[1];

@@ -27,15 +27,15 @@ export interface Pod extends Asker {
   log(text: string): void;
 }
 
-/** lib.sh: `ms`, or the down-after of this pod if `ms` is a value of the guard. */
+/** lib.sh: returns `ms`, unless it is one of the guard's temporary values. Then returns the pod's own down-after. */
 export const usualDownAfter = (pod: Pod, ms: number): number =>
   ms === GUARD.downAfterMs.lost || ms === GUARD.downAfterMs.busy ? pod.downAfterMs : ms;
 
 const isPlaceholder = (ip: string): boolean => ip === PLACEHOLDER.host;
 
 /**
- * server.sh: the address that the server follows when it starts. That is the master, or the placeholder address if no
- * master confirms its role. Law 1: the server never starts as a master.
+ * server.sh: returns the address from which a starting server replicates. A server never starts as a master (law 1). If
+ * no master confirms its role, the result is a placeholder address, at which nothing answers.
  */
 export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number }> {
   const best = bestAnswer(await askSentinels(pod, pod.sentinels()));
@@ -45,8 +45,8 @@ export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number
 }
 
 /**
- * watch.sh: makes the server follow the master that the sentinels have named for 3 s, if a majority names it. Asks for
- * a failover if the handlers do not act.
+ * watch.sh: makes the server follow the master that a majority of the sentinels has named for 3 s. Requests a failover
+ * if the handlers do not act.
  */
 export class Watcher {
   readonly #pod: Pod;
@@ -69,7 +69,7 @@ export class Watcher {
     }
   }
 
-  /** Returns for how long all calls have had the same fact, in ms. */
+  /** Returns for how long, in ms, this method has been called with the same `fact`. */
   #hold(fact: string): number {
     if (this.#fact !== fact) {
       this.#fact = fact;
@@ -187,8 +187,8 @@ export async function makeSentinelFile(
   const best = bestAnswer(words);
   const peer = words.find(({ epoch, ip }) => epoch === best?.epoch && ip === best.ip);
   if (best === undefined || peer === undefined) return { myId, currentEpoch: 0, master: undefined };
-  // The former sentinel of this slot may have voted in this epoch, or in a newer one. The new sentinel has the same
-  // identity, so it must not vote in that epoch again.
+  // The new sentinel takes over the identity of the former sentinel in its slot, and must not vote twice in an epoch.
+  // The former sentinel may have voted in `best.epoch` or later, so ask the peers for the highest epoch with a vote.
   let voted = best.epoch;
   for (const { from: address, ip, port } of words) {
     const reply = await call(pod, address, SENTINEL_PORT, [["SENTINEL", "IS-MASTER-DOWN-BY-ADDR", ip, String(port), "0", myId]]);

@@ -105,7 +105,7 @@ export class NodeProxy {
   #sync(): void {
     this.#due = false;
     if (!this.#reachable() || this.#api.state === "hangs") {
-      // The proxy reads the changes when its watch is back.
+      // kube-proxy applies the changes when its watch works again.
       this.#due = true;
       this.#world.schedule(1000, () => this.#sync());
       return;

@@ -12,7 +12,10 @@ export type State = "lost" | "busy" | "stopped" | "late";
 
 const minReplicasOf = (server: RedisServer): number => Number(server.parameters.get("min-replicas-to-write") ?? 0);
 
-/** Reads the servers without commands, because every pod does this all the time. undefined: a server does not answer. */
+/**
+ * Reads the state of the servers directly: every pod calls this function often, and simulated commands are slow.
+ * Returns undefined if the Redis or the sentinel would not answer.
+ */
 export function peers(server: RedisServer, sentinel: SentinelServer | undefined): { needed: number; ips: string[] } | undefined {
   if (sentinel?.proc.alive !== true || sentinel.proc.frozen || server.proc.frozen) return undefined;
   const ips = sentinel.master?.sentinels.map(({ ip }) => ip) ?? [];

@@ -1,6 +1,6 @@
 /**
- * A model of docker/guard.c. The methods have the names of its functions. The model computes from the cuts of the
- * network which heartbeats arrive, so delays and lost packets do not affect it. test/e2e/guard.test.ts runs the real guard.
+ * A model of docker/guard.c. The methods have the names of its functions. Only cuts of the network stop a heartbeat in
+ * this model; delays and lost packets do not. test/e2e/guard.test.ts runs the real guard.
  */
 import { GUARD } from "../../../model/timing.ts";
 import type { RedisServer } from "../servers/redis.ts";
@@ -18,7 +18,7 @@ interface Heartbeat {
 interface Connection {
   readonly to: Guard;
   heartbeat: Heartbeat;
-  /** the times since the last acknowledgement and since the last heartbeat */
+  /** the time since the last acknowledgement (waitedMs) and since the last heartbeat (quietMs) */
   waitedMs: number;
   quietMs: number;
 }
@@ -34,7 +34,7 @@ export class Guard {
   readonly #server: RedisServer;
   readonly #sentinel: () => SentinelServer | undefined;
   readonly #connections = new Map<string, Connection>();
-  /** when each task was started; Infinity: it runs */
+  /** when each task was last started; Infinity: the task is running */
   readonly #startedAt = { pause: 0, report: 0, isSilent: 0 };
   #peers = { needed: 0, ips: [] as string[] };
   #heartbeat: Heartbeat = { isArmed: false, server: undefined };

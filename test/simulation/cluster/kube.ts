@@ -88,8 +88,8 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
       signal.addEventListener("abort", abort);
       const onEvent = (type: string, thing: Thing): void => {
         if (isCutOff()) {
-          // TCP would keep the connection. In the model the watch breaks when the path has healed, which only costs one
-          // more list.
+          // A real TCP connection would survive the cut. The model closes the watch when the cut ends, which only costs
+          // one more list request.
           stop();
           const wait = (): void => {
             if (isCutOff()) proc.after(300, wait);
@@ -123,7 +123,8 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
         stop = api.watch({ plural, matches, onEvent, broken });
         proc.onKill(stop);
         onOpen?.();
-        // The changes between the list and now, in their order: a name may have been used again.
+        // Send the changes since the list in their original order, because a new object may have a deleted object's
+        // name.
         const version = ({ metadata }: Thing): number => Number(metadata.resourceVersion);
         const missed = [
           ...api.list(plural).flatMap((thing) => (version(thing) > since ? [["ADDED", thing] as const] : [])),
@@ -163,7 +164,7 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
   };
 }
 
-/** Several watches get the same version of an object. */
+/** Caches the JSON text of an object, because several watches send the same version. */
 const jsonOf = readOnce((thing: Thing) => JSON.stringify(thing));
 
 function asParameters(query: Query = {}): URLSearchParams {

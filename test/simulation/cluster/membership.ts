@@ -53,8 +53,8 @@ export class Membership {
   }
 
   /**
-   * The last pod did not become the master, for example because the nodes of the others had no power. The user scales
-   * up again.
+   * Leaving has failed: the last pod did not become the master, for example because the other pods' nodes had no power.
+   * The simulated user scales the workload up again.
    */
   #stay(): void {
     const { workload, replicas } = this.#options;
@@ -115,8 +115,8 @@ export class Membership {
   }
 
   /**
-   * No pod of the group was ready in time. The plain Redis may have restarted without its data, and the new pod has a
-   * copy of that data. redis-ha leaves the choice to the user, who keeps the plain Redis because clients use it.
+   * Called if no pod of the group became ready in time. For example, the plain Redis restarted empty after the new pod
+   * had copied its data. redis-ha lets the user choose; the simulated user keeps the plain Redis, which clients use.
    */
   #chooseData(): void {
     if (this.#pods(true).some(isWritable)) for (const pod of this.#pods(false)) pod.deleteGracefully();
@@ -154,7 +154,7 @@ export class Membership {
 
 const isWritable = ({ redis }: SimPod): boolean => redis?.writable === true;
 
-/** For a pod of the group the readiness gate decides. */
+/** A plain pod is ready by its condition Ready, and a pod of the group by its readiness gate. */
 function isReady({ object, ending, part, redis }: SimPod): boolean {
   const wanted = part.plain === true ? "Ready" : IN_SYNC_GATE;
   const conditions = (object?.status?.conditions as Json[] | undefined) ?? [];

@@ -1,6 +1,6 @@
 /**
- * A second group in the same namespace. It shares the handlers, the nodes and the addresses with the first group. It has
- * no clients, and its pods are deleted now and then, so that addresses move between the groups.
+ * A second group in the same namespace, without clients. It shares the handlers, the nodes and the addresses with the
+ * first group. Its pods are deleted now and then, so that addresses move between the groups.
  */
 import { masterServiceName, SECRET_KEY, secretName } from "../../../model/names.ts";
 import { NAMESPACE, type NodeProxy } from "./controllers.ts";
@@ -10,7 +10,7 @@ import { Workload, type WorkloadOptions } from "./workload.ts";
 const NAME = "queue";
 const PASSWORD = "the-password-of-the-neighbour";
 const REPLICAS = 3;
-/** Its pods are deleted in this part of the run, in ms. Most faults of the first group happen then too. */
+/** The second group's pods are deleted in this part of the run. Most faults of the first group happen then too. */
 const DELETIONS = { count: 2, fromMs: 5000, toMs: 20_000 } as const;
 
 export class Neighbour {

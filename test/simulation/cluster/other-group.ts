@@ -8,7 +8,7 @@ import { type Host, Proc, type World } from "../world/world.ts";
 
 const PASSWORD = "the-password-of-another-group";
 
-/** Starts a master and its sentinel at this address, soon after it was released. */
+/** Starts a master and its sentinel at `ip`, soon after an ended pod has released that address. */
 export function startOtherGroup(world: World, network: Network, ip: string): void {
   world.schedule(100 + world.random.next() * 3000, () => {
     if (network.sites.has(ip)) return;

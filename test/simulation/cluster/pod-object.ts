@@ -1,4 +1,6 @@
-/** A pod in the API server: a plain one, or one of the group as the webhook has changed it. */
+/**
+ * Makes the object of a pod in the API server: a plain pod, or a pod of the group after the webhook has injected it.
+ */
 import {
   ANNOTATION,
   ENV,

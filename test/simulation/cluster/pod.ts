@@ -48,7 +48,7 @@ export class SimPod {
   readonly disk: Disk;
   readonly instance: string;
   readonly part: Part;
-  /** a roll-out deletes this pod because another pod has taken over */
+  /** true: a roll-out deletes this pod because another pod has taken over */
   replaced = false;
   site: Site | undefined;
   redis: RedisServer | undefined;
@@ -340,7 +340,9 @@ export class SimPod {
     this.#stop(true);
   }
 
-  /** The node is back: a new sandbox with another address, and the volume as it was on the disk. */
+  /**
+   * The node has power again. The pod gets a new sandbox with another address. Its volume keeps what was on the disk.
+   */
   powerOn(): void {
     this.#powerless = false;
     if (this.#gone || this.#ending) return;

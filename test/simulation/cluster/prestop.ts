@@ -1,6 +1,6 @@
 /**
  * A model of docker/boot/prestop: delays the end of a master until another server is the master. If the handlers do not
- * hand over in time, it hands over through Sentinel.
+ * hand over in time, the hook hands over through Sentinel.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
@@ -8,8 +8,8 @@ import { askSentinels, bestAnswer, call, info, infoValue, replicasOf, roleOf } f
 import type { Pod } from "./boot.ts";
 
 /**
- * Time in ms that the handlers have for a hand-over, before preStop hands over through Sentinel. Up to five times as
- * long if they are connected.
+ * How long preStop waits for the handlers, in ms, before it hands over through Sentinel. If the handlers are connected
+ * to the server, preStop waits up to five times as long.
  */
 const HANDLERS_MS = 2000;
 /** Time in ms for which the server keeps running after it has become a replica. */
@@ -126,8 +126,8 @@ async function demote(pod: Pod, ip: string): Promise<boolean> {
 }
 
 /**
- * The replicas that Sentinel may choose, as soon as each of them has every byte; undefined if that takes longer than a
- * second.
+ * Waits until each replica that Sentinel may choose has all data of the master, and returns these replicas. Returns
+ * undefined if that takes longer than 1 s.
  */
 async function caughtUp(pod: Pod, sentinel: string): Promise<string[] | undefined> {
   const own = await info(pod, pod.ip);

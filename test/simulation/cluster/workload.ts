@@ -6,7 +6,7 @@ import { type PodWorld, SimPod } from "./pod.ts";
 import type { Part } from "./pod-object.ts";
 
 export interface WorkloadOptions {
-  /** its name, with which its pods' names begin */
+  /** the workload's name, which is also the prefix of the pod names */
   readonly name: string;
   readonly part: Part;
   readonly replicas: number;
@@ -71,7 +71,7 @@ export class Workload {
   #newName(): string {
     this.#made += 1;
     const letter = "abcdefghijklmnopqrstuvwxyz"[this.#made % 26];
-    // redis-ha finds the Deployment by the names of its pods when it gives a Service back.
+    // Use realistic pod names: when redis-ha gives a Service back, it derives the Deployment's name from a pod name.
     if (this.#options.plain === true) return `${this.#options.name}-7d9c5b8f64-${letter}${String(this.#made).padStart(4, "0")}`;
     return `${this.#options.name}-${letter}${this.#made}`;
   }

@@ -7,7 +7,7 @@ export interface Entry {
   readonly before: Entry | undefined;
   /** offset in the replication stream after this entry, in bytes */
   readonly offset: number;
-  /** a client's write; undefined: the entry is no write, but a ping or a promotion, for example */
+  /** a client's write; undefined for other entries, such as a ping or a promotion */
   readonly write: string | undefined;
   /** set if the server became a master here */
   readonly promotion: Promotion | undefined;
@@ -37,8 +37,8 @@ export function recounted(before: Entry, offset: number): Entry {
 }
 
 /**
- * Goes back from the end of a chain to the entry with this offset. undefined: there is none, or the offsets began again
- * in between (see `recounted`).
+ * Searches a chain backwards for the entry with this offset. Returns undefined if there is no such entry, or if the
+ * search reaches a point at which the offsets were reset (see `recounted`).
  */
 export function entryAt(head: Entry, offset: number): Entry | undefined {
   let at: Entry | undefined = head;

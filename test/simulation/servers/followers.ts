@@ -133,8 +133,8 @@ export class Followers {
       this.feed();
       return;
     }
-    // Without a backlog no replica can continue from earlier data, so the first replica starts a new history
-    // (syncCommand).
+    // Without a backlog no partial resynchronization is possible. So the master takes a new replication ID when its
+    // first replica connects (syncCommand).
     if (this.#all.size === 1 && server.backlogFrom === undefined) {
       server.replid = proc.world.random.hex(40);
       server.replid2 = NO_HISTORY;

@@ -6,8 +6,9 @@ import { type Ack, NO_HISTORY, type Psync, type ReplicationServer, type Stream, 
 const ACK_MS = 1000;
 
 /**
- * If a stale server refuses PSYNC and then SYNC, the replica tries again at once, more than a thousand times a second.
- * INFO then reports a sync in progress for up to a third of the time (ADR 0056). The model tries less often.
+ * A stale server has lost the link to its master. If it refuses PSYNC and then SYNC, a real replica retries more than
+ * 1000 times a second, and INFO reports a sync in progress for up to a third of the time (ADR 0056). The model retries
+ * less often, at this interval.
  */
 const REFUSED_SYNC_MS = 20;
 
@@ -16,7 +17,7 @@ export class Following {
   master: { ip: string; port: number } | undefined;
   #end: End | undefined;
   #attempt = 0;
-  /** whether there is a history to continue from (Redis: the "cached master") */
+  /** whether a partial resynchronization can be requested (in Redis: whether there is a "cached master") */
   #cached: boolean;
   #state: "connect" | "connecting" | "sync" | "connected" = "connect";
   loading = false;
@@ -42,8 +43,8 @@ export class Following {
   }
 
   /**
-   * For how long the link has been down, in ms. 0: the link is up, or the replica copies and has no history to continue
-   * from. Infinity: the link was never up.
+   * For how long the link has been down, in ms. 0: the link is up, or a full sync without a cached master is in
+   * progress. Infinity: the link was never up.
    */
   get deafMs(): number {
     if (this.up || (this.syncing && !this.#cached)) return 0;
@@ -150,8 +151,8 @@ export class Following {
     const { world } = server.proc;
     this.#heardAt = world.now;
     if (message.refused !== undefined) {
-      // In a group without a password, a stale master already refuses the PING before PSYNC. Then replicationCron
-      // starts the next try.
+      // In a group without a password, a stale master refuses even the PING that precedes PSYNC. The replica then does
+      // not retry at once, but waits for replicationCron.
       if (message.refused === "no" || server.password === undefined) this.#hangUp();
       else this.#refusedSync();
       return;

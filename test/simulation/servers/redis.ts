@@ -1,7 +1,7 @@
 /**
- * A model of redis-server 7 as far as this project depends on it: roles, replication IDs and offsets, CLIENT PAUSE and
- * KILL, min-replicas, INFO, CONFIG, PUBLISH. following.ts and followers.ts model the replication. Rules without a
- * source were observed on real servers; test/conformance runs the same scripts on this model and on those servers.
+ * A model of the parts of redis-server 7 that redis-ha depends on. following.ts and followers.ts model the replication.
+ * A rule whose comment names no Redis source was observed on real servers. test/conformance compares this model with
+ * real servers.
  */
 import type { Network, Site } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
@@ -57,9 +57,7 @@ export class RedisServer extends Server {
   readonly followers: Followers;
   /** called when a client's write is accepted; for the check of the data */
   onWrite: (write: string, entry: Entry) => void = () => undefined;
-  /**
-   * called when the client `by` makes this replica a master. The link to the former master had been down for `deafMs`
-   */
+  /** called when the client `by` promotes this replica; `deafMs`: how long its replication link had been down */
   onPromotion: (entry: Entry, by: string, deafMs: number) => void = () => undefined;
 
   constructor(options: RedisOptions) {
@@ -235,8 +233,8 @@ export class RedisServer extends Server {
       const current = this.following.master;
       if (current?.ip === host && current.port === Number(port)) return "OK Already connected to specified master";
       this.#log(`becomes a replica of ${host}`);
-      // The replicas of this server stay connected until it has taken another history (replicationSetMaster, since
-      // redis 7.0).
+      // The replicas of this server stay connected until the server gets another replication ID (replicationSetMaster,
+      // since Redis 7.0).
       this.following.follow({ ip: host, port: Number(port) });
       this.following.begin();
     }
@@ -318,9 +316,8 @@ export class RedisServer extends Server {
   }
 
   /**
-   * What INFO reports of the data. While a server loads its files, it reports the keys that it has loaded so far, no
-   * offset, and another history than that of the files (the functions loadDataFromDisk and genRedisInfoString of
-   * server.c).
+   * What INFO reports about the data. While a server loads its files, INFO has the keys loaded so far, no offset, and a
+   * replication ID that is not the ID in the files (loadDataFromDisk and genRedisInfoString in server.c).
    */
   get #reported(): { keys: number; replid: string; replid2: string; offset: number; secondOffset: number } {
     const { head, replid, replid2, offset, secondOffset } = this;

@@ -1,6 +1,6 @@
 /**
- * What the two sides of a replication link share, the replica (following.ts) and its master (followers.ts): their
- * messages, and what they need of their server (redis.ts).
+ * The messages between a replica (following.ts) and its master (followers.ts), and the interface that both sides need
+ * from their server (redis.ts).
  */
 import type { Entry } from "./data.ts";
 import type { Server } from "./server.ts";

@@ -88,7 +88,7 @@ function subcommand(sentinel: Sentinel, name: string, rest: readonly string[]): 
       drop(sentinel, master);
       return "OK";
     case "SET":
-      // Sentinel publishes +set for every option. Only the guard depends on that event.
+      // A real sentinel publishes +set for every option. The model publishes only the event that the guard needs.
       if (rest[1] === "down-after-milliseconds") sentinel.event("+set", sentinel.describe(master));
       return set(master, rest.slice(1));
     case "FAILOVER":

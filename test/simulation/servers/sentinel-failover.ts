@@ -100,7 +100,8 @@ export class Failover {
     const master = this.#master;
     if (!master.oDown || this.inProgress) return false;
     if (this.#now - this.startTime < master.settings.failoverTimeout * 2) return false;
-    // The answers of the last 5 s count, even if another server was the master when they were given.
+    // A sentinel counts its peers' answers of the last 5 s, even if they were about a former master. Report an election
+    // that reaches the quorum only because of such answers.
     const current = master.sentinels.filter(({ masterDown, masterDownIp }) => masterDown && masterDownIp === master.ip);
     if (1 + current.length < master.settings.quorum) this.#sentinel.onFalseElection();
     this.start();

@@ -35,7 +35,7 @@ export class Instance {
   oDownSince = 0;
   roleReported: Kind;
   roleReportedTime: number;
-  // of a slave
+  // only for a replica
   masterLinkDownTime = 0;
   slaveMasterHost: string | undefined;
   slaveMasterPort = 0;
@@ -46,7 +46,7 @@ export class Instance {
   slaveReconfSentTime = 0;
   promoted = false;
   reconf: "" | "sent" | "inprog" | "done" = "";
-  // of another sentinel
+  // only for another sentinel
   masterDown = false;
   /** the master's address in the question that `masterDown` answers */
   masterDownIp = "";
@@ -93,7 +93,7 @@ export interface MasterSettings {
 /** The monitored master: sentinelRedisInstance with SRI_MASTER. */
 export class MasterInstance extends Instance {
   configEpoch = 0;
-  /** auth-pass, for the master and its replicas; REMOVE deletes it */
+  /** auth-pass, for the master and its replicas; SENTINEL REMOVE deletes the password */
   authPass: string | undefined;
   slaves: Instance[] = [];
   sentinels: Instance[] = [];

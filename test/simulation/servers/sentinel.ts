@@ -49,9 +49,7 @@ export abstract class Sentinel extends Server {
   onShutdown: () => void = () => undefined;
   /** called when this sentinel votes */
   onVote: (leader: string) => void = () => undefined;
-  /**
-   * called when this sentinel begins an election only because it counts old answers, which were about the former master
-   */
+  /** called when this sentinel begins an election only because it counts old answers about the former master */
   onFalseElection: () => void = () => undefined;
   /** SENTINEL DEBUG ping-period */
   pingPeriod = PERIOD.ping;
@@ -266,8 +264,7 @@ export abstract class Sentinel extends Server {
       line.send(["PUBLISH", HELLO, text], (reply) => {
         if (!(reply instanceof Error)) one.lastPubTime = this.now;
       });
-      // The real sentinel repeats the request at every tick until it gets an answer. For the model, every 100 ms is
-      // enough.
+      // A real sentinel repeats the hello at every tick until it gets an answer. The model repeats it every 100 ms.
       one.lastPubTime = Math.max(one.lastPubTime, now - PERIOD.publish + 100);
     }
   }

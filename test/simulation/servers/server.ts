@@ -23,8 +23,8 @@ function hashOf(password: string): string {
 export type CommandFault = { readonly kind: "lost" } | { readonly kind: "late"; readonly ms: number };
 
 /**
- * The connection is closed this long after a lost command, in ms. That is longer than the handlers wait for the answer
- * to most commands of a hand-over (`TRANSFER.answerMs`).
+ * The connection is closed this long after a lost command, in ms. For most commands of a hand-over, the handlers time
+ * out earlier (`TRANSFER.answerMs`).
  */
 const LOST_MS = 600;
 
@@ -105,8 +105,8 @@ export abstract class Server {
   }
 
   /**
-   * Called before each try of a command. Faults replace this function to wait for a command, to lose it or to delay its
-   * answer.
+   * Called before each try of a command. A fault replaces this function to wait for a certain command, to drop the
+   * command, or to delay the answer.
    */
   onCommand: (connection: Connection, command: readonly string[]) => CommandFault | undefined = () => undefined;
 

@@ -30,7 +30,8 @@ export class End {
   }
 
   /**
-   * The process died. If it had unread input, its kernel sends a reset, and the other side discards what is on its way.
+   * Call this when the process dies. If a process has unread input, its kernel sends a TCP reset. The other side then
+   * discards the data that is still in transit.
    */
   die(): void {
     if (!this.closed && this.peer !== undefined && this.network.resets()) this.peer.deaf = true;
@@ -87,8 +88,8 @@ interface Stalled {
 const RETRANSMIT_MS = 3000;
 
 /**
- * If only the other direction is cut, data still arrives for this time after the first unacknowledged packet, in ms.
- * Then TCP only repeats that packet (0.3 s measured between two network namespaces).
+ * If only the way back is cut, data still arrives for this long after the first unacknowledged packet, in ms. After
+ * that, TCP only retransmits the unacknowledged packet. Measured between two network namespaces: 0.3 s.
  */
 export const UNACKNOWLEDGED_MS = 300;
 
@@ -182,7 +183,7 @@ export class Network {
     this.#resume();
   }
 
-  /** Ends one cut. The path stays cut while another fault needs that. */
+  /** Ends one cut. The path stays cut if another fault has cut it too. */
   mend(from: Host, to: Host): void {
     const path = this.#path(from, to);
     path.cuts = Math.max(0, path.cuts - 1);

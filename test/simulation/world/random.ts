@@ -1,6 +1,6 @@
 /**
- * Seeded random numbers. Each part uses its own stream of the seed, so that it does not change the numbers of another
- * part.
+ * Seeded random numbers. Each part of the simulation has its own stream, so drawing more numbers in one part does not
+ * change the numbers of another part.
  */
 
 export class Random {

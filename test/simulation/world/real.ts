@@ -7,7 +7,7 @@ export const immediately = setImmediate;
  */
 const tick = (process as { _tickCallback?: () => void })._tickCallback;
 
-/** Runs all promise callbacks that are due. Has no effect when it is called from within a promise callback. */
+/** Runs all promise callbacks that are due. Has no effect if it is called from within a promise callback. */
 export function drain(): void {
   if (tick === undefined) throw new Error("this Node has no process._tickCallback: the simulation can't drain promises");
   tick.call(process);
