@@ -102,6 +102,6 @@ test.each(KINDS)("the manifests do not allow two redis of the group on one node:
   const text = manifestsOf(kind, "docker.io/library/redis:7");
   expect(text).toContain('"redis-ha.io/cluster":"cache"');
   expect(text.match(/requiredDuringScheduling/g)?.length).toBe(kind.name === "three Deployments" ? 3 : 1);
-  // The name in the example, which manifestsOf replaces.
+  // "store" is the group's name in the example manifest. manifestsOf must replace it everywhere.
   expect(text).not.toContain("store");
 });

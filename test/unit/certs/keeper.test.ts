@@ -217,8 +217,8 @@ describe("keepCertificates", () => {
     const authorities = new Set(one.pairs.map(({ ca }) => ca));
     expect(authorities.size).toBeGreaterThanOrEqual(2);
     expect(one.pairs.length).toBeGreaterThanOrEqual(3);
-    // If the machine stalls for seconds, a certificate with such a short life can expire. The repair then gives another
-    // reason.
+    // If the machine stalls for seconds, such a short-lived certificate can expire. Its repair then adds another
+    // reason, so the list may have more entries.
     expect(reasons).toEqual(expect.arrayContaining(["CertificateCreated", "CertificateRenewed"]));
   }, 20_000);
 });

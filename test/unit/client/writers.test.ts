@@ -1,10 +1,10 @@
-/** The test client reports how much of a gap in writes was its own standstill. */
+/** The test client reports for how much of a gap in writes its own process was stalled. */
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
 import { Writers } from "../../client/writers.ts";
 
-/** How long a standstill lasts, in ms. */
+/** How long a stall lasts, in ms. */
 const PAUSE_MS = 500;
 /** An allowance for a busy machine, in ms. */
 const BUSY_MS = 400;
@@ -16,7 +16,7 @@ afterEach(async () => {
   server?.close();
 });
 
-/** A server that answers every write at once, or after its silence, and writers that have just started. */
+/** Starts a server and writers. The server answers at once, except that `silent(true)` holds its answers back. */
 async function writing(): Promise<{ writers: Writers; silent: (yes: boolean) => void }> {
   let isSilent = false;
   const held: Socket[] = [];

@@ -1,4 +1,4 @@
-/** A server on this machine stands in for the release sites. It has their file names and formats, with scripts as programs. */
+/** A local server stands in for the release sites. It uses their file names and formats; the programs are scripts. */
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { once } from "node:events";

@@ -8,7 +8,7 @@ import { type DemoCluster, startFirst } from "../../../demo/ways.ts";
 const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-ways-"));
 const [bin, usersConfig] = [join(folder, "bin"), join(folder, "kubeconfig")];
 vi.stubEnv("XDG_CACHE_HOME", folder);
-// Other tests read dist/ at the same time.
+// Do not build a release, because other tests read dist/ at the same time.
 vi.mock("../../../scripts/release.ts", () => ({ release: async () => [] }));
 const { dockerCluster } = await import("../../../demo/docker-cluster.ts");
 const { namedCluster } = await import("../../../demo/named-cluster.ts");

@@ -1,4 +1,7 @@
-/** Adoption and release, with failures that could lose a write, on simulated servers and a simulated API server. */
+/**
+ * Tests adoption (a group copies the data of a plain Redis) and release (it gives the data back), with failures that
+ * could lose a write. The servers and the API server are simulated.
+ */
 import { afterEach, expect, test, vi } from "vitest";
 import { adopt } from "../../../handlers/act/adopt.ts";
 import type { ActContext, ActResult } from "../../../handlers/act/context.ts";

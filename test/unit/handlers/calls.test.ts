@@ -1,6 +1,6 @@
 /**
- * Errors of a server get into log lines and Events, and servers repeat a command's arguments, such as passwords, in
- * their errors.
+ * A server's error can repeat the arguments of a command, such as a password. Errors appear in log lines and Events, so
+ * they must not keep these arguments.
  */
 import type { Redis } from "ioredis";
 import { expect, test } from "vitest";

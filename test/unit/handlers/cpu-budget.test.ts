@@ -1,4 +1,4 @@
-/** The CPU time that the servers of a namespace may cost. The tests set both clocks. */
+/** The CPU time that the handlers may spend on the servers of a namespace. The tests set the wall and CPU clocks. */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:tls";

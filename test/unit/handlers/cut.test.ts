@@ -1,6 +1,6 @@
 /**
- * When the clients of a former master are disconnected: never before the Service has moved, and again for clients that
- * a slow kube-proxy still sent there.
+ * The clients of a former master are disconnected only after the Service has moved. Clients that a slow kube-proxy
+ * still sends to the former master are disconnected later.
  */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";

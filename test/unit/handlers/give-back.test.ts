@@ -1,4 +1,4 @@
-/** The patch that gives the master Service back. */
+/** The patch that restores the user's own Service when its workload leaves the group. */
 import { expect, test } from "vitest";
 import { givenBack, originalOf } from "../../../handlers/act/give-back.ts";
 import type { Service } from "../../../kube/types.ts";

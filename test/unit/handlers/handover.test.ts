@@ -59,7 +59,9 @@ class Server {
   }
 }
 
-/** Votes for every candidate, unless `electing` is set, and names b after a hello. */
+/**
+ * A fake sentinel. It votes for every candidate unless `electing` is set. After a hello it names pod b as the master.
+ */
 class Sentinel {
   readonly state = "up";
   /** deaf: no hello arrives. silent: it accepts the hello, and then answers no command */

@@ -83,7 +83,7 @@ test("kill -9: the connection closes, and the next one is refused within millise
   started.signal("SIGKILL");
   const refused = await until("refused");
   expect(seen.map(({ state }) => state)).toEqual(["up", "connecting", "refused"]);
-  // 1 to 3 ms on an idle machine; a loaded one needs more.
+  // The detection takes 1 to 3 ms on an idle machine. The limit allows for a busy machine.
   expect(refused - killed).toBeLessThan(1000);
 });
 
@@ -140,8 +140,8 @@ test("a refused password leads to the state denied, also if the replies to the n
 });
 
 test("an address without a route fails before a listener is attached, and counts as a timeout", async () => {
-  // The kernel refuses a TCP connection to a broadcast address at once. Because of the timer, the error comes before
-  // any promise callback, as in a retry.
+  // The kernel refuses a TCP connection to a broadcast address at once. The test connects from a timer, as a retry
+  // does, so that the error comes before any promise callback.
   const { until } = await new Promise<Watched>((resolve) => {
     setTimeout(() => resolve(watch(6379, { host: "255.255.255.255" })));
   });
@@ -173,7 +173,7 @@ test("SIGSTOP: silent, never refused; SIGCONT: up on the same connection", async
   expect(await link.call(["PING"])).toBe("PONG");
 });
 
-/** A network to the server that can drop all open connections: they stay silent, and new ones work. */
+/** Starts a TCP relay to the server. After `lose`, the open connections stay silent, but new connections work. */
 async function network(to: number): Promise<{ port: number; lose(): void; taken: () => number }> {
   const open = new Set<Socket>();
   let taken = 0;

@@ -39,7 +39,7 @@ const other = (name: string, spec: object): NetworkPolicy =>
 const asMap = (policies: readonly NetworkPolicy[]) => new Map(policies.map((one) => [`shop/${one.metadata?.name}`, one]));
 
 /**
- * The ports that `from` can reach if the group has the annotation `policy`, with the other policies of the namespace.
+ * The ports that `from` can reach if the group's annotation has the value `policy` and the namespace also has `others`.
  */
 function reached(policy: string, others: readonly NetworkPolicy[], from: End, ports = ALL): number[] {
   const isolated = networkPolicyFacts(GROUP, PODS, asMap(others)).isolated();

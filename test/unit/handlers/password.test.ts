@@ -122,8 +122,8 @@ test("restarts, silent servers and further changes of the Secret lock no contain
       const group = Array.from({ length: 6 }, (_, at) => fresh(`c${at}`));
       let inUse = secret;
       /**
-       * @param mostSteps redis-ha ends after this many steps
-       * @param silent the index of a container that does not answer; none has the index 6
+       * @param mostSteps the process of redis-ha ends after this many steps
+       * @param silent the index of a container that does not answer; the default, 6, means that all answer
        */
       const round = (mostSteps: number, silent = 6): number => {
         const logins = group.filter((_, at) => at !== silent);
@@ -150,7 +150,7 @@ test("restarts, silent servers and further changes of the Secret lock no contain
           others = [...new Set([secret, ...others])].filter((one) => one !== command.to);
           secret = command.to;
         }
-        // Not with `expect`, which is slow in a loop.
+        // Do not use `expect` here, because it is slow in a loop.
         const locked = group.filter(({ accepts, startedWith }) => !accepts.includes(startedWith ?? ""));
         if (locked.length > 0) throw new Error(`locked out: ${JSON.stringify(locked)}`);
       }

@@ -1,4 +1,4 @@
-/** The assumed schedule of kube-proxy, compared with a copy of how its runner works. */
+/** Compares redis-ha's prediction of kube-proxy's syncs with a model of kube-proxy's own loop. */
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { afterChange, freeAt, unknownSchedule } from "../../../handlers/watch/proxy-schedule.ts";
@@ -8,7 +8,7 @@ import { PROXIES } from "../../../model/timing.ts";
 import { silentLog } from "../../../report/log.ts";
 import { type FakeApi, startFakeApi } from "../kube/fake-api.ts";
 
-/** The pause after a sync, and the longest assumed sync, in ms. */
+/** kube-proxy's pause after a sync plus the longest assumed duration of a sync, in ms. */
 const PERIOD_MS = 1000 + 120;
 /** How much later than redis-ha a proxy may see a change, in ms. */
 const LAG_MS = 30;

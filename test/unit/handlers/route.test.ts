@@ -63,7 +63,7 @@ class Api {
   patches = 0;
   faults: Error[] = [];
   /**
-   * duration of every patch, in ms. The version is compared at its end, as the API server does it after the webhooks
+   * duration of every patch, in ms. As in the real API server, the resourceVersion is compared at the end of a patch
    */
   slowMs = 0;
 

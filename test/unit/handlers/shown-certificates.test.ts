@@ -61,7 +61,7 @@ function newCheck(pods: readonly PodFact[], certificate: GroupCertificate) {
   };
 }
 
-/** Checks until this server was asked several times, so that earlier checks have ended. */
+/** Calls `look` until `server` has had several connections, so that all earlier checks have ended. */
 async function lookOften(look: () => void, server: Server): Promise<void> {
   let connections = 0;
   server.on("connection", () => {

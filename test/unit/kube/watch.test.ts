@@ -66,7 +66,7 @@ describe("watchObjects", () => {
       await vi.waitFor(() => expect(latencies.length).toBe(round + 1), { interval: 1 });
     }
     latencies.sort((a, b) => a - b);
-    // 1 to 2 ms on an idle machine.
+    // The latency is 1 to 2 ms on an idle machine. The limit allows for a busy machine.
     expect(latencies[10]).toBeLessThan(100);
   });
 

@@ -110,7 +110,7 @@ describe("RBAC", () => {
     base().flatMap((object) => (object.kind === kind ? ((object as V1ClusterRole).rules ?? []) : []));
   const granted = new Set([...rules("ClusterRole"), ...rules("Role")].flatMap((rule) => rule.resources ?? []));
   const used = new Set(
-    // From cli/ only the server: the other commands use the rights of the user who runs them.
+    // Of cli/, only `serve` counts. The other commands use the rights of the user who runs them.
     ["handlers/**", "certs/**", "kube/**", "webhook/**", "cli/serve*", "report/**"].flatMap((files) =>
       globSync(files.endsWith("**") ? `${files}/*.ts` : `${files}.ts`, { cwd: ROOT }).flatMap((file) =>
         [...text(file).matchAll(/\bPATH\.(\w+)\(/g)].map(([, name]) => resourceOf(name as keyof typeof PATH)),

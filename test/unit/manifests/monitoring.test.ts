@@ -42,7 +42,7 @@ test("every panel has a description", () => {
 });
 
 describe("the metrics of a group", () => {
-  /** The values above 0, by the group's state or the end of the metric's name. */
+  /** The series with a value above 0. The key is the label `state`, or else the metric's name without its prefix. */
   const values = (text: string): Record<string, number> =>
     Object.fromEntries(
       [...text.matchAll(/^redis_ha_group_(\w+)\{.*?(?:state="(\w+)")?\} (\S+)$/gm)].flatMap(([, name = "", state, value]) =>

@@ -1,4 +1,4 @@
-/** The relations between the time limits of model/timing.ts, and with those of the boot scripts. */
+/** Checks that the time limits of model/timing.ts agree with each other and with the limits in the boot scripts. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { DOWN_AFTER_DEFAULT_MS, DOWN_AFTER_FLOOR_MS } from "../../../model/annotation-table.ts";
@@ -130,7 +130,7 @@ describe("SENTINELS", () => {
 });
 
 describe("the boot scripts", () => {
-  /** The number in the only match, or in equal matches, of a pattern in a boot script. */
+  /** Returns the number that `pattern` captures in a boot script. All matches must have the same number. */
   const read = (script: string, pattern: RegExp): number => {
     const text = readFileSync(new URL(`../../../docker/boot/${script}`, import.meta.url), "utf8");
     const found = new Set([...text.matchAll(new RegExp(pattern, "gm"))].map(([, digits]) => Number(digits)));

@@ -1,4 +1,4 @@
-/** No stranger can change what an image contains, or offer an image under the name that the manifests use. */
+/** No third party can change what an image contains, or publish an image under the name that the manifests use. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { execPath, versions } from "node:process";

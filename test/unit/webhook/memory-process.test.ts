@@ -1,6 +1,6 @@
 /**
- * Many of the largest reviews at once do not bring the bundled server, started as in the manifest, near the memory
- * limit of its container.
+ * The bundled server, started as in the manifest, stays well below its memory limit while it gets many of the largest
+ * reviews at once.
  */
 
 import { once } from "node:events";
@@ -17,8 +17,8 @@ import { review } from "./review.ts";
 import { redisPod } from "./support.ts";
 
 /**
- * Measured: 114 to 116 MiB, and 171 to 200 MiB if the server reads the bodies of all callers at once. The container's
- * limit is 256 MiB.
+ * The limit for the test. The server needs 114 to 116 MiB. If it read the bodies of all callers at once, it would need
+ * 171 to 200 MiB. The container's limit is 256 MiB.
  */
 const MOST_MIB = 145;
 const CALLERS = 24;
@@ -50,7 +50,7 @@ test("a flood of the largest reviews from many callers stays far below the conta
 
 test("callers that do not read their long answers cannot fill the heap", async () => {
   const { target } = await start(22_490);
-  // The patch repeats the command.
+  // The webhook's patch contains the command, so a long command makes a long answer.
   const containers = [{ name: "redis", image: "redis:7", command: ["a".repeat(5_500_000)] }];
   const body = JSON.stringify(review(redisPod(undefined, { containers, tolerations: Array(490_000).fill({}) })));
   const options = { ...target, host: "127.0.0.1", servername: "localhost", method: "POST", path: "/mutate/pods" };

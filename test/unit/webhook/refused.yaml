@@ -1,4 +1,4 @@
-# Pods that cannot be taken, and every error that a person sees at once.
+# Pods that the webhook refuses, each with all errors that the user sees in one answer.
 - name: a wrong value names the annotation, the value and what is allowed
   pod:
     metadata: { annotations: { redis-ha.io/cluster: cache, redis-ha.io/down-after: 500ms } }

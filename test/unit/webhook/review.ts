@@ -5,7 +5,7 @@ import type { JsonObject } from "../../../webhook/json.ts";
 export function review(object: JsonObject | null, more: JsonObject = {}): JsonObject {
   const workload = object?.kind === "Deployment" || object?.kind === "StatefulSet";
   const kind = workload ? { group: "apps", version: "v1", kind: object.kind ?? "" } : { group: "", version: "v1", kind: "Pod" };
-  // The webhook does not read the resource, so a StatefulSet may have that of a Deployment.
+  // The webhook does not read `resource`, so a StatefulSet can use the value for Deployments.
   const resource = workload
     ? { group: "apps", version: "v1", resource: "deployments" }
     : { group: "", version: "v1", resource: "pods" };

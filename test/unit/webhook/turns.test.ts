@@ -1,6 +1,6 @@
 /**
- * Turns limit how many bytes of request bodies are in memory at once. The tests with a real server send large reviews
- * from many callers, some of which never send the whole body or disconnect.
+ * A request must wait for its turn before the webhook reads its body. That limits the bytes in memory. The tests with a
+ * real server send large reviews from many callers, some of which disconnect or never send the whole body.
  */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
@@ -92,7 +92,7 @@ describe("turns", () => {
   });
 });
 
-/** Idle connections of one pod, which announce the largest usual body. Any pod may open them. */
+/** Any pod can open idle connections that announce a large body. Such connections must not block other callers. */
 test("a usual review is answered beside many connections of another address that never send their whole body", async () => {
   const { webhook, authority, client, close } = await startServed({ patienceMs: 600_000 });
   const { port } = webhook.app.server.address() as AddressInfo;
