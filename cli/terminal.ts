@@ -71,7 +71,8 @@ export function bytes(count: number): string {
 const CONTROLS = /\u001b\[(?:0|1|2|31|32|33)m|(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** The text as it may be written to a terminal. Names and messages from the cluster may contain escape sequences. */
-export const visible = (text: string): string => text.replaceAll(CONTROLS, (found) => (found.startsWith("\u001b[") ? found : "?"));
+export const visible = (text: string): string =>
+  text.replaceAll(CONTROLS, (found) => (found.startsWith("\u001b[") ? found : "?"));
 
 /** The text as one line. Line breaks and tabs are replaced, so that a name or a message cannot imitate a new line. */
 export const visibleLine = (text: string): string => visible(text.replaceAll(/[\n\t]/g, "?"));

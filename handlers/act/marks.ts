@@ -75,9 +75,14 @@ export async function claim(context: ActContext, action: ClaimAction): Promise<A
 /** Writes the record only. The selector stays, because no master is confirmed yet. */
 export async function restoreRecord(context: ActContext, { pod, address, epoch }: RestoreRecordAction): Promise<ActResult> {
   const since = new Date().toISOString();
-  const reason = REASON.RecordRestored;
-  const addressOnly = { pod: "", uid: "", instance: "", ip: address.ip, epoch, since, reason };
-  return writeRecord(context, pod === undefined ? addressOnly : recordOf(pod, epoch, reason, "", since));
+  const record =
+    pod === undefined ? recordOfAddress(address.ip, epoch, since) : recordOf(pod, epoch, REASON.RecordRestored, "", since);
+  return writeRecord(context, record);
+}
+
+/** Returns the record of a master whose pod is gone. It needs a pod name, because `asRecord` ignores a record without one. */
+export function recordOfAddress(ip: string, epoch: number, since: string): MasterRecord {
+  return { pod: "unknown", uid: "", instance: "", ip, epoch, since, reason: REASON.RecordRestored };
 }
 
 async function writeRecord(context: ActContext, record: MasterRecord): Promise<ActResult> {

@@ -56,7 +56,7 @@ export function callAll(redis: Redis, { commands, withinMs, server, onLate }: Ca
 }
 
 /** The argument after one of these is a password. */
-const BEFORE_PASSWORD = /^(masterauth|requirepass|auth-pass)$/i;
+const BEFORE_PASSWORD = /^(masterauth|requirepass|auth-pass|sentinel-pass)$/i;
 /** A password, or the hash of one, in an ACL rule. */
 const ACL_PASSWORD = /^[#!<>]/;
 

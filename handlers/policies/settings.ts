@@ -78,10 +78,10 @@ function renamed({ members }: GroupFacts): Notice | undefined {
  * Reports Redis pods with different settings. The group uses the settings of its newest Redis pod, so each new pod
  * could change them.
  */
-function different({ members, settings: group, at }: GroupFacts): Notice | undefined {
+function different({ members, settings: group, wallTime }: GroupFacts): Notice | undefined {
   const redis = members.filter(({ pod }) => living(pod) && pod.hasRedis);
   const newest = Math.max(...redis.map(({ pod }) => pod.createdAt));
-  if (redis.some(({ pod }) => pod.terminating) || at - newest < SETTLED_MS) return undefined;
+  if (redis.some(({ pod }) => pod.terminating) || wallTime - newest < SETTLED_MS) return undefined;
   const keys = [...new Set(redis.flatMap(({ pod }) => differences(pod.settings, group)))].sort();
   if (keys.length === 0) return undefined;
   const who = redis.filter(({ pod }) => differences(pod.settings, group).length > 0).map(({ pod }) => pod.name);

@@ -22,6 +22,7 @@ test.each([
     "ERR unknown command 'CONFIG'",
   ],
   [["CONFIG", "SET", "masterauth", "S3cret"], "ERR I was told S3cret", "ERR I was told (secret)"],
+  [["SENTINEL", "CONFIG", "SET", "sentinel-pass", "S3cret"], "ERR I was told S3cret", "ERR I was told (secret)"],
   [["SENTINEL", "SET", "shop.cache", "auth-pass", "S3cret"], "ERR Invalid argument 'S3cret'", "ERR Invalid argument '(secret)'"],
   [
     ["ACL", "SETUSER", "default", "#S3cret"],

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { recordOfAddress } from "../../../handlers/act/marks.ts";
 import { asRecord, serviceFact } from "../../../handlers/watch/service-fact.ts";
 import type { Service } from "../../../kube/types.ts";
 
@@ -90,6 +91,11 @@ test.each([
   const record = asRecord({ ...RECORD, [field]: text });
   if (field === "volume") expect(record).toEqual(RECORD);
   else expect(record).toBeUndefined();
+});
+
+test.each(["10.0.0.1", "fd00::1"])("a restored record of the master %s, whose pod is gone, can be read", (ip) => {
+  const record = recordOfAddress(ip, RECORD.epoch, RECORD.since);
+  expect(asRecord(record)).toEqual(record);
 });
 
 test("a record with a reason of a newer version counts", () => {
