@@ -128,6 +128,12 @@ export interface AttachAction {
   readonly master: Address;
 }
 
+/** Makes a master without clients a replica of no server. It keeps its data, and refuses writes. */
+export interface DemoteAction {
+  readonly kind: "demote";
+  readonly member: MemberFact;
+}
+
 /** Corrects run-time parameters of a Redis (CONFIG SET). */
 export interface ConfigureRedisAction {
   readonly kind: "configure-redis";
@@ -253,6 +259,7 @@ export type Action =
   | AdoptAction
   | ReleaseAction
   | AttachAction
+  | DemoteAction
   | ConfigureRedisAction
   | CopySettingsAction
   | MonitorAction

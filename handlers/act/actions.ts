@@ -9,7 +9,7 @@ import { fence } from "./fence.ts";
 import { handover } from "./handover.ts";
 import { claim, markPod, markService, restoreRecord } from "./marks.ts";
 import { promote } from "./promote.ts";
-import { attach, configureRedis, pause, unpause } from "./redis.ts";
+import { attach, configureRedis, demoteUnused, pause, unpause } from "./redis.ts";
 import { release } from "./release.ts";
 import { route } from "./route-service.ts";
 import { forget, giveSlot, hello, monitor, restartSentinel, sentinelFailover, setSentinel } from "./sentinel-commands.ts";
@@ -53,6 +53,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   release: { run: release, phase: "first", changesRoles: true, retry: "handover" },
 
   "restore-record": { run: restoreRecord, phase: "parallel", changesRoles: false, retry: "next-round" },
+  demote: { run: demoteUnused, phase: "parallel", changesRoles: true, retry: "next-round" },
   attach: { run: attach, phase: "parallel", changesRoles: true, retry: "next-round" },
   "configure-redis": { run: configureRedis, phase: "parallel", changesRoles: false, retry: "next-round" },
   "copy-settings": { run: copySettings, phase: "parallel", changesRoles: false, retry: "next-round" },

@@ -1,7 +1,8 @@
 /** Simple actions on one Redis: follow the master, set parameters, pause and resume writes. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
-import type { AttachAction, ConfigureRedisAction, PauseAction, UnpauseAction } from "../../model/plan.ts";
+import { PLACEHOLDER } from "../../model/names.ts";
+import type { AttachAction, ConfigureRedisAction, DemoteAction, PauseAction, UnpauseAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CONNECTION, FAILOVER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
@@ -25,6 +26,14 @@ export async function attach(context: ActContext, action: AttachAction): Promise
   const result = await send(context, action.member, ["REPLICAOF", action.master.ip, String(action.master.port)]);
   if (result.outcome === "done")
     context.say(REASON.ReplicaAttached, `${action.member.pod.name} follows master ${action.master.ip}`);
+  return result;
+}
+
+/** The server then waits for a master, as it does after its start. */
+export async function demoteUnused(context: ActContext, { member }: DemoteAction): Promise<ActResult> {
+  const result = await send(context, member, ["REPLICAOF", PLACEHOLDER.host, String(PLACEHOLDER.port)]);
+  if (result.outcome === "done")
+    context.say(REASON.Adopting, `${member.pod.name} refuses writes until a user has chosen the data to keep`);
   return result;
 }
 

@@ -4,7 +4,16 @@
  * Release: the reverse, after the annotation was removed.
  */
 import type { GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from "../../model/facts.ts";
-import { addressOf, highestEpoch, nameOf, type RedisMember, redisMembers, redisUp, sameAddress } from "../../model/members.ts";
+import {
+  addressOf,
+  highestEpoch,
+  monitoring,
+  nameOf,
+  type RedisMember,
+  redisMembers,
+  redisUp,
+  sameAddress,
+} from "../../model/members.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { CAUGHT_UP_BYTES } from "./marks.ts";
@@ -48,14 +57,7 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
     ({ member, redis }) => !member.pod.orphan && hasOwnData(facts, redis) && !hasHistoryOf(redis, plain),
   );
   if (own.length > 0 && plain.keys === 0) return NOTHING;
-  if (own.length > 0) {
-    const pods = own.map(({ member, redis }) => `${member.pod.name} (${redis.keys} keys)`).join(", ");
-    return wait(
-      `${source.pod} (${plain.keys} keys), which runs without redis-ha, and ${pods} have different data. ` +
-        `To keep the data of ${source.pod}, delete the pods of the group and their data. ` +
-        `To keep the data of a pod of the group, run: ${toChoose(facts.masterService.name)}`,
-    );
-  }
+  if (own.length > 0) return waitForChoice(facts, source, own);
   // The successor is the oldest pod of the group that answers. If the successor is already a master, an earlier
   // adoption was interrupted. The plain pod still serves the clients then, so the successor copies the data again.
   const successor = redisUp(facts)
@@ -172,6 +174,20 @@ export const release: Policy = ({ facts, found, memory }): Step => {
  */
 const hasTakenOver = ({ masterService }: GroupFacts, plain: RedisUp, old: RedisUp): boolean =>
   masterService?.record === undefined && plain.role === "master" && hasHistoryOf(plain, old) && plain.offset >= old.offset;
+
+/**
+ * The plain pod and pods of the group have different data, so a user must choose. An interrupted adoption can leave a
+ * second master. redis-ha demotes that master, unless a sentinel can lead clients to it.
+ */
+function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly RedisMember[]): Step {
+  const step = wait(
+    `${source.pod}, which runs without redis-ha, and ${own.map(({ member }) => member.pod.name).join(", ")} have different data. ` +
+      `To keep the data of ${source.pod}, delete the pods of the group and their data. ` +
+      `To keep the data of a pod of the group, run: ${toChoose(facts.masterService?.name ?? "")}`,
+  );
+  const unused = monitoring(facts).length > 0 ? [] : own.filter(({ redis }) => redis.role === "master");
+  return { ...step, actions: unused.map(({ member }) => ({ kind: "demote", member })) };
+}
 
 function wait(message: string): Step {
   return { actions: [], notices: [{ reason: REASON.Adopting, message }], state: "waiting", stop: true };

@@ -211,11 +211,22 @@ if both have their own data, a user must choose:
       outside: { f: master 500 keys=50 no-report }
       plan: []
       says: [Adopting]
-      because: ["f (50 keys), which runs without redis-ha, and a (90 keys) have different data"]
+      because: ["f, which runs without redis-ha, and a have different data"]
       state: waiting
     - at: 10s
       service: { promote: a }
       plan: ["promote a for person after none: votes 0 epoch 1 others none told a", mark service not halted clear promote]
+
+an interrupted adoption leaves no second master while a user must choose:
+  about: the plain pod restarted empty directly after the promotion of its copy, and has new keys (found by simulation, seed 6104424)
+  rounds:
+    - redis: { a: master 900 keys=90 replid=history-5 }
+      sentinels: { a: idle }
+      service: {}
+      outside: { f: master 500 keys=50 no-report }
+      plan: [demote a]
+      says: [Adopting]
+      state: waiting
 
 the new master restarts empty before the roll-out deletes the old pod:
   about: the old pod is its replica and still has the data (found by simulation, seed 1499)

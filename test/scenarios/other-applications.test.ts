@@ -65,6 +65,7 @@ function redisesOf(action: Action): readonly MemberFact[] {
     case "handover":
       return [action.from, ...action.candidates, ...action.others];
     case "attach":
+    case "demote":
     case "fence":
     case "pause":
     case "unpause":

@@ -41,6 +41,8 @@ export function render(action: Action): string {
       return `release ${action.member.pod.name} to ${action.outsider.pod}`;
     case "attach":
       return `attach ${action.member.pod.name} to ${nameAt(action.master.ip)}`;
+    case "demote":
+      return `demote ${action.member.pod.name}`;
     case "configure-redis":
       return `configure ${action.member.pod.name} ${pairs(action.parameters)}`;
     case "copy-settings":
