@@ -26,7 +26,7 @@ export function createPodProxy(target: Target): PodProxy {
   let chosen: string | undefined;
   return {
     open: async (path, headers, signal, anew) => {
-      const pods = chosen === undefined || anew ? await replicas(target) : [chosen];
+      const pods = chosen === undefined || anew ? await handlerNames(target) : [chosen];
       let problem = `no pod of redis-ha-handlers runs in namespace ${target.system}`;
       for (const pod of pods) {
         const answer = await ask(target, pod, path, headers, signal);
@@ -43,7 +43,7 @@ export function createPodProxy(target: Target): PodProxy {
 }
 
 /** The running handler pods. The leader is first, because only the leader has the full history of its actions. */
-async function replicas(target: Target): Promise<string[]> {
+async function handlerNames(target: Target): Promise<string[]> {
   const [pods, leader] = await Promise.all([handlerPods(target), leaderOf(target)]);
   const names = pods.flatMap(({ metadata }) => metadata?.name ?? []);
   return names.sort((a, b) => Number(b === leader) - Number(a === leader));

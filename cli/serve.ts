@@ -49,7 +49,7 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
   const events = createEventRecorder({ kube, log, instance: identity, onDropped: () => metrics.droppedEvents.inc() });
   const news = createNews();
   const reporter = createReporter({ log, metrics, events, heard: news.heard });
-  const parts: { handlers?: Handlers; certified?: Certified } = {};
+  const parts: { handlers?: Handlers; certified?: RunningWebhook } = {};
   let draining = false;
 
   const notReady = (): string | undefined => {
@@ -117,7 +117,7 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
   };
 }
 
-interface Certified {
+interface RunningWebhook {
   keeper: CertificateKeeper;
   webhook: Webhook;
 }
@@ -131,7 +131,7 @@ interface WebhookParts {
 }
 
 /** Waits for the first certificate, then listens. Renewed certificates are loaded without closing connections. */
-async function serveWebhook({ flags, kube, reporter, log, metrics }: WebhookParts): Promise<Certified> {
+async function serveWebhook({ flags, kube, reporter, log, metrics }: WebhookParts): Promise<RunningWebhook> {
   let webhook: Webhook | undefined;
   let latest: ServingPair | undefined;
   const onPair = (pair: ServingPair): void => {

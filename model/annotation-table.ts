@@ -24,7 +24,7 @@ export interface AnnotationRow<T> {
   readonly key: string;
   /** undefined when the text is not allowed */
   readonly parse: (text: string) => T | undefined;
-  /** the allowed values; the text follows "use " */
+  /** the allowed values, worded to complete the error message "... is not allowed; use ..." */
   readonly allowed: string;
   /** the value that applies without the annotation */
   readonly defaultText: string;

@@ -50,7 +50,7 @@ export interface PodFact {
   readonly nodeGoing: boolean;
   readonly slot: number | undefined;
   readonly roleLabel: string | undefined;
-  readonly hasGate: boolean;
+  readonly hasReadinessGate: boolean;
   readonly inSync: boolean | undefined;
   /** name of the PersistentVolumeClaim with the data directory, if the pod has one */
   readonly volume: string | undefined;
@@ -202,11 +202,11 @@ export interface ServiceFact {
   /** the selector that a Service had before it was taken over */
   readonly originalSelector: Readonly<Record<string, string>> | undefined;
   readonly halted: string | undefined;
-  /** the first characters of the encrypted passwords (MARK.passwords); they are random, and change with each write */
+  /** a prefix of the encrypted annotation MARK.passwords; it changes with each write, so it serves as a version */
   readonly passwordsVersion?: string;
   readonly type?: string;
   /** the Service type that redis-ha set (annotation `expose`); absent: redis-ha did not set the type */
-  readonly exposedByUs?: string;
+  readonly managedType?: string;
   /** where clients outside the cluster connect, for messages; absent: they cannot */
   readonly outside?: string;
   readonly requests: { readonly handover?: string; readonly promote?: string };
@@ -263,7 +263,7 @@ export interface GroupFacts {
   /** UIDs of the pods behind the master Service, from its EndpointSlices */
   readonly endpoints: readonly string[];
   readonly hint: PromotionHint | undefined;
-  /** in how many ms kube-proxy will be free to apply a change without delay, as far as known; 0: it is free */
+  /** estimated time in ms until kube-proxy can apply a change without waiting for minSyncPeriod; 0: it can now */
   readonly proxiesFreeInMs: number;
   /** the highest epoch in any sentinel's event */
   readonly epochHeard: number;

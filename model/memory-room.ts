@@ -1,11 +1,15 @@
 /** Divides an amount of memory (the room) among namespaces and their groups (ADR 0083). Sizes are in bytes. Pure. */
 
-/**
- * A namespace may reserve the fraction `ofRest` of the memory that the other namespaces leave, and at least `small`
- * bytes. All reservations together may exceed the room by the fraction `forSmall`. The running groups of a namespace
- * may always exceed their reservations by the fraction `growth` plus `small` bytes.
- */
-const SHARE = { ofRest: 0.8, small: 1024 * 1024, forSmall: 0.15, growth: 0.25 } as const;
+const SHARE = {
+  /** A namespace may reserve this fraction of the memory that other namespaces have not reserved. */
+  ofRest: 0.8,
+  /** A namespace may reserve this many bytes even if its share is less. */
+  small: 1024 * 1024,
+  /** All reservations together may exceed the room by this fraction. */
+  forSmall: 0.15,
+  /** The running groups of a namespace may exceed their reservations by this fraction, plus `small` bytes. */
+  growth: 0.25,
+} as const;
 
 interface Sums {
   reserved: number;
@@ -51,7 +55,10 @@ export class MemoryRoom {
     return true;
   }
 
-  /** The highest limit for each namespace with which these demands have room together (max-min fairness). */
+  /**
+   * Returns one limit for all namespaces: the highest at which the demands, each cut to the limit, fit into the room
+   * (max-min fairness). The limit is at least `SHARE.small`.
+   */
   fairLimit(demands: Iterable<number>): number {
     const sorted = [...demands].sort((a, b) => b - a);
     let left = this.#bytes;

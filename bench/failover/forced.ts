@@ -20,7 +20,7 @@ export interface ForcedRun {
   readonly to: string;
   readonly gapMs: number;
   readonly wholeMs: number;
-  /** increase of the config-epoch: more than 1 if the sentinels' own epoch was ahead */
+  /** how much config-epoch increased; more than 1 if Sentinel's current-epoch was already higher than config-epoch */
   readonly epochs: number;
   readonly onePromotion: boolean;
   readonly lost: number;

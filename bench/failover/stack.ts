@@ -24,7 +24,7 @@ export interface MasterSeen {
 export interface Stack {
   readonly k8s: K8s;
   readonly namespace: string;
-  /** the cluster tool's name of the cluster */
+  /** the name of the Kubernetes test cluster (test/cluster) */
   readonly cluster: string;
   readonly paths: readonly ClientPath[];
   /** label selector of the redis pods */

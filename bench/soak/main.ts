@@ -29,7 +29,7 @@ const WHOLE_MS = 120_000;
  * The share of the test's time, from the start, in which faults may kill handlers. After that the same processes must
  * keep running, so that their memory can be measured.
  */
-const KILLING_PART = 0.35;
+const HANDLER_KILL_FRACTION = 0.35;
 
 const { values } = parseArgs({
   options: {
@@ -99,7 +99,7 @@ async function soak(): Promise<void> {
   const startedAt = Date.now();
   const nodes = site.groupNodes;
   for (let number = 1; Date.now() - startedAt < ms && !stopping; number += 1) {
-    const handlersMayDie = Date.now() - startedAt < ms * KILLING_PART;
+    const handlersMayDie = Date.now() - startedAt < ms * HANDLER_KILL_FRACTION;
     watch.calm = false;
     const episode = await runEpisode({ number, groups, nodes, cluster: site.cluster, random, handlersMayDie });
     watch.calm = true;

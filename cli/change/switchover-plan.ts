@@ -16,8 +16,9 @@ export interface SwitchoverPlan {
 const ANY = "any";
 
 /**
- * Returns a sentence instead of a plan if the handlers would refuse. One refusal is not predicted: with the annotation
- * `promotion: sentinel`, the handlers refuse a named pod. The status does not contain that annotation.
+ * Returns a sentence instead of a plan if the handlers would refuse. The status does not show `promotion: sentinel`, so
+ * two refusals of that mode are not predicted: the request names a pod, or a replica that Sentinel may choose is not in
+ * sync.
  */
 export function planSwitchover(status: GroupStatus, to: string | undefined): SwitchoverPlan | string {
   const { master: from, service, members, successors } = status;

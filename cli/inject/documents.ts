@@ -26,8 +26,8 @@ export interface Shape {
 }
 
 const WORKLOADS = ["Deployment", "StatefulSet"];
-/** These workloads run pods too, but the webhook changes only their pods, not the workload. */
-const TEMPLATES = ["ReplicaSet", "DaemonSet", "Job"];
+/** The webhook changes only the pods of these kinds, not the object. The command line treats them like WORKLOADS. */
+const OTHER_WORKLOADS = ["ReplicaSet", "DaemonSet", "Job"];
 
 /** `-` is standard input. */
 export function readSource(file: string): Source {
@@ -56,5 +56,7 @@ export function itemsOf({ name, text }: Source): Item[] {
 
 function shapeOf(kind: string): Shape | undefined {
   if (kind === "Pod") return { kind: "Pod", podPath: [] };
-  return WORKLOADS.includes(kind) || TEMPLATES.includes(kind) ? { kind: "Workload", podPath: ["spec", "template"] } : undefined;
+  return WORKLOADS.includes(kind) || OTHER_WORKLOADS.includes(kind)
+    ? { kind: "Workload", podPath: ["spec", "template"] }
+    : undefined;
 }

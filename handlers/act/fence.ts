@@ -22,8 +22,8 @@ import { demote, isDemoted, PAUSE } from "./demote.ts";
 const ANSWER_MS = 600;
 
 /**
- * Lifts the pause only after the server has been demoted. If the demotion fails, the pause expires, and the next round
- * tries again (ADR 0068).
+ * Pauses writes on the server, demotes it, and only then lifts the pause. If the demotion fails, the pause expires, and
+ * the next round tries again (ADR 0068).
  */
 export async function fence(context: ActContext, action: FenceAction): Promise<ActResult> {
   const link = redisLink(context, action.member);
@@ -36,11 +36,14 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
     return failed(`${action.member.pod.name}: ${messageOf(error)}`);
   }
   // Read both offsets now, even if the answers are slow: after the demotion the lost bytes cannot be counted.
-  const [demoted, newMaster] = await Promise.all([replicationOf(link), replicationOf(context.links.redisLinkAt(action.master))]);
+  const [oldMaster, newMaster] = await Promise.all([
+    replicationOf(link),
+    replicationOf(context.links.redisLinkAt(action.master)),
+  ]);
   if (!context.leading()) return refused(NOT_LEADING);
   const demotion = await demote(context, link, action.master, TRANSFER.demoteMs.fence);
   if (!isDemoted(demotion)) return failed(`${action.member.pod.name} could not be demoted: ${demotion.why}`);
-  sayLost(context, action, lostBytes(demoted, newMaster));
+  sayLost(context, action, lostBytes(oldMaster, newMaster));
   context.background(
     untilRouted(context, action.master.ip, ip).then((moved) =>
       disconnectAndUnpause(context, { link, from: ip, to: action.master.ip, returned: true }, moved),
@@ -60,9 +63,9 @@ async function replicationOf(link: Link | undefined): Promise<Replication> {
  * master is one byte past the last offset that both servers share. What the demoted server wrote after that offset is
  * lost.
  */
-export function lostBytes(demoted: Replication, newMaster: Replication): number {
-  const common = newMaster.get("master_replid2") === demoted.get("master_replid");
-  const lost = Number(demoted.get("master_repl_offset")) - (Number(newMaster.get("second_repl_offset")) - 1);
+export function lostBytes(oldMaster: Replication, newMaster: Replication): number {
+  const common = newMaster.get("master_replid2") === oldMaster.get("master_replid");
+  const lost = Number(oldMaster.get("master_repl_offset")) - (Number(newMaster.get("second_repl_offset")) - 1);
   return common && Number.isFinite(lost) ? Math.max(0, lost) : 0;
 }
 

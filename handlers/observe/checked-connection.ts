@@ -25,9 +25,9 @@ const MESSAGE = Buffer.from("*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n");
 const ERROR = "-".charCodeAt(0);
 
 /**
- * The CPU time in µs that a reply costs (measured with ioredis 6.0.0), and the limits for one connection. Above a limit
- * the connection is not read for a while, so that other groups do not wait. For comparison, the replies of one sentinel
- * in a group of three cost 400 µs in each round.
+ * CPU time in µs. `reply`, `element` and `byte` are costs, measured with ioredis 6.0.0. Each connection has a token
+ * bucket of size `atOnce` that refills by `perSecond`. While it is empty, reading pauses, so other groups do not wait.
+ * For comparison, one sentinel in a group of three costs 400 µs in each round.
  */
 const COST = { reply: 5, element: 1, byte: 0.02, atOnce: 100_000, perSecond: 20_000 } as const;
 
@@ -49,7 +49,7 @@ class CheckedConnector extends AbstractConnector {
     this.#checked = checked;
   }
 
-  /** Resolves with the socket at once. ioredis expects the rest from the socket's events. */
+  /** Resolves before the socket is connected. ioredis learns of success or failure from the socket's events. */
   connect(): Promise<Socket> {
     const socket = open(this.#checked.target, this.#checked.client);
     this.stream = socket;
@@ -97,7 +97,7 @@ function open(target: Target, client: () => Redis): Socket {
         const problem = problemOf(reply, client());
         if (problem !== undefined) throw new InvalidReply(problem);
         count(REPLY_BYTES.element * reply.elements);
-        // ioredis listens for this event. The socket does not emit it.
+        // ioredis reads replies from "data" events. `read` intercepts the bytes of the socket, so emit the event here.
         socket.emit("data", forClient(reply, client()));
         if (client().commandQueue.length === 0) batchBytes = 0;
         waitMs = waitAfter(reply);

@@ -22,11 +22,11 @@ export type ExposePlan =
   /** redis-ha exposed the Service, and the annotation was removed */
   | { readonly act: "withdraw" };
 
-export function planExpose({ type, exposedByUs, originalSelector }: ServiceFact, { expose }: GroupSettings): ExposePlan {
+export function planExpose({ type, managedType, originalSelector }: ServiceFact, { expose }: GroupSettings): ExposePlan {
   // A Service that was taken over keeps the type that its owner gave it. Without the annotation `expose`, redis-ha
   // changes the type only if redis-ha has set it.
   if (originalSelector !== undefined) return { act: "nothing" };
-  if (expose === undefined) return exposedByUs === undefined ? { act: "nothing" } : { act: "withdraw" };
+  if (expose === undefined) return managedType === undefined ? { act: "nothing" } : { act: "withdraw" };
   return type === expose ? { act: "nothing" } : { act: "expose", type: expose };
 }
 

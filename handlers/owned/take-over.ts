@@ -28,7 +28,7 @@ export async function relabel(kube: Kube, group: GroupId, name: string): Promise
   }
 }
 
-export interface TakeOver {
+export interface TakeOverRequest {
   readonly name: string;
   /** whether the annotation master-service names it */
   readonly byAnnotation: boolean;
@@ -41,16 +41,16 @@ export interface TakeOver {
 /**
  * taken: the watch will show the Service with the group's label.
  * changed: the group has the Service already, or another program wrote to it; try again in the next round.
- * refused: why the group may not have the Service. With `waits`, the group must not use its default name instead.
+ * refused: why the group may not use the Service. If `waits` is true, the group creates no other master Service.
  */
-export type TakenOver = "taken" | "changed" | { readonly refused: string; readonly waits?: boolean };
+export type TakeOverResult = "taken" | "changed" | { readonly refused: string; readonly waits?: boolean };
 
 /**
  * Makes an existing Service the master Service of the group, if that is allowed: adds the group's label, and stores the
  * selector to restore it later. `route` changes the selector when there is a master. The write is conditional, so only
  * one of two groups gets the Service.
  */
-export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOver): Promise<TakenOver> {
+export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverRequest): Promise<TakeOverResult> {
   const { name, byAnnotation, pods, selectsGroup, former } = wanted;
   const path = PATH.services(group.namespace, name);
   try {
@@ -68,7 +68,7 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOver): Pr
       metadata: {
         resourceVersion: service.metadata?.resourceVersion,
         labels: { [LABEL.cluster]: group.cluster },
-        annotations: { ...recordOf(former), ...originalOf(service, group) },
+        annotations: { ...recordAnnotations(former), ...originalOf(service, group) },
       },
     });
     return "taken";
@@ -81,7 +81,7 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOver): Pr
 }
 
 /** The annotations with the present and the earlier masters. */
-function recordOf(former: Service | undefined): Record<string, string> {
+function recordAnnotations(former: Service | undefined): Record<string, string> {
   const { [MARK.master]: master, [MARK.history]: history } = former?.metadata?.annotations ?? {};
   return {
     ...(master === undefined ? {} : { [MARK.master]: master }),

@@ -33,7 +33,7 @@ export const marks: Policy = (context): Step => {
   for (const member of redisMembers(facts)) {
     if (member.pod.orphan) continue;
     const role = member === found.member ? "master" : "replica";
-    const synced = member.pod.hasGate ? inSync(context, member) : undefined;
+    const synced = member.pod.hasReadinessGate ? inSync(context, member) : undefined;
     const newRole = member.pod.roleLabel === role ? undefined : role;
     const newSync = synced === undefined || synced === member.pod.inSync ? undefined : synced;
     const isNewReplica = role === "replica" && (member.pod.roleLabel === undefined || member.pod.inSync !== true);

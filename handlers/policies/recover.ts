@@ -277,7 +277,7 @@ function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFa
  */
 export function readyWhileWaiting({ member }: RedisMember): Action[] {
   const { pod } = member;
-  if (!pod.hasGate || pod.inSync === true || pod.volume === undefined || pod.terminating) return [];
+  if (!pod.hasReadinessGate || pod.inSync === true || pod.volume === undefined || pod.terminating) return [];
   return [{ kind: "mark-pod", pod, role: undefined, inSync: true }];
 }
 

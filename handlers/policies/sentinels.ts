@@ -34,7 +34,7 @@ export const slots: Policy = ({ facts, memory }): Step => {
     given.set(pod.uid, { slot, at: facts.at });
     actions.push({ kind: "give-slot", pod, slot });
   };
-  for (const pod of doubles(members)) if (!given.has(pod.uid)) give(pod);
+  for (const pod of withDuplicateSlot(members)) if (!given.has(pod.uid)) give(pod);
   const waiting = members
     .filter(({ pod }) => pod.slot === undefined && !given.has(pod.uid) && !pod.terminating)
     .sort((a, b) => a.pod.createdAt - b.pod.createdAt || (a.pod.name < b.pod.name ? -1 : 1));
@@ -54,7 +54,7 @@ export const slots: Policy = ({ facts, memory }): Step => {
  * Pods that have the same slot as an older pod. This happens if two processes of redis-ha give out a slot, each before
  * its watch shows the other's write.
  */
-function doubles(members: readonly MemberFact[]): PodFact[] {
+function withDuplicateSlot(members: readonly MemberFact[]): PodFact[] {
   const held = new Set<number>();
   return [...members]
     .sort((a, b) => a.pod.createdAt - b.pod.createdAt || (a.pod.name < b.pod.name ? -1 : 1))
@@ -73,9 +73,9 @@ function doubles(members: readonly MemberFact[]): PodFact[] {
  */
 export const identity: Policy = (context): Step => {
   const { facts, memory } = context;
-  if (!facts.leading || !calm(context) || facts.at - memory.sentinelRestartedAt < SENTINELS.restartMs) return NOTHING;
+  if (!facts.leading || !sentinelsAgree(context) || facts.at - memory.sentinelRestartedAt < SENTINELS.restartMs) return NOTHING;
   const slotOfIdentity = new Map<string, number | undefined>();
-  const twins = sentinelsUp(facts)
+  const withDuplicateId = sentinelsUp(facts)
     .toSorted((a, b) => a.member.pod.createdAt - b.member.pod.createdAt || (a.member.pod.name < b.member.pod.name ? -1 : 1))
     .filter(({ member, sentinel }) => {
       const slot = slotOfIdentity.get(sentinel.myId);
@@ -83,7 +83,7 @@ export const identity: Policy = (context): Step => {
       slotOfIdentity.set(sentinel.myId, member.pod.slot);
       return false;
     });
-  const twin = twins[0];
+  const twin = withDuplicateId[0];
   if (twin === undefined) return NOTHING;
   const message = `sentinel ${twin.member.pod.name} has the same identity as another sentinel. redis-ha restarts it with the identity of slot ${twin.member.pod.slot}`;
   return {
@@ -124,7 +124,7 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
       const ignoresHello = master.sentinels.length === 0 || master.configEpoch >= found.epoch;
       // With `promotion: sentinel`, redis-ha sends no hello. Wait for the hellos of the peers, which come every 2 s,
       // and use MONITOR only if those have had no effect.
-      if (!ignoresHello && facts.settings.promotion === "sentinel" && young(facts)) continue;
+      if (!ignoresHello && facts.settings.promotion === "sentinel" && masterChangedRecently(facts)) continue;
       if (ignoresHello || facts.settings.promotion === "sentinel")
         actions.push({ kind: "monitor", member, master: found.address, settings: wanted, replace: true });
       else actions.push({ kind: "hello", member, master: found.address, epoch: found.epoch });
@@ -146,9 +146,9 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
 };
 
 /**
- * Makes new and outdated sentinels watch the lost master, because an election needs a majority. Acts only if the
- * sentinels' epoch is at least the record's. Otherwise one sentinel with an outdated configuration file could spread an
- * old master to a majority.
+ * A sentinel votes only on a master that it watches, so make new and outdated sentinels watch the lost master. Do
+ * nothing if that master's epoch is lower than the epoch in the master record. Otherwise one sentinel with an outdated
+ * configuration file could spread an old master to a majority.
  */
 function newVoters(
   facts: GroupFacts,
@@ -193,7 +193,7 @@ const isExtendedByGuard = ({ downAfterMs }: Monitored, answersForMs: number): bo
 const differs = (has: number | undefined, wanted: number): boolean => has !== undefined && has !== wanted;
 
 /** Whether the change of master is so recent that the sentinels may still be announcing it to each other. */
-function young(facts: GroupFacts): boolean {
+function masterChangedRecently(facts: GroupFacts): boolean {
   const since = facts.masterService?.record?.since;
   return since !== undefined && facts.wallTime - Date.parse(since) < SENTINELS.gossipMs;
 }
@@ -215,8 +215,8 @@ interface DeadEntry {
 }
 
 /**
- * Entries of sentinels and replicas whose address no living pod of the group has, and old identities of living
- * sentinels.
+ * Returns the peers and replicas that a sentinel still lists although they are gone. Either no living pod has the
+ * address, or the sentinel at that address has a new identity.
  */
 export function deadEntries(facts: GroupFacts): DeadEntry[] {
   const living = new Set(facts.members.filter(({ pod }) => !pod.ended && pod.ip !== undefined).map(({ pod }) => pod.ip));
@@ -233,35 +233,35 @@ export function deadEntries(facts: GroupFacts): DeadEntry[] {
 /**
  * Resets sentinels that list dead peers, because Sentinel counts every peer that it has ever seen as a voter
  * (sentinel.c, sentinelGetLeader). A sentinel cannot fail over right after a reset. So only one is reset at a time, and
- * only while all sentinels agree on a healthy master (`calm`).
+ * only while all sentinels agree on a healthy master (`sentinelsAgree`).
  */
 export const forget: Policy = (context): Step => {
   const { facts, found, memory } = context;
   const dead = deadEntries(facts);
   const deadSince = new Map(dead.map(({ key }) => [key, memory.deadSince.get(key) ?? facts.at]));
   const remember = { memory: { deadSince } };
-  if (found.kind !== "confirmed" || !facts.leading || !calm(context)) return { actions: [], ...remember };
+  if (found.kind !== "confirmed" || !facts.leading || !sentinelsAgree(context)) return { actions: [], ...remember };
   if (facts.at - memory.forgotAt < SENTINELS.resetMs) return { actions: [], ...remember };
   const old = dead.filter(({ key }) => facts.at - (deadSince.get(key) ?? facts.at) >= SENTINELS.deadPeerMs);
   const first = old[0];
   if (first === undefined) return { actions: [], ...remember };
   const entries = old.filter(({ member }) => member === first.member);
-  const names = entries.map(({ peer }) => peer.ip);
+  const ips = entries.map(({ peer }) => peer.ip);
   const watching = monitoring(facts).map(({ member }) => member);
   const peers = sentinelMembers(facts).filter((one) => one !== first.member && watching.includes(one));
   return {
-    actions: [{ kind: "forget", member: first.member, deadEntries: names, monitored: first.monitored, peers }],
+    actions: [{ kind: "forget", member: first.member, deadEntries: ips, monitored: first.monitored, peers }],
     notices: [
       {
         reason: REASON.SentinelGhostForgotten,
-        message: `redis-ha resets sentinel ${first.member.pod.name}, which lists sentinels or replicas that no longer exist: ${names.join(", ")}`,
+        message: `redis-ha resets sentinel ${first.member.pod.name}, which lists sentinels or replicas that no longer exist: ${ips.join(", ")}`,
       },
     ],
     memory: { deadSince, forgotAt: facts.at },
   };
 };
 
-function calm({ facts, found }: Context): boolean {
+function sentinelsAgree({ facts, found }: Context): boolean {
   const watching = monitoring(facts);
   if (found.kind !== "confirmed" || sentinelElecting(facts)) return false;
   const agreed = watching.filter(
@@ -273,11 +273,13 @@ function calm({ facts, found }: Context): boolean {
   const replicas = redisUp(facts).filter(
     ({ member, redis }) => member !== found.member && redis.role === "replica" && redis.linkUp,
   );
-  const whole = watching.every(({ master }) =>
+  const knowAllReplicas = watching.every(({ master }) =>
     replicas.every(({ member }) => master.replicas.some((peer) => peer.ip === member.pod.ip && peer.port === member.pod.port)),
   );
   // Do not wait for a sentinel that has never run: its pod may wait for a node for hours. Dead peers must go soon,
   // because the sentinels send the group's password to any pod that gets the address of a dead peer.
   const present = sentinelMembers(facts).filter(({ pod }) => pod.started);
-  return whole && agreed.length === watching.length && watching.length >= Math.max(present.length, livingMajority(facts));
+  return (
+    knowAllReplicas && agreed.length === watching.length && watching.length >= Math.max(present.length, livingMajority(facts))
+  );
 }

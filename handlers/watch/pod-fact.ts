@@ -51,7 +51,7 @@ export function podFact(pod: Pod, nodeGoing: (node: string) => boolean, forbidde
     started: [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])].some(
       (one) =>
         (one === status || one.name === INJECTED.sentinelContainer) &&
-        (one.state?.running !== undefined || one.lastState?.terminated !== undefined),
+        (one.state?.running ?? one.state?.terminated ?? one.lastState?.terminated) !== undefined,
     ),
     containerEnded:
       status !== undefined &&
@@ -62,7 +62,7 @@ export function podFact(pod: Pod, nodeGoing: (node: string) => boolean, forbidde
     nodeGoing: node !== undefined && nodeGoing(node),
     slot: Number.isInteger(slot) ? slot : undefined,
     roleLabel: labels[LABEL.role],
-    hasGate: pod.spec?.readinessGates?.some((one) => one.conditionType === IN_SYNC_GATE) ?? false,
+    hasReadinessGate: pod.spec?.readinessGates?.some((one) => one.conditionType === IN_SYNC_GATE) ?? false,
     inSync: gate === undefined ? undefined : gate.status === "True",
     volume: claimOf(pod, redis?.name),
     settings: withFixedSettings(pod, settings),

@@ -39,7 +39,7 @@ export function serviceFact(service: Service): ServiceFact | undefined {
 }
 
 /** The type of the Service, who chose it, and the address outside the cluster. */
-function exposure({ metadata, spec, status }: Service): Pick<ServiceFact, "type" | "exposedByUs" | "outside"> {
+function exposure({ metadata, spec, status }: Service): Pick<ServiceFact, "type" | "managedType" | "outside"> {
   const { type = "ClusterIP", ports = [] } = spec ?? {};
   const byUs = metadata?.annotations?.[MARK.exposed];
   const [port] = ports;
@@ -52,7 +52,7 @@ function exposure({ metadata, spec, status }: Service): Pick<ServiceFact, "type"
   const words = outside.filter((one) => one !== undefined).join(", ");
   return {
     type,
-    ...(byUs === undefined ? {} : { exposedByUs: byUs }),
+    ...(byUs === undefined ? {} : { managedType: byUs }),
     ...(type === "ClusterIP" || type === "ExternalName" || words === "" ? {} : { outside: `${type}: ${words}` }),
   };
 }

@@ -149,7 +149,7 @@ export class Handlers {
       nodeGoing: false,
       slot: pod.slot,
       roleLabel: undefined,
-      hasGate: false,
+      hasReadinessGate: false,
       inSync: undefined,
       volume: undefined,
       settings: this.separate.has(pod) ? { ...settings, users: "separate" } : settings,

@@ -42,7 +42,8 @@ export async function onCluster(name: string, chart: string): Promise<void> {
 
     await helm("upgrade", "redis-ha", chart, "--set", "logLevel=debug,replicas=3", "--wait", "--timeout", "150s");
     check((await deployment()).status?.readyReplicas === 3, "three replicas are ready after the upgrade");
-    // The upgrade must keep the caBundle that redis-ha wrote. Without the caBundle, new pods are not injected.
+    // The upgrade must keep the caBundle that redis-ha wrote. Delete a pod to check this: without the caBundle, the API
+    // server refuses the replacement pod.
     await k8s.kube.remove(PATH.pods(SPACE, master));
     await waitUntil("a whole group after a hand-over", 120_000, async () => {
       const { master: now } = await group.whole(EXPECTED);

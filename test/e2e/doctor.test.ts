@@ -114,7 +114,8 @@ async function breakCluster(k8s: K8s): Promise<() => Promise<void>> {
 }
 
 async function expectAllProblems(k8s: K8s, { namespace }: Space, cli: CommandLine): Promise<void> {
-  // Change the selector again in each try, because each replica of the handlers counts only its own repairs.
+  // Doctor warns only if one Event counts enough repairs, and each handler pod counts only its own repairs. So cause
+  // one more repair each time that the caller retries this function.
   await misroute(k8s, namespace);
   // A renewTime in the future looks like a wrong clock. The kubelet corrects it within 10 s.
   const renewTime = new Date(Date.now() + HOUR_MS).toISOString().replace("Z", "000Z");

@@ -140,7 +140,7 @@ export class PlainGroup {
       nodeGoing: false,
       slot: number,
       roleLabel: undefined,
-      hasGate: false,
+      hasReadinessGate: false,
       inSync: undefined,
       volume: undefined,
       settings,

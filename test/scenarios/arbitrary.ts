@@ -140,7 +140,7 @@ function podOf(name: string, uid: string): fc.Arbitrary<PodFact> {
     nodeGoing: rarely,
     slot: fc.option(fc.nat(4), { nil: undefined }),
     roleLabel: fc.constantFrom("master", "replica", undefined),
-    hasGate: fc.boolean(),
+    hasReadinessGate: fc.boolean(),
     inSync: fc.option(fc.boolean(), { nil: undefined }),
     volume: fc.option(fc.constantFrom("data-0", "data-1"), { nil: undefined }),
     settings: fc.record({ priority: fc.constantFrom(0, 50, 100, 100) }).map((given) => ({ ...DEFAULTS, ...given })),

@@ -40,7 +40,7 @@ export function podOf(
     nodeGoing: words.has("node-going"),
     slot: words.has("slotless") ? undefined : words.number("slot", slot),
     roleLabel: label ?? (lines.redis[name]?.startsWith("master") === true ? "master" : "replica"),
-    hasGate: words.has("gate"),
+    hasReadinessGate: words.has("gate"),
     inSync: words.has("in-sync") ? true : words.has("out-of-sync") ? false : undefined,
     volume: words.text("volume"),
     settings: {

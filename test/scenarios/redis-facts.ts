@@ -1,11 +1,11 @@
-/** Expands the line of a Redis to the facts that redis-ha reads from such a server. */
+/** A scenario describes each Redis server in one line, such as `master 1000`. This file turns that line into facts. */
 import type { OutsiderFact, PodFact, RedisFact, RedisUp, ReplicaSeen } from "../../model/facts.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { podOf } from "./pod-facts.ts";
 import { ipOf, type Lines, START, split, Words } from "./words.ts";
 
-/** The data of the whole group that the line of one server needs. */
+/** What `redisOf` must know about the group to expand the line of one server. */
 export interface Group {
   /** the lines of the redis servers by pod */
   readonly lines: Lines;

@@ -21,6 +21,19 @@ import type { PodView } from "./view.ts";
 /** The variables from which redis-cli and valkey-cli read a password. If the user sets one, that value stays. */
 const CLI_PASSWORDS: readonly string[] = ["REDISCLI_AUTH", "VALKEYCLI_AUTH"];
 
+/** The variables that only some pods get. The boot scripts treat an empty variable as absent. */
+const OPTIONAL: readonly string[] = [
+  ENV.tlsFolder,
+  ENV.usersFolder,
+  ENV.systemPassword,
+  ENV.chosenMasterName,
+  ENV.guardPort,
+  ENV.quorum,
+  ENV.parallelSyncs,
+  ENV.minReplicasToWrite,
+  ENV.priority,
+];
+
 /** The default terminationGracePeriodSeconds of Kubernetes. */
 export const DEFAULT_GRACE_S = 30;
 
@@ -58,8 +71,7 @@ export function groupEnv(view: PodView): JsonObject[] {
 export function injectEnv(view: PodView, patch: Patch, container: JsonObject, path: Path, wanted: readonly JsonObject[]): void {
   const list = field(container, "env");
   // The template can be a copy of a pod with other settings, so empty the variables that this pod does not need.
-  // Otherwise the server would look for missing files and users, or the sentinel would use another master name.
-  for (const name of [ENV.tlsFolder, ENV.usersFolder, ENV.systemPassword, ENV.chosenMasterName, ENV.guardPort]) {
+  for (const name of OPTIONAL) {
     const stale = view.fresh && named(wanted, name) === undefined ? named(list, name) : undefined;
     if (stale !== undefined && field(stale.object, "value") !== "") patch.replace([...path, "env", stale.index], text(name, ""));
   }

@@ -29,19 +29,19 @@ export class Patch {
    * @param existing the map in the original object
    */
   set(path: Path, existing: unknown, key: string, value: Json): void {
-    if (this.#isAbsent(path, asObject(existing))) this.#add(path, {});
+    if (this.#claimCreation(path, asObject(existing))) this.#add(path, {});
     this.#add([...path, key], value);
   }
 
   /** Appends to a list that may be absent or null. The user's order stays. */
   append(path: Path, existing: unknown, value: Json): void {
-    if (this.#isAbsent(path, asArray(existing))) this.#add(path, [value]);
+    if (this.#claimCreation(path, asArray(existing))) this.#add(path, [value]);
     else this.#add([...path, "-"], value);
   }
 
   /** Inserts into a list that may be absent or null. The indexes of the following items grow by one. */
   insert(path: Path, existing: unknown, index: number, value: Json): void {
-    if (this.#isAbsent(path, asArray(existing))) this.#add(path, [value]);
+    if (this.#claimCreation(path, asArray(existing))) this.#add(path, [value]);
     else this.#add([...path, index], value);
   }
 
@@ -58,7 +58,7 @@ export class Patch {
   }
 
   /** Whether the map or list must be created. True only once for each path, because the caller then creates it. */
-  #isAbsent(path: Path, existing: unknown): boolean {
+  #claimCreation(path: Path, existing: unknown): boolean {
     if (existing !== undefined) return false;
     const key = pointer(path);
     if (this.#made.has(key)) return false;

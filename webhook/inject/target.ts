@@ -44,7 +44,7 @@ export function chooseContainer(pod: JsonObject, settings: GroupSettings): Conta
   const candidates = all.filter(({ object }) => !FOREIGN_SIDECARS.includes(nameOf(object)));
   const typicalNames = settings.role === "sentinel" ? SENTINEL_NAMES : SERVER_NAMES;
   const byName = candidates.filter(({ object }) => typicalNames.includes(nameOf(object)));
-  // Charts put the name of the release in front: `shop-valkey` beside `metrics`.
+  // Helm charts often prefix the container name with the release name, as in `shop-valkey`.
   const byEnding = candidates.filter(({ object }) => typicalNames.some((name) => nameOf(object).endsWith(`-${name}`)));
   const byCommand = candidates.filter(({ object }) => startsServer(object));
   for (const matches of [candidates, byName, byEnding, byCommand]) {

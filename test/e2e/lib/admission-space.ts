@@ -1,4 +1,4 @@
-/** Runs a test that needs only admission in a namespace without a client pod. */
+/** Runs a test in a temporary namespace that has no client pod. Use it for tests that need only the webhook. */
 import { randomBytes } from "node:crypto";
 import type { K8s } from "./k8s.ts";
 import { waitUntil } from "./wait.ts";

@@ -1,4 +1,6 @@
-/** Writes many keys at once and counts how many still exist, independently of the writers. */
+/**
+ * Writes many keys at once, and later counts how many still exist. It does not use the clients that write under load.
+ */
 import type { ClientPod, Target } from "./client-pod.ts";
 import type { Group } from "./group.ts";
 import { waitUntil } from "./wait.ts";

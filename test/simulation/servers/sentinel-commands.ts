@@ -169,7 +169,7 @@ function failover(master: WatchedMaster): unknown {
   return "OK";
 }
 
-/** sentinelIsQuorumReachable */
+/** Answers SENTINEL CKQUORUM, as sentinelIsQuorumReachable in sentinel.c does. */
 export function ckquorum(master: WatchedMaster): unknown {
   const usable = 1 + master.sentinels.filter((one) => !one.sDown && !one.oDown).length;
   const voters = master.sentinels.length + 1;

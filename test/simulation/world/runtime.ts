@@ -6,7 +6,7 @@ import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import timers from "node:timers/promises";
 import "./real.ts";
-import { EPOCH_MS, type Proc, type World } from "./world.ts";
+import { type Proc, START_TIME_MS, type World } from "./world.ts";
 
 let world: World | undefined;
 
@@ -122,7 +122,7 @@ export function replaceRuntime(): void {
   Object.defineProperty(performance, "now", {
     value: () => (world?.current === undefined ? RealDate.now() - startedAt : world.now + 1000),
   });
-  Object.defineProperty(performance, "timeOrigin", { value: EPOCH_MS - 1000 });
+  Object.defineProperty(performance, "timeOrigin", { value: START_TIME_MS - 1000 });
   Math.random = () => (world === undefined ? 0.5 : world.random.next());
   Object.assign(crypto, { randomBytes: (size: number) => Buffer.from(world?.random.hex(2 * size) ?? "", "hex") });
   Object.assign(timers, { setTimeout: sleep });

@@ -35,7 +35,7 @@ class Event implements Timer {
 }
 
 /** The date when virtual time is 0, in ms since 1970. */
-export const EPOCH_MS = Date.UTC(2026, 0, 1);
+export const START_TIME_MS = Date.UTC(2026, 0, 1);
 
 /** A process. A dead process does nothing. A frozen process runs its events after it is thawed. */
 export class Proc {
@@ -63,7 +63,7 @@ export class Proc {
 
   /** The time by its machine's clock, in ms since 1970. */
   get wallMs(): number {
-    return EPOCH_MS + this.world.now + this.host.clockOffset;
+    return START_TIME_MS + this.world.now + this.host.clockOffset;
   }
 
   after(ms: number, run: () => void): Timer {
@@ -139,7 +139,7 @@ export class World {
     return this.#events;
   }
 
-  /** A hash of all event lines: equal runs have equal hashes. */
+  /** A hash of all lines passed to `log`. Identical runs have the same hash. */
   get hash(): string {
     return (this.#hash >>> 0).toString(16).padStart(8, "0");
   }
@@ -150,7 +150,7 @@ export class World {
     return event;
   }
 
-  /** Adds an event line. */
+  /** Adds a line to the log of the run. */
   log(who: string, what: string): void {
     const line = `${(this.now / 1000).toFixed(4).padStart(9)} ${who.padEnd(16)} ${what}`;
     for (let at = 0; at < line.length; at += 1) this.#hash = Math.imul(this.#hash ^ line.charCodeAt(at), 16777619);

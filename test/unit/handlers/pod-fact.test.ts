@@ -78,7 +78,7 @@ test("reads the facts of an injected pod", () => {
     nodeGoing: false,
     slot: 2,
     roleLabel: "replica",
-    hasGate: true,
+    hasReadinessGate: true,
     inSync: true,
     volume: "data-0",
     settingErrors: [],

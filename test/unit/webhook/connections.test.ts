@@ -127,8 +127,8 @@ describe("connections", () => {
     const first = await client.post("/mutate/pods", review(redisPod()));
     const second = await client.post("/mutate/pods", review(redisPod()));
     expect(second.port).toBe(first.port);
-    // The API server closes an idle connection after 90 s. Node also applies the limits of a request to a connection
-    // that waits for its first request.
+    // The API server closes an idle connection after 90 s, so the webhook must wait longer. Node also applies
+    // headersTimeout and requestTimeout to a connection that has not sent a request yet.
     const { keepAliveTimeout, headersTimeout, requestTimeout } = served.webhook.app.server;
     for (const limit of [keepAliveTimeout, headersTimeout, requestTimeout]) expect(limit).toBeGreaterThan(91_000);
   });

@@ -115,6 +115,23 @@ describe("identity", () => {
     expect(passwordOf(injected(old))).toEqual({ name: ENV.systemPassword, value: "" });
   });
 
+  test.each([
+    ["priority", "0"],
+    ["minReplicasToWrite", "2"],
+    ["quorum", "3"],
+    ["parallelSyncs", "2"],
+  ] as const)("a copy whose annotation %s was removed does not keep its value", (key, value) => {
+    const old = injected(
+      redisPod({ cluster: "cache", [ANNOTATION[key].replace("redis-ha.io/", "")]: value }),
+      contextAt(NOW - 3_600_000),
+    );
+    const variableOf = (pod: JsonObject) =>
+      named(at(named(at(pod, "spec", "containers"), "redis")?.object, "env"), ENV[key])?.object;
+    expect(variableOf(old)?.value).toBe(value);
+    delete (old.metadata as { annotations: Record<string, string> }).annotations[ANNOTATION[key]];
+    expect(variableOf(injected(old))?.value).toBe("");
+  });
+
   test("a copy with another role loses what only its former role needs", () => {
     const old = injected(redisPod(), contextAt(NOW - 3_600_000));
     (old.metadata as { annotations: Record<string, string> }).annotations[ANNOTATION.role] = "sentinel";
