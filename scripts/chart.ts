@@ -103,8 +103,13 @@ const IF_POD_SECURITY = "{{- if .Values.requirePodSecurity }}";
 
 const inRelease = (text: string): string => text.replaceAll(SYSTEM_NAMESPACE, "{{ .Release.Namespace }}");
 
+const SECRET_RULES = 'rules:\n  - apiGroups: [""]\n    resources: [secrets]\n    verbs: [get]\n';
+
 /** Replacements in each file of the base, besides the namespace. */
 const CHANGES: Readonly<Record<string, readonly Change[]>> = {
+  "secret-rights.yaml": [
+    [SECRET_RULES, `{{- if .Values.onlyNamedSecrets }}\nrules: []\n{{- else }}\n${SECRET_RULES}{{- end }}\n`],
+  ],
   "group-rights.yaml": [
     [
       "---\napiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\n",

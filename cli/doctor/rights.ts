@@ -1,6 +1,7 @@
 /** Asks the API server whether the ServiceAccount of the handlers has the rights that every group needs. */
 import { grantCommand } from "../../handlers/group/missing-rights.ts";
 import { HANDLERS_ACCOUNT } from "../../model/names.ts";
+import { hasOnlyNamedSecrets } from "../install/named-secrets.ts";
 import type { Target } from "../target.ts";
 import type { RightSeen } from "./findings.ts";
 
@@ -43,6 +44,8 @@ async function wideRights(target: Target): Promise<RightSeen[]> {
     ["create", "rbac.authorization.k8s.io", "rolebindings"],
   ];
   const [all, withGroups] = await ask(target, rights, undefined);
+  // A user who may not read the role gets the warning.
+  if (!all?.allowed && (await hasOnlyNamedSecrets(target.kube).catch(() => false))) return [];
   const where = all?.allowed ? "all namespaces" : "each namespace that gets a group";
   return all?.allowed || withGroups?.allowed ? [{ what: `read Secrets in ${where}`, allowed: true, isWide: true }] : [];
 }

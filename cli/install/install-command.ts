@@ -12,6 +12,7 @@ import { colorsFor, print, progress } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { asYaml, CLUSTER_WIDE_BINDING, manifests, objectsOf, pathOf } from "./manifests.ts";
+import { hasOnlyNamedSecrets } from "./named-secrets.ts";
 import { untilNotGoing } from "./namespace.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "./namespace-rules.ts";
 
@@ -21,6 +22,7 @@ interface Flags extends TargetFlags {
   onlyNamespaces?: string[];
   allNamespaces?: boolean;
   requirePodSecurity?: boolean;
+  onlyNamedSecrets?: boolean;
   dryRun?: boolean;
   timeout: number;
 }
@@ -44,6 +46,8 @@ export function installCommand(): Command {
       "allow groups only in namespaces that enforce the Pod Security standard baseline or restricted (default: as installed)",
     )
     .option("--no-require-pod-security", "allow groups in namespaces without Pod Security again")
+    .option("--only-named-secrets", "let redis-ha read only the Secrets that you grant by name (default: as installed)")
+    .option("--no-only-named-secrets", "let redis-ha read all Secrets in the namespaces of groups again")
     .option("--dry-run", "print the manifests: redis-ha install --dry-run | kubectl apply -f -")
     .option("--timeout <seconds>", "how long to wait until redis-ha is ready", wholeNumber, 120)
     .action((flags: Flags) =>
@@ -94,7 +98,8 @@ async function install(target: Target, flags: Flags): Promise<void> {
   await untilNotGoing(target.kube, timeoutS * 1000);
   const onlyNamespaces = flags.onlyNamespaces ?? (flags.allNamespaces !== true && (await isLimited(target)) ? [] : undefined);
   const requirePodSecurity = flags.requirePodSecurity ?? (await hasRule(target, POD_SECURITY_RULE));
-  for (const object of manifests({ ...flags, onlyNamespaces, requirePodSecurity })) {
+  const onlyNamedSecrets = flags.onlyNamedSecrets ?? (await hasOnlyNamedSecrets(target.kube));
+  for (const object of manifests({ ...flags, onlyNamespaces, requirePodSecurity, onlyNamedSecrets })) {
     await target.kube.request({
       method: "PATCH",
       path: pathOf(object),
@@ -104,9 +109,10 @@ async function install(target: Target, flags: Flags): Promise<void> {
     });
     print(`  ${object.kind} ${object.metadata?.name}`);
   }
-  if (onlyNamespaces === undefined)
+  if (onlyNamedSecrets) print("  redis-ha can read only Secrets that you grant by name; the Event RightsMissing has the command");
+  else if (onlyNamespaces === undefined)
     print("  redis-ha can read Secrets in each namespace that gets a group; --only-namespaces limits that");
-  else if (onlyNamespaces.length === 0) print("  redis-ha stays limited to the chosen namespaces; --all-namespaces changes that");
+  if (onlyNamespaces?.length === 0) print("  redis-ha stays limited to the chosen namespaces; --all-namespaces changes that");
   if (requirePodSecurity) print("  groups need a namespace with Pod Security; redis-ha doctor -A lists those that lack it");
   const unwanted = [
     ...(onlyNamespaces === undefined ? objectsOf(CHOSEN_RULE) : [CLUSTER_WIDE_BINDING]),

@@ -13,6 +13,8 @@ export interface InstallWish {
   readonly onlyNamespaces?: readonly string[] | undefined;
   /** groups may run only in namespaces that enforce a Pod Security standard */
   readonly requirePodSecurity?: boolean | undefined;
+  /** the handlers can read only the Secrets that an administrator grants by name */
+  readonly onlyNamedSecrets?: boolean | undefined;
 }
 
 /** The binding that gives the handlers their rights on groups in all namespaces. */
@@ -20,6 +22,13 @@ export const CLUSTER_WIDE_BINDING = {
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "ClusterRoleBinding",
   metadata: { name: "redis-ha-groups" },
+} as const;
+
+/** The role that the handlers bind to read Secrets. Without rules it grants nothing, also in existing bindings (ADR 0095). */
+export const SECRETS_ROLE = {
+  apiVersion: "rbac.authorization.k8s.io/v1",
+  kind: "ClusterRole",
+  metadata: { name: "redis-ha-secrets" },
 } as const;
 
 interface Container {
@@ -48,6 +57,7 @@ export function manifests(wish: InstallWish = {}): KubeObject[] {
     // refused.
     if (object === configuration)
       return [...rules.flatMap((rule) => refusalOf(configuration, rule)), rules.reduce(withRule, configuration)];
+    if (wish.onlyNamedSecrets === true && pathOf(object) === pathOf(SECRETS_ROLE)) return [{ ...object, rules: [] }];
     if (wish.onlyNamespaces === undefined || pathOf(object) !== pathOf(CLUSTER_WIDE_BINDING)) return [object];
     return wish.onlyNamespaces.map((namespace) => ({
       ...object,

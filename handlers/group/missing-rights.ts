@@ -1,24 +1,26 @@
 /** Says which right redis-ha lacks in a group's namespace, and the command that grants it. */
+import type { Kube, RequestOptions } from "../../kube/client.ts";
 import { lacksRight } from "../../kube/error.ts";
-import { HANDLERS_ACCOUNT } from "../../model/names.ts";
+import { HANDLERS_ACCOUNT, passwordKeyName, secretName, systemSecretName } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
+import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
 
 /**
  * Returns the notice about a missing right; undefined: the error has another cause. redis-ha may have rights in chosen
  * namespaces only (docs/security.md).
  */
-export function missingRight(
-  error: unknown,
-  { group: { namespace }, handlersNamespace }: Pick<GroupOptions, "group" | "handlersNamespace">,
-): Notice | undefined {
+export function missingRight(error: unknown, options: GroupOptions): Notice | undefined {
   if (!lacksRight(error)) return undefined;
+  const secret = refusedSecret(error);
+  if (secret !== undefined) return missingSecretRight(secret, options);
+  const { namespace } = options.group;
   const [, verb = "", resource = ""] = / cannot (\w+) resource "([\w/]+)"/.exec(error.message) ?? [];
   return {
     reason: REASON.RightsMissing,
-    message: `redis-ha has no right to ${verb} ${resource} in namespace ${namespace}. An administrator can grant it: ${grantCommand(namespace, handlersNamespace)}`,
+    message: `redis-ha has no right to ${verb} ${resource} in namespace ${namespace}. An administrator can grant it: ${grantCommand(namespace, options.handlersNamespace)}`,
   };
 }
 
@@ -29,4 +31,49 @@ export function grantCommand(namespace: string, handlersNamespace: string): stri
     shell`--serviceaccount=${handlersNamespace}:${HANDLERS_ACCOUNT}`,
   ];
   return `${create} --clusterrole=redis-ha-groups ${account}`;
+}
+
+/** The name of the Secret that the API server did not let redis-ha read; undefined: the error has another cause. */
+export const refusedSecret = (error: unknown): string | undefined =>
+  lacksRight(error) ? /secrets "([^"]+)" is forbidden: .* cannot get resource "secrets"/.exec(error.message)?.[1] : undefined;
+
+/**
+ * The command grants all Secrets of the group at once (ADR 0095). The Role is named after the refused Secret, so the
+ * command also works if the group has a Role for its former Secrets.
+ */
+function missingSecretRight(refused: string, { group, source, handlersNamespace }: GroupOptions): Notice {
+  const { namespace, cluster } = group;
+  const { auth, tlsSecret } = source.settings();
+  const generated = [secretName(cluster), passwordKeyName(cluster), systemSecretName(cluster)];
+  const ofUser = [auth.kind === "secret" ? auth.name : undefined, tlsSecret];
+  const names = new Set([...generated, ...ofUser.filter((name) => name !== undefined), refused]);
+  const [create, role] = [shell`kubectl -n ${namespace} create`, `redis-ha.${refused}`];
+  const command = [
+    create,
+    shell`role ${role} --verb=get --resource=secrets`,
+    ...[...names].map((name) => shell`--resource-name=${name}`),
+    "&&",
+    create,
+    shell`rolebinding ${role} --role=${role} --serviceaccount=${handlersNamespace}:${HANDLERS_ACCOUNT}`,
+  ].join(" ");
+  return {
+    reason: REASON.RightsMissing,
+    message: `redis-ha has no right to read Secret ${refused}. An administrator can grant it: ${command}`,
+  };
+}
+
+/** Returns a client that reports each Secret that it may not read, also if the group reads it in the background. */
+export function reportingRefusedSecrets(options: GroupOptions, notifier: GroupNotifier): Kube {
+  const get = async <T>(path: string, request?: RequestOptions): Promise<T> => {
+    try {
+      const object = await options.kube.get<T>(path, request);
+      notifier.clear(REASON.RightsMissing, path);
+      return object;
+    } catch (error) {
+      const secret = refusedSecret(error);
+      if (secret !== undefined) notifier.raise(missingSecretRight(secret, options), path);
+      throw error;
+    }
+  };
+  return { ...options.kube, get };
 }

@@ -11,7 +11,7 @@ import { networkPolicyChanges } from "../owned/network-policy.ts";
 import { Reconciler } from "../owned/reconcile.ts";
 import { GroupServices } from "../owned/services.ts";
 import { withoutValidSettings } from "../watch/valid-settings.ts";
-import { missingRight } from "./missing-rights.ts";
+import { missingRight, refusedSecret, reportingRefusedSecrets } from "./missing-rights.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { GroupPasswords } from "./passwords.ts";
 import { refuseRequests } from "./refused-requests.ts";
@@ -45,7 +45,8 @@ export class GroupObjects {
   #problem: Notice | undefined;
   #invalid: Notice | undefined;
 
-  constructor(options: GroupOptions, notifier: GroupNotifier) {
+  constructor(given: GroupOptions, notifier: GroupNotifier) {
+    const options = { ...given, kube: reportingRefusedSecrets(given, notifier) };
     this.#options = options;
     this.#notifier = notifier;
     this.passwords = new GroupPasswords(options, notifier);
@@ -129,7 +130,7 @@ export class GroupObjects {
       return true;
     } catch (error) {
       const right = missingRight(error, this.#options);
-      if (right !== undefined) this.#notifier.raise(right);
+      if (right !== undefined && refusedSecret(error) === undefined) this.#notifier.raise(right);
       if (!this.passwordKnown) this.#problem = right ?? { reason: REASON.ActFailed, message: messageOf(error) };
       log.warn(
         { reason: REASON.ActFailed, ...group, err: messageOf(error) },

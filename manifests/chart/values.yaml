@@ -26,6 +26,8 @@ allNamespaces: true
 onlyNamespaces: []
 # true: groups can run only in namespaces that enforce the Pod Security standard baseline or restricted.
 requirePodSecurity: false
+# true: redis-ha can read only the Secrets that you grant by name (docs/security.md).
+onlyNamedSecrets: false
 
 # trace, debug, info, warn or error. Empty means info.
 logLevel: ""

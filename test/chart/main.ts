@@ -101,6 +101,10 @@ await check("requirePodSecurity renders the objects of redis-ha install --requir
   const objects = await rendered("--set", "onlyNamespaces={shop},requirePodSecurity=true");
   equal([...comparable(objects)], [...comparable(wanted)], "chart and command");
 });
+await check("onlyNamedSecrets renders the objects of redis-ha install --only-named-secrets", async () => {
+  const wanted = manifests({ onlyNamedSecrets: true }).filter(({ kind }) => kind !== "Namespace");
+  equal([...comparable(await rendered("--set", "onlyNamedSecrets=true"))], [...comparable(wanted)], "chart and command");
+});
 await check("wrong values are refused, and the message names them", async () => {
   await refused("replicas=0", /replicas/);
   await refused("imagePolicy=x", /imagePolicy/);

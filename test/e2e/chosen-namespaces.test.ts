@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { expect, inject } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { manifests } from "../../cli/install/manifests.ts";
+import { secretsBinding } from "../../handlers/owned/secret-rights.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { CoreEvent, KubeObject } from "../../kube/types.ts";
 import { ANNOTATION, LABEL, POD_SECURITY } from "../../model/names.ts";
@@ -15,7 +16,9 @@ import { type CommandLine, commandLine } from "./lib/cli.ts";
 import { WHOLE_MS } from "./lib/group.ts";
 import { EXAMPLES, type K8s, PROJECT, SYSTEM } from "./lib/k8s.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
+import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { test } from "./lib/scenario.ts";
+import { makeDayAuthority, makeTlsSecret, TLS_SECRET } from "./lib/tls.ts";
 import { messageOf, waitUntil } from "./lib/wait.ts";
 import { createProbes, podWith, tryCreate, untilInjected, untilReached, untilRefused } from "./lib/webhook-reach.ts";
 
@@ -29,7 +32,7 @@ async function install(cli: CommandLine, ...flags: string[]): Promise<string> {
 
 /** Restores the default installation, and waits until it is in force for the next test. */
 async function restore(k8s: K8s, cli: CommandLine): Promise<void> {
-  await install(cli, "--all-namespaces", "--no-require-pod-security");
+  await install(cli, "--all-namespaces", "--no-require-pod-security", "--no-only-named-secrets");
   await inOtherNamespace(k8s, async (namespace) => await untilInjected(k8s, namespace));
 }
 
@@ -38,6 +41,17 @@ async function grantInPart(k8s: K8s, namespace: string): Promise<void> {
   await k8s.kubectl(["-n", namespace, "create", "role", "part", "--verb=patch", "--resource=pods/status"]);
   await k8s.kubectl(["-n", namespace, "create", "rolebinding", "part", "--role=part", `--serviceaccount=${SYSTEM}:redis-ha`]);
   await untilInjected(k8s, namespace);
+}
+
+/** Waits for the Event RightsMissing, and runs its command. */
+async function runCommandOfEvent(k8s: K8s, namespace: string): Promise<void> {
+  const message = await waitUntil(`the Event ${REASON.RightsMissing}`, WHOLE_MS, async () => {
+    const query = { fieldSelector: `reason=${REASON.RightsMissing}` };
+    const { items } = await k8s.kube.list<CoreEvent>(PATH.events(namespace), { query });
+    expect(items).not.toEqual([]);
+    return items[0]?.message ?? "";
+  });
+  for (const command of message.split(/(?::| &&) kubectl /).slice(1)) await k8s.kubectl(command.split(" "));
 }
 
 test("with --only-namespaces a group without all rights gets no master, until the command in the Event grants them", {
@@ -58,14 +72,7 @@ test("with --only-namespaces a group without all rights gets no master, until th
     await inOtherNamespace(k8s, async (namespace) => {
       await grantInPart(k8s, namespace);
       await k8s.kubectl(["-n", namespace, "apply", "-f", join(EXAMPLES, "quickstart.yaml")]);
-      const message = await waitUntil(`the Event ${REASON.RightsMissing}`, WHOLE_MS, async () => {
-        const query = { fieldSelector: `reason=${REASON.RightsMissing}` };
-        const { items } = await k8s.kube.list<CoreEvent>(PATH.events(namespace), { query });
-        expect(items).not.toEqual([]);
-        return items[0]?.message ?? "";
-      });
-      const [, command = ""] = /: kubectl (.+)$/.exec(message) ?? [];
-      await k8s.kubectl(command.split(" "));
+      await runCommandOfEvent(k8s, namespace);
       await waitUntil("all pods to be Ready", WHOLE_MS, async () => {
         const { stdout } = await k8s.kubectl([
           "-n",
@@ -84,9 +91,47 @@ test("with --only-namespaces a group without all rights gets no master, until th
   }
 });
 
-/**
- * Checks that the webhook's account can neither remove the rules for namespaces nor change a namespace to meet them.
- */
+test("with --only-named-secrets the handlers read only the Secrets that the command in the Event grants", async ({
+  k8s,
+  space: { namespace, apply },
+}) => {
+  const cli = await commandLine(inject("cluster"));
+  const account = `${SYSTEM}:redis-ha`;
+  const asHandlers = (...words: string[]): Promise<string> =>
+    k8s.kubectl([`--as=system:serviceaccount:${account}`, "-n", namespace, ...words]).then(({ stdout }) => stdout, messageOf);
+  const refused = 'cannot get resource "secrets"';
+  for (const name of ["release", "own"])
+    await k8s.kube.create(PATH.secrets(namespace), { metadata: { name }, stringData: { password: "p" } });
+  await makeTlsSecret(k8s, namespace, await makeDayAuthority());
+  // The binding that a group has left before the limit.
+  await k8s.kube.create(PATH.roleBindings(namespace), { ...secretsBinding(SYSTEM), metadata: { name: "earlier" } });
+  await waitUntil("all Secrets", 10_000, async () => expect(await asHandlers("get", "secret", "release")).toContain("Opaque"));
+  try {
+    await install(cli, "--only-named-secrets");
+    expect(await install(cli), "an upgrade").toContain("only Secrets that you grant by name");
+    expect((await cli.run("doctor", "-n", namespace)).stdout).not.toContain("can read Secrets");
+
+    const more = [`${ANNOTATION.tls}: secret:${TLS_SECRET}`, `${ANNOTATION.users}: separate`];
+    await apply({ yaml: annotatedQuickstart(ANNOTATION.auth, ["secret:own/password", ...more].join("\n        ")) });
+    await runCommandOfEvent(k8s, namespace);
+    await k8s.kubectl(["-n", namespace, "rollout", "status", "deployment/cache", `--timeout=${WHOLE_MS / 1000}s`]);
+
+    for (const name of ["own", TLS_SECRET, "cache-redis-ha-system"])
+      expect(await asHandlers("get", "secret", name, "-o", "name")).toBe(`secret/${name}\n`);
+    expect(await asHandlers("get", "secret", "release")).toContain(refused);
+    // The refusal of a binding ends with the rights that the account lacks.
+    for (const words of [
+      ["create", "role", "wider", "--verb=get", "--resource=secrets"],
+      ["create", "rolebinding", "wider", "--clusterrole=admin", `--serviceaccount=${account}`],
+      ["patch", "clusterrole", "redis-ha-secrets", "-p", "{}"],
+    ])
+      expect(await asHandlers(...words), words.join(" ")).toMatch(/is forbidden|Verbs:/);
+  } finally {
+    await restore(k8s, cli);
+  }
+});
+
+/** Checks that the account of the webhook can remove none of the rules, and can make no namespace meet them. */
 async function expectRulesProtected(k8s: K8s, namespace: string): Promise<void> {
   const attempt = (...words: string[]): Promise<string> =>
     k8s.kubectl([`--as=system:serviceaccount:${SYSTEM}:redis-ha-webhook`, ...words, "--dry-run=server"]).then(String, messageOf);
@@ -171,6 +216,7 @@ test("the webhook gets only objects of chosen namespaces with Pod Security; else
 
 test.for([
   ["chosen-namespaces", { onlyNamespaces: [] }],
+  ["named-secrets", { onlyNamedSecrets: true }],
   ["pod-security", { requirePodSecurity: true }],
 ] as const)("the overlay %s has the objects of redis-ha install", async ([overlay, wish], { k8s }) => {
   const { stdout } = await k8s.kubectl(["kustomize", join(PROJECT, "manifests", "overlays", overlay)]);

@@ -1,16 +1,20 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# The right to read passwords and certificates. This role is not bound at installation. The handlers bind it in each
-# namespace with a group (ADR 0090). A group's Secret can have any name, so resourceNames cannot limit this rule.
+# The right to read passwords and certificates. The installation does not bind it. The handlers bind it in each namespace
+# with a group (ADR 0090). With `--only-named-secrets` the role has no rules (ADR 0095).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: redis-ha-secrets
   labels:
     app.kubernetes.io/name: redis-ha
+{{- if .Values.onlyNamedSecrets }}
+rules: []
+{{- else }}
 rules:
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get]
+{{- end }}
 ---
 # Refuses a RoleBinding of redis-ha in a namespace that has no pod of a group. The handlers cannot bypass this check,
 # because they can neither create such a pod nor give a pod the label redis-ha.io/instance.

@@ -1,0 +1,11 @@
+/** Finds out whether an installation is limited to named Secrets (ADR 0095). */
+import type { Kube } from "../../kube/client.ts";
+import { isNotFound } from "../../kube/error.ts";
+import { pathOf, SECRETS_ROLE } from "./manifests.ts";
+
+/** False also if redis-ha is not installed. Rejects with the API server's other errors. */
+export const hasOnlyNamedSecrets = (kube: Kube): Promise<boolean> =>
+  kube.get<{ rules?: readonly unknown[] | null }>(pathOf(SECRETS_ROLE)).then(
+    ({ rules }) => (rules ?? []).length === 0,
+    (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)),
+  );
