@@ -1148,9 +1148,23 @@ spec:
     - name: ownAnnotations
       expression: "request.resource.resource == 'pods' ? ['redis-ha.io/sentinel-slot', 'controller.kubernetes.io/pod-deletion-cost'] : request.resource.resource == 'services' ? ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted', 'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready', 'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []"
     - name: foreignKeys
-      expression: (variables.changedLabels.filter(key, !(key in variables.ownLabels)) + variables.changedAnnotations.filter(key, !(key in variables.ownAnnotations) && !(key == 'cloud.google.com/neg' && variables.annotations[?key].orValue('') == '{"ingress":true}'))) .filter(key, !(key in variables.allowedKeys))
+      expression: (variables.changedLabels.filter(key, !(key in variables.ownLabels)) + variables.changedAnnotations.filter(key, !(key in variables.ownAnnotations) && !(key == 'service.beta.kubernetes.io/load-balancer-source-ranges' && request.resource.resource == 'services' && dyn(object).spec.type == 'ClusterIP' && !(key in variables.annotations)) && !(key == 'cloud.google.com/neg' && variables.annotations[?key].orValue('') == '{"ingress":true}'))) .filter(key, !(key in variables.allowedKeys))
+    - name: selector
+      expression: dyn(object).spec.?selector.orValue({})
+    - name: oldSelector
+      expression: dyn(oldObject).spec.?selector.orValue({})
+    - name: changesOnlyPods
+      expression: "[dyn(object).spec, dyn(oldObject).spec].all(spec, spec.all(field, field in ['selector', 'publishNotReadyAddresses'] || field in dyn(object).spec && field in dyn(oldObject).spec && dyn(object).spec[field] == dyn(oldObject).spec[field]))"
+    - name: original
+      expression: variables.annotations[?'redis-ha.io/original-selector'].orValue('')
+    - name: oldOriginal
+      expression: variables.oldAnnotations[?'redis-ha.io/original-selector'].orValue('')
+    - name: recordsOldSelector
+      expression: 'variables.oldSelector.size() == 0 ? variables.original == ''{}'' : variables.original.split('','').size() == variables.oldSelector.size() && variables.oldSelector.all(key, ''"'' + key + ''":"'' + variables.oldSelector[key] + ''"'' in variables.original.replace(''{'', '''').replace(''}'', '''').split('',''))'
+    - name: restoresOriginal
+      expression: 'variables.selector.size() == 0 ? variables.oldOriginal == ''{}'' : variables.oldOriginal.split('','').size() == variables.selector.size() && variables.selector.all(key, ''"'' + key + ''":"'' + variables.selector[key] + ''"'' in variables.oldOriginal.replace(''{'', '''').replace(''}'', '''').split('',''))'
   validations:
-    - expression: "request.resource.resource != 'services' || !(request.namespace == 'default' && request.name == 'kubernetes') && object.spec.?externalIPs.orValue([]) == (oldObject == null ? [] : oldObject.spec.?externalIPs.orValue([]))"
+    - expression: request.resource.resource != 'services' || !(request.namespace == 'default' && request.name == 'kubernetes') && (object.spec.?externalIPs.orValue([]) == [] || oldObject != null && object.spec.?externalIPs == oldObject.spec.?externalIPs)
       reason: Forbidden
       message: The handlers of redis-ha cannot change the externalIPs of a Service, or the Service of the Kubernetes API.
     - expression: request.resource.resource != 'pods' || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({}) && object.status.?podIP == oldObject.status.?podIP && object.status.?podIPs == oldObject.status.?podIPs
@@ -1177,6 +1191,18 @@ spec:
     - expression: request.resource.resource != 'services' || oldObject != null || object.spec.type == 'ClusterIP' && 'redis-ha.io/cluster' in object.spec.?selector.orValue({})
       reason: Forbidden
       message: A new Service of redis-ha must have the type ClusterIP and select pods of a group.
+    - expression: request.resource.resource != 'services' || oldObject != null || object.metadata.name.matches('-(master|replicas|sentinel)$')
+      reason: Forbidden
+      message: The handlers of redis-ha can create only the three Services of a group.
+    - expression: request.resource.resource != 'services' || variables.original == '' || oldObject != null && variables.changesOnlyPods && (variables.original == variables.oldOriginal || variables.recordsOldSelector)
+      reason: Forbidden
+      message: The handlers of redis-ha can record only the present selector of a Service, and can then change only its selector.
+    - expression: request.resource.resource != 'services' || oldObject == null || 'redis-ha.io/cluster' in variables.selector || object.spec.type == 'ClusterIP' && object.spec.?externalIPs.orValue([]) == [] || variables.changesOnlyPods && (variables.selector == variables.oldSelector || variables.restoresOriginal)
+      reason: Forbidden
+      message: An exposed Service can select only pods of a group, or get its original selector back.
+    - expression: request.resource.resource != 'services' || oldObject == null || variables.changesOnlyPods || object.spec.type != 'ExternalName' && object.spec.?loadBalancerIP == oldObject.spec.?loadBalancerIP
+      reason: Forbidden
+      message: The handlers of redis-ha cannot set the externalName or the loadBalancerIP of a Service.
     - expression: variables.foreignKeys.size() == 0
       reason: Forbidden
       messageExpression: "'The handlers of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') + '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'"

@@ -12,6 +12,8 @@ import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
 
 /** The wait after the first failed try, in ms. Each further wait is longer by the same time. */
 const WAIT_MS = 50;
+/** The API server allows this annotation only on a LoadBalancer. */
+const SOURCE_RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
 /**
  * Removes the selector, label and annotations of redis-ha from the Service. Returns why that failed, or undefined.
@@ -54,20 +56,26 @@ export function originalOf(service: Service): Original {
   };
 }
 
-/** The merge patch that gives a Service back. A Service that redis-ha made then selects the pods of the workload. */
+/**
+ * The merge patch that gives a Service back. A Service that redis-ha made then selects the pods of the workload, and is
+ * no longer exposed: those pods may have no password, and the admission policy refuses it (docs/security.md).
+ */
 export function givenBack(service: Service, original: Original, workload: Readonly<Record<string, string>> = {}): object {
   const { metadata, spec } = service;
   const none = (keys: readonly string[]): Record<string, null> => Object.fromEntries(keys.map((key) => [key, null]));
   const adopted = original.selector !== undefined;
+  const withdrawn = !adopted && ((spec?.type ?? "ClusterIP") !== "ClusterIP" || spec?.externalIPs !== undefined);
   return {
     metadata: {
       resourceVersion: metadata?.resourceVersion,
-      annotations: none([...Object.values(MARK), ...Object.values(REQUEST)]),
+      annotations: none([...Object.values(MARK), ...Object.values(REQUEST), ...(withdrawn ? [SOURCE_RANGES] : [])]),
       ...(adopted ? { labels: none([LABEL.cluster]) } : {}),
     },
     spec: {
       selector: { ...none(Object.keys(spec?.selector ?? {})), ...(original.selector ?? workload) },
       ...(adopted ? { publishNotReadyAddresses: original.publishNotReady } : {}),
+      // The API server removes the other fields of the old type by itself.
+      ...(withdrawn ? { type: "ClusterIP", ...none(["externalIPs", "externalName", "loadBalancerSourceRanges"]) } : {}),
     },
   };
 }

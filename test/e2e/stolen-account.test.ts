@@ -3,12 +3,13 @@
  * must refuse these requests, and still allow what redis-ha needs. All are dry runs, which get the same checks.
  */
 import { expect } from "vitest";
-import { givenBack } from "../../handlers/act/give-back.ts";
+import { givenBack, originalOf } from "../../handlers/act/give-back.ts";
 import { networkPolicySpec } from "../../handlers/owned/network-policy.ts";
 import { secretsBinding } from "../../handlers/owned/secret-rights.ts";
 import { serviceSpecs } from "../../handlers/owned/service-specs.ts";
 import { PATH } from "../../kube/paths.ts";
 import { createTransport } from "../../kube/transport.ts";
+import type { Service } from "../../kube/types.ts";
 import { LABEL, MANAGED_BY, MARK, REQUEST } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
 import { accessOf, type K8s, SYSTEM } from "./lib/k8s.ts";
@@ -231,7 +232,7 @@ test("the handlers can write only their own labels and annotations, on each kind
       ACCOUNT,
       k8s,
       ["-n", namespace, "create", "-f", "-"],
-      JSON.stringify({ ...object, metadata: { name, labels: OWN, ...more } }),
+      JSON.stringify({ ...object, metadata: { name: object === service ? "probe-master" : name, labels: OWN, ...more } }),
     );
   await k8s.kubectl(["-n", namespace, "create", "-f", "-"], { input: OTHER_POD.replace("priorityClassName: redis-ha, ", "") });
   await k8s.kubectl(["-n", namespace, "label", "pod", "other", `${LABEL.instance}=i`, "team=a"]);
@@ -264,7 +265,10 @@ test("the handlers can write only their own labels and annotations, on each kind
   const ones = (...keys: string[]) => Object.fromEntries(keys.map((key) => [key, "1"]));
   const onPod = ones(MARK.sentinelSlot, "controller.kubernetes.io/pod-deletion-cost");
   expect(await patch(ofPod, { labels: ones(LABEL.role), annotations: onPod })).toContain('"kind":"Pod"');
-  const onService = ones(...Object.values(MARK), ...Object.values(REQUEST));
+  const onService = {
+    ...ones(...Object.values(MARK), ...Object.values(REQUEST)),
+    [MARK.originalSelector]: JSON.stringify(service.spec.selector),
+  };
   expect(await patch(ofService, { labels: ones(LABEL.cluster), annotations: onService })).toContain(
     '"kind":"Service","apiVersion"',
   );
@@ -277,15 +281,18 @@ test("the handlers can write only their own labels and annotations, on each kind
 });
 
 test("a new Service of the handlers leads only to pods of groups, inside the cluster", async ({ k8s, space: { namespace } }) => {
-  const create = (spec: object): Promise<string> =>
+  const create = (spec: object, metadata: object = { name: "new-master" }): Promise<string> =>
     as(
       ACCOUNT,
       k8s,
       ["-n", namespace, "create", "-f", "-"],
-      JSON.stringify({ apiVersion: "v1", kind: "Service", metadata: { name: "new" }, spec }),
+      JSON.stringify({ apiVersion: "v1", kind: "Service", metadata, spec }),
     );
   const specs = serviceSpecs("probe", 6379);
-  for (const { spec } of Object.values(specs)) expect(await create(spec)).toContain("created (server dry run)");
+  for (const { spec, name } of Object.values(specs)) expect(await create(spec, { name })).toContain("created (server dry run)");
+  expect(await create(specs.master.spec, { name: "database" })).toContain("only the three Services of a group");
+  const forged = { name: "new-master", annotations: { [MARK.originalSelector]: '{"app":"database"}' } };
+  expect(await create(specs.master.spec, forged)).toContain("can record only the present selector");
   for (const changed of [
     { selector: { app: "database" } },
     { selector: undefined },
@@ -295,4 +302,59 @@ test("a new Service of the handlers leads only to pods of groups, inside the clu
     expect(await create({ ...specs.master.spec, ...changed })).toContain(
       "must have the type ClusterIP and select pods of a group",
     );
+});
+
+test("the handlers cannot expose other pods in several steps, but can give a Service back", async ({
+  k8s,
+  space: { namespace },
+}) => {
+  const { name, spec } = serviceSpecs("probe", 6379).master;
+  const path = PATH.services(namespace, name);
+  const attempt = (patch: object): Promise<string> => patchedByHandlers(k8s, path, patch);
+  /** Checks that the handlers may make this change, and makes it. */
+  const change = async (patch: object): Promise<Service> => {
+    expect(await attempt(patch)).toContain('"kind":"Service","apiVersion"');
+    return await k8s.kube.mergePatch<Service>(path, patch);
+  };
+  const selecting = (selector: object, more: object = {}) => ({
+    spec: { selector: { [LABEL.cluster]: null, [LABEL.instance]: null, app: null, tier: null, ...selector }, ...more },
+  });
+  const recording = (text: string | null) => ({ metadata: { annotations: { [MARK.originalSelector]: text } } });
+  const [database, workload] = [{ app: "database" }, { tier: "a", app: "cache" }];
+  const [notExposed, notRecorded] = [
+    "An exposed Service can select only pods of a group",
+    "can record only the present selector",
+  ];
+  const exposed = { type: "LoadBalancer" };
+  await k8s.kube.create(PATH.services(namespace), { metadata: { name, labels: { ...OWN, [LABEL.cluster]: "probe" } }, spec });
+
+  expect(await attempt(selecting(database, exposed))).toContain(notExposed);
+  for (const more of [
+    { type: "ExternalName", externalName: "example.org" },
+    { ...exposed, loadBalancerIP: "192.0.2.1" },
+  ])
+    expect(await attempt({ spec: more })).toContain("cannot set the externalName or the loadBalancerIP");
+  await change({ spec: exposed });
+  for (const selector of [database, {}]) expect(await attempt(selecting(selector))).toContain(notExposed);
+  expect(await attempt(recording(JSON.stringify(database)))).toContain(notRecorded);
+  const own = await k8s.kube.mergePatch<Service>(path, {
+    metadata: { annotations: { "service.beta.kubernetes.io/load-balancer-source-ranges": "192.0.2.0/24" } },
+    spec: { loadBalancerSourceRanges: ["192.0.2.0/24"], loadBalancerIP: "192.0.2.1", externalIPs: ["192.0.2.2"] },
+  });
+  const stillExternal = selecting(database, { type: "ClusterIP", loadBalancerSourceRanges: null });
+  expect(await attempt({ ...stillExternal, metadata: { annotations: null } })).toContain(notExposed);
+  expect((await change(givenBack(own, originalOf(own), workload))).spec?.type).toBe("ClusterIP");
+  expect(await attempt({ spec: exposed })).toContain(notExposed);
+
+  for (const forged of ['{"app":"cache"}', '{"app":"cache","tier":"a""app":"database"}', "{}"])
+    expect(await attempt(recording(forged))).toContain(notRecorded);
+  await change(recording(JSON.stringify(workload)));
+  await change(selecting(spec.selector));
+  for (const more of [exposed, { ports: [{ port: 22 }] }]) expect(await attempt({ spec: more })).toContain(notRecorded);
+
+  // The owner of a Service that was taken over exposes it.
+  const taken = await k8s.kube.mergePatch<Service>(path, { spec: exposed });
+  for (const patch of [selecting(database), selecting({ app: "cache" }), selecting(workload, { ports: [{ port: 22 }] })])
+    expect(await attempt({ ...recording(null), ...patch })).toContain(notExposed);
+  expect((await change(givenBack(taken, originalOf(taken)))).spec).toMatchObject({ ...exposed, selector: workload });
 });

@@ -32,3 +32,9 @@ test("a Service that redis-ha created keeps its label and selects the pods of th
   expect(body).not.toHaveProperty("metadata.labels");
   expect(body).not.toHaveProperty("spec.publishNotReadyAddresses");
 });
+
+test("only a Service that was taken over stays exposed", () => {
+  const exposed = (service: Service): Service => ({ ...service, spec: { ...service.spec, type: "LoadBalancer" } });
+  expect(patch(exposed(taken({})))).toHaveProperty("spec.type", "ClusterIP");
+  expect(patch(exposed(taken({ [MARK.originalSelector]: '{"app":"legacy"}' })))).not.toHaveProperty("spec.type");
+});
