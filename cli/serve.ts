@@ -161,6 +161,7 @@ async function serveWebhook({ flags, kube, reporter, log, metrics }: WebhookPart
 
 function connect(flags: ServeFlags, metrics: Metrics): Kube {
   return connectKube({
+    limitValues: true,
     ...(flags.kubeconfig === undefined ? {} : { kubeconfig: flags.kubeconfig }),
     ...(flags.context === undefined ? {} : { context: flags.context }),
     userAgent: `redis-ha/${VERSION}`,

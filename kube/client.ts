@@ -9,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Access, inClusterAccess } from "./access.ts";
 import { errorFromAnswer } from "./error.ts";
 import { largeReadsInTurns } from "./large-reads.ts";
+import { parseList, parseObject } from "./parse.ts";
 import { type LineStream, streamLines } from "./stream.ts";
 import { createTransport, type RawRequest } from "./transport.ts";
 import type { KubeList, PatchOperation } from "./types.ts";
@@ -98,6 +99,8 @@ export interface ConnectOptions {
   /** The time limit of a request that sets none. Default 5 s. */
   timeoutMs?: number;
   userAgent?: string;
+  /** Leave out the oversized lists and maps of objects (parse.ts). For a process that serves all tenants. */
+  limitValues?: boolean;
   /** Called after each request, but not for `stream` and `open`. `status` is 0 if there was no complete answer. */
   onRequest?: (method: string, status: number, seconds: number) => void;
 }
@@ -112,7 +115,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   const inTurn = largeReadsInTurns();
   const stopped = new AbortController();
 
-  async function request<T>(wanted: KubeRequest): Promise<T> {
+  async function request<T>(wanted: KubeRequest, parseLimited: (text: string) => unknown = parseObject): Promise<T> {
     const startedAt = performance.now();
     let status = 0;
     try {
@@ -121,7 +124,8 @@ export function connectKube(options: ConnectOptions = {}): Kube {
       if (status < 200 || status > 299) {
         throw errorFromAnswer(`${wanted.method} ${wanted.path}`, status, answer.body, answer.retryAfter);
       }
-      return (answer.body === "" ? undefined : JSON.parse(answer.body)) as T;
+      const parse = options.limitValues === true ? parseLimited : JSON.parse;
+      return (answer.body === "" ? undefined : await parse(answer.body)) as T;
     } finally {
       options.onRequest?.(wanted.method, status, (performance.now() - startedAt) / 1000);
     }
@@ -143,7 +147,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   return {
     request,
     get: (path, rest) => inTurn(path, (limit) => request({ method: "GET", path, ...limit, ...rest })),
-    list: (path, rest) => request({ method: "GET", path, ...rest }),
+    list: (path, rest) => request({ method: "GET", path, ...rest }, parseList),
     create: (path, body, rest) => request({ method: "POST", path, body, ...rest }),
     replace: (path, body, rest) => request({ method: "PUT", path, body, ...rest }),
     jsonPatch: (path, body, rest) =>

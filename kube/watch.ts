@@ -10,6 +10,7 @@ import { type Kube, type Query, queryString } from "./client.ts";
 import { isGone, KubeError } from "./error.ts";
 import type { MemoryBudget } from "./memory-budget.ts";
 import { pagesOf } from "./pages.ts";
+import { parseObject } from "./parse.ts";
 import { type Change, createStore, type Store, versionOf } from "./store.ts";
 import { trim } from "./trim.ts";
 import { type KubeList, type KubeObject, keyOf } from "./types.ts";
@@ -152,7 +153,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
 
   function onLine(line: string): void {
     lastEventAt = performance.now();
-    const { type, object } = JSON.parse(line) as {
+    const { type, object } = parseObject(line, 2) as {
       type: string;
       object: T & { code?: number; reason?: string; message?: string };
     };

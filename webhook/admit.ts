@@ -4,7 +4,7 @@ import type { InjectContext } from "./inject/view.ts";
 import { injectWorkload } from "./inject/workload.ts";
 import { asObject, asString, at } from "./json.ts";
 import { keepSelector } from "./keep-selector.ts";
-import { hasLongName, LONGEST_NAME, manyKeys } from "./many-keys.ts";
+import { hasLongName, LONGEST_NAME, MOST_VALUES, manyKeys, OVERSIZED } from "./many-keys.ts";
 import type { ReviewRequest, Verdict } from "./review.ts";
 
 export type Outcome = "injected" | "selector-kept" | "unchanged" | "skipped" | "denied";
@@ -49,6 +49,8 @@ function decide(request: ReviewRequest, context: InjectContext): InjectResult | 
     (isWorkload && (operation === "CREATE" || operation === "UPDATE")) ||
     (isService && operation === "UPDATE");
   if (!applies) return undefined;
+  if (object === OVERSIZED)
+    return { problem: `redis-ha: the ${kind.kind} has more than ${MOST_VALUES} values. Shorten its longest lists and maps` };
   if (asObject(object) === undefined) return { problem: `redis-ha: the request to ${operation} a ${kind.kind} has no object` };
   if (context.namespace === "") return { problem: `redis-ha: the request to ${operation} a ${kind.kind} has no namespace` };
   const many = manyKeys(object);

@@ -6,7 +6,9 @@
 
 import type { Server } from "node:https";
 import type { FastifyInstance, FastifyRequest } from "fastify";
+import { withoutLongValues } from "../model/long-values.ts";
 import { connectionLimit } from "./connections.ts";
+import { MOST_VALUES, OVERSIZED } from "./many-keys.ts";
 import { createTurns, type Turn } from "./turns.ts";
 
 /** The limit of controller-runtime. An object of at most 3 MiB is sent twice (object and oldObject). */
@@ -32,12 +34,8 @@ const LONG_ANSWER = 16 * 1024;
 /** How long a slow body may delay others, in ms. An API server sends the largest body in a small part of this time. */
 const PATIENCE_MS = 1000;
 
-/**
- * The most JSON values in one body. Each value needs up to 60 bytes of memory, so 7 MiB of brackets would exhaust the
- * memory of the process. An object of 3 MiB that has only short strings reaches a third of this limit.
- */
-const MOST_PARTS = 1_000_000;
-const [COMMA, BRACKET, BRACE] = [0x2c, 0x5b, 0x7b] as const;
+/** The depth of `object` and `oldObject` in a review. */
+const OBJECT_DEPTH = 3;
 const NOTHING = Buffer.alloc(0);
 
 /** @param patienceMs how long a slow body may delay others */
@@ -85,8 +83,9 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
       const text = body.toString("utf8", 0, filled);
       body = NOTHING;
       try {
-        if (partsOf(text) > MOST_PARTS) throw new Error("too many parts");
-        done(null, JSON.parse(text));
+        const short = withoutLongValues(text, OBJECT_DEPTH, MOST_VALUES, JSON.stringify(OVERSIZED));
+        if (short.values > 2 * MOST_VALUES) throw new Error("too many values");
+        done(null, JSON.parse(short.text));
       } catch {
         done(refusal(400, "the body is not JSON, or has too many values"));
       }
@@ -98,16 +97,6 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
 const lengthOf = ({ headers }: FastifyRequest): number => Number(headers["content-length"] ?? 0);
 
 const refusal = (statusCode: number, message: string): Error => Object.assign(new Error(message), { statusCode });
-
-/** Roughly the number of values in a JSON text: counts commas and opening brackets, also those inside strings. */
-function partsOf(text: string): number {
-  let parts = 0;
-  for (let index = 0; index < text.length; index += 1) {
-    const code = text.charCodeAt(index);
-    if (code === COMMA || code === BRACKET || code === BRACE) parts += 1;
-  }
-  return parts;
-}
 
 /**
  * Frees the memory of a large review after its answer. Bodies and long strings are outside V8's heap, so V8 would

@@ -42,6 +42,21 @@ describe("a review", () => {
     expect(served.lines).toMatchObject([{ level: 20, msg: "admission", outcome: "injected", subject: "Pod shop/cache-7d4b9-…" }]);
   });
 
+  test("of an object with an oversized list: refused with a message, but the list can be removed", async () => {
+    const spec = { containers: [{ name: "redis", image: "redis:7" }] };
+    const deploymentWith = (more: JsonObject): JsonObject => ({
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: "cache", annotations: { [ANNOTATION.cluster]: "cache" } },
+      spec: { template: { spec: { ...spec, ...more } } },
+    });
+    const oversized = deploymentWith({ tolerations: Array(100_000).fill({ key: "a" }) });
+    const refused = await client.post("/mutate/workloads", review(oversized));
+    expect(at(refused.json, "response", "status", "message")).toContain("has more than 20000 values");
+    const removed = review(deploymentWith({}), { operation: "UPDATE", oldObject: oversized });
+    expect(at((await client.post("/mutate/workloads", removed)).json, "response", "allowed")).toBe(true);
+  });
+
   test("of an annotated Deployment: its template is annotated", async () => {
     const deployment = {
       apiVersion: "apps/v1",

@@ -1,0 +1,39 @@
+/** Parses answers of the API server in short steps, so that a tenant's large objects do not delay a failover. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { scan, withoutLongValues } from "../model/long-values.ts";
+
+/** The most values to parse in one step. The webhook admits 20,000, and a pod gets more when it runs. */
+const MOST_VALUES = 30_000;
+/** A text with fewer characters is parsed at once. */
+const SHORT_TEXT = 128 * 1024;
+
+/**
+ * Parses one object. Fields such as `metadata.labels` or `spec.containers` are empty if they exceed the limit, as after
+ * `trim`.
+ * @param depth the depth of the object in the text: 2 in an event of a watch
+ */
+export function parseObject(text: string, depth = 1): unknown {
+  if (text.length < SHORT_TEXT) return JSON.parse(text);
+  const short = withoutLongValues(text, depth + 2, MOST_VALUES);
+  // The `data` of a Secret is one level higher.
+  return JSON.parse(short.values > 2 * MOST_VALUES ? withoutLongValues(short.text, depth + 1, 2 * MOST_VALUES).text : short.text);
+}
+
+/** Parses a list item by item, and lets other work run in between. */
+export async function parseList(text: string): Promise<unknown> {
+  const found: { readonly start: number; readonly end: number; readonly values: number }[] = [];
+  if (text.length >= SHORT_TEXT) scan(text, 3, (start, end, values) => found.push({ start, end, values }));
+  const [first, last] = [found[0], found.at(-1)];
+  if (first === undefined || last === undefined) return JSON.parse(text);
+  const items: unknown[] = [];
+  let inStep = 0;
+  for (const { start, end, values } of found) {
+    inStep += values;
+    if (inStep > MOST_VALUES) {
+      await nextTurn();
+      inStep = values;
+    }
+    items.push(parseObject(text.slice(start, end)));
+  }
+  return { ...(JSON.parse(text.slice(0, first.start) + text.slice(last.end)) as object), items };
+}

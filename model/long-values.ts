@@ -1,0 +1,61 @@
+/**
+ * Removes oversized lists and maps from a JSON text before it is parsed. JSON.parse needs most of a second for the keys
+ * that fit into one object of Kubernetes, and the process can do nothing else meanwhile. Pure.
+ */
+
+const [QUOTE, COMMA, BACKSLASH] = [0x22, 0x2c, 0x5c] as const;
+const [OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = [0x5b, 0x5d, 0x7b, 0x7d] as const;
+/** A list or map with fewer values always stays. */
+const SHORT = 100;
+
+/**
+ * Calls `visit` for each list and map at this depth. The outermost one has depth 1. Returns about how many values the
+ * text has.
+ */
+export function scan(text: string, depth: number, visit: (start: number, end: number, values: number) => void): number {
+  let [level, values, start, before] = [0, 0, 0, 0];
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at);
+    if (code === QUOTE) at = endOfText(text, at);
+    else if (code === COMMA) values += 1;
+    else if (code === OPEN_LIST || code === OPEN_MAP) {
+      level += 1;
+      if (level === depth) [start, before] = [at, values];
+      values += 1;
+    } else if (code === CLOSE_LIST || code === CLOSE_MAP) {
+      if (level === depth) visit(start, at + 1, values - before);
+      level -= 1;
+    }
+  }
+  return values;
+}
+
+function endOfText(text: string, start: number): number {
+  let at = start + 1;
+  while (at < text.length && text.charCodeAt(at) !== QUOTE) at += text.charCodeAt(at) === BACKSLASH ? 2 : 1;
+  return at;
+}
+
+export interface Shortened {
+  readonly text: string;
+  /** about how many values remain, at all depths */
+  readonly values: number;
+}
+
+/**
+ * Keeps the lists and maps at this depth while they have at most `most` values together.
+ * @param replacement JSON for each other one; default: an empty list or map
+ */
+export function withoutLongValues(text: string, depth: number, most: number, replacement?: string): Shortened {
+  let [done, from, kept, removed] = ["", 0, 0, 0];
+  const all = scan(text, depth, (start, end, values) => {
+    if (values < SHORT || kept + values <= most) {
+      kept += values;
+      return;
+    }
+    done += text.slice(from, start) + (replacement ?? (text[start] === "[" ? "[]" : "{}"));
+    from = end;
+    removed += values;
+  });
+  return { text: done + text.slice(from), values: all - removed };
+}
