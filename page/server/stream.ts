@@ -53,7 +53,10 @@ interface Reader {
   tickAt: number;
 }
 
-const message = (name: string, data: string): string => `event: ${name}\ndata: ${data}\n\n`;
+/** Characters that hide or reorder text, such as bidirectional controls. With them a shown command can differ from its copy. */
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+
+const message = (name: string, data: string): string => `event: ${name}\ndata: ${data.replaceAll(INVISIBLE, "?")}\n\n`;
 const same = (one: GroupId, other: GroupId): boolean => one.namespace === other.namespace && one.cluster === other.cluster;
 
 export function createStreams(source: PageSource, now: () => number = Date.now): Streams {

@@ -248,6 +248,17 @@ describe("streams", () => {
     streams.close();
   });
 
+  test("characters that reorder or hide text are not sent", () => {
+    const feed = sampleFeed(START);
+    const group = { namespace: "tenant", cluster: "a\u202eb\u2066c\u200bd" };
+    const streams = createStreams({ ...feed, groups: () => feed.groups().map((view) => ({ ...view, group })) });
+    const reader = new Reader();
+    streams.add(reader, group);
+    expect(reader.text).toContain("a?b?c?d");
+    expect(reader.text).not.toMatch(/\p{Cf}/u);
+    streams.close();
+  });
+
   test("the number of readers is limited, and a reader that leaves makes room", () => {
     const { streams } = setup();
     const removals = Array.from({ length: 64 }, () => streams.add(new Reader(), undefined));
