@@ -966,6 +966,14 @@ spec:
           - mutatingwebhookconfigurations
         operations:
           - UPDATE
+      - apiGroups:
+          - coordination.k8s.io
+        apiVersions:
+          - v1
+        resources:
+          - leases
+        operations:
+          - CREATE
   matchConditions:
     - name: is-an-account-of-redis-ha
       expression: request.userInfo.username in ['system:serviceaccount:redis-ha-system:redis-ha', 'system:serviceaccount:redis-ha-system:redis-ha-webhook']
@@ -1001,6 +1009,9 @@ spec:
     - expression: "!variables.isSecretOfWebhook || object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) && object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))"
       reason: Forbidden
       message: The webhook of redis-ha cannot change owners or finalizers.
+    - expression: request.resource.resource != 'leases' || object.metadata.name == 'redis-ha-handlers'
+      reason: Forbidden
+      message: The handlers of redis-ha can create only their own Lease.
     - expression: |-
         request.resource.resource != 'mutatingwebhookconfigurations' || (object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences && object.metadata.?finalizers == oldObject.metadata.?finalizers && variables.changedLabels.size() == 0 && variables.changedAnnotations.size() == 0 && object.webhooks.size() == oldObject.webhooks.size() && object.webhooks.all(now, oldObject.webhooks.exists(before,
           now.name == before.name &&

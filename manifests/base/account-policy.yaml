@@ -1,5 +1,5 @@
-# Limits the damage of a stolen ServiceAccount token of redis-ha (docs/security.md). RBAC alone cannot limit the type or
-# name of a new Secret, or which fields of a webhook configuration may change.
+# Limits what the ServiceAccounts of redis-ha can do with three of their rights, in case another person gets a token
+# (docs/security.md). RBAC cannot limit the type or name of a new object, or the fields of a webhook configuration.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -18,6 +18,10 @@ spec:
         apiVersions: [v1]
         resources: [mutatingwebhookconfigurations]
         operations: [UPDATE]
+      - apiGroups: [coordination.k8s.io]
+        apiVersions: [v1]
+        resources: [leases]
+        operations: [CREATE]
   matchConditions:
     - name: is-an-account-of-redis-ha
       expression: >-
@@ -75,8 +79,11 @@ spec:
         object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
       reason: Forbidden
       message: The webhook of redis-ha cannot change owners or finalizers.
-    # Only the caBundle may change. Otherwise a thief could send all new pods and Secrets of the cluster to another
-    # server.
+    # Otherwise the handlers could take the Lease of another program, or fill etcd with Leases.
+    - expression: "request.resource.resource != 'leases' || object.metadata.name == 'redis-ha-handlers'"
+      reason: Forbidden
+      message: The handlers of redis-ha can create only their own Lease.
+    # Otherwise all new pods and Secrets of the cluster could be sent to another server.
     - expression: >-
         request.resource.resource != 'mutatingwebhookconfigurations' ||
         (object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences &&

@@ -10,7 +10,7 @@ import { serviceSpecs } from "../../handlers/owned/service-specs.ts";
 import { PATH } from "../../kube/paths.ts";
 import { createTransport } from "../../kube/transport.ts";
 import type { Service } from "../../kube/types.ts";
-import { LABEL, MANAGED_BY, MARK, REQUEST } from "../../model/names.ts";
+import { LABEL, LEASE, MANAGED_BY, MARK, REQUEST } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
 import { accessOf, type K8s, SYSTEM } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
@@ -117,6 +117,16 @@ test("the ServiceAccounts of redis-ha can change only what redis-ha changes", as
     "can change only pods of groups",
   );
   expect(await as(WEBHOOK, k8s, create, PASSWORD)).toContain("forbidden");
+
+  const lease = (name: string): Promise<string> =>
+    as(
+      ACCOUNT,
+      k8s,
+      ["-n", SYSTEM, "create", "-f", "-"],
+      JSON.stringify({ apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name } }),
+    );
+  expect(await lease("another")).toContain("can create only their own Lease");
+  expect(await lease(LEASE)).toContain("already exists");
 
   const everything = [{ apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], operations: ["*"], scope: "*" }];
   const refused = "can change only the caBundle";
