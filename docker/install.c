@@ -52,7 +52,7 @@ static void copy_file(const char *from, const char *to) {
     }
   }
   if (count < 0) fail("cannot read", from);
-  if (fchmod(out, 0755) != 0) fail("cannot set the mode of", draft);
+  if (fchmod(out, 0555) != 0) fail("cannot set the mode of", draft);
   if (close(out) != 0) fail("cannot write", draft);
   close(in);
   if (rename(draft, to) != 0) fail("cannot rename", draft);
@@ -77,6 +77,8 @@ static int copy_folder(const char *from, const char *to) {
     }
   }
   closedir(folder);
+  /* The server may run as this user. With CONFIG SET dir, a client could then replace a script that a probe runs. */
+  make_folder(to, 0555);
   return files;
 }
 

@@ -6,7 +6,7 @@ import { say, waitUntil } from "./lib/wait.ts";
 
 const READY_MS = 15_000;
 
-test("quickstart: one annotated Deployment is a writable group of three within 15 s", async ({ space }) => {
+test("quickstart: one annotated Deployment is a writable group of three within 15 s", async ({ k8s, space }) => {
   const group = space.group();
   const start = performance.now();
   await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
@@ -15,6 +15,13 @@ test("quickstart: one annotated Deployment is a writable group of three within 1
   say(`ready after ${readyMs} ms`);
   expect(readyMs).toBeLessThanOrEqual(READY_MS);
   await waitUntil("a whole group", 15_000, async () => await group.whole({ replicas: 2, sentinels: 3 }));
+  const exec = ["-n", space.namespace, "exec", "deployment/cache", "-c", "redis", "--"];
+  const { stdout } = await k8s.kubectl([...exec, "ls", "-ld", "/redis-ha/bin", "/redis-ha/bin/shim", "/redis-ha/bin/alive"]);
+  expect(stdout.match(/^.{10}/gm), "not even their owner can replace the boot scripts").toEqual([
+    "dr-xr-xr-x",
+    "-r-xr-xr-x",
+    "dr-xr-xr-x",
+  ]);
 });
 
 test("a group that was removed completely can be created again under the same name", async ({ k8s, space }) => {
