@@ -231,3 +231,27 @@ a master that its last replica cannot reach keeps its min-replicas-to-write:
       sentinels: { a: a 7, b: a 7 }
       service: { selects: a, record: a epoch 7 }
       plan: []
+
+pods that are being deleted count while both replicas are silent and the sentinels report nothing yet:
+  about: with 0 the master would take writes that no replica gets (a variant of seed 5050 of the simulation)
+  show: [configure-redis]
+  rounds:
+    - when: the master's pod is being deleted
+      redis: { a: master 1000 min=1, b: timeout known, c: timeout known }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      pods: { a: terminating }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - when: the pod of a replica is being deleted instead
+      pods: { a: null, b: terminating }
+      plan: []
+
+a new handler counts replicas that it never reached, although the sentinels answer:
+  about: their readiness gates say that they were in sync (a variant of seed 1420 of the simulation)
+  show: [configure-redis]
+  rounds:
+    - redis: { a: master 1000 min=1, b: timeout, c: timeout }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      pods: { b: gate in-sync, c: gate in-sync }
+      service: { selects: a, record: a epoch 7 }
+      plan: []

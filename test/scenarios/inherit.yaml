@@ -56,7 +56,7 @@ the sentinels have not answered the new leader yet:
       plan: ["route b epoch 8 MasterRouted, cut a", unpause b, unpause c, fence a below b]
 
 the master's pod is being deleted:
-  about: its preStop hook, or the former leader, may be promoting another server, and writes after that promotion would be lost (found by simulation, seeds 1172463 and 1233099)
+  about: its preStop hook, or the former leader, may be promoting another server, and writes after that promotion would be lost (found by simulation, seed 1233099)
   memory: { leadsNew: true }
   rounds:
     - redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }
@@ -70,3 +70,14 @@ the master's pod is being deleted:
       sentinels: { a: b 8, b: b 8, c: b 8 }
       service: { selects: b, record: b epoch 8 since=-1s replid=history-2, history: [a epoch 7 since=-600s] }
       plan: [unpause a, unpause b, unpause c, cut a]
+
+the former leader may have given the data back to a plain Redis that does not answer:
+  about: the plain Redis may be the master already, so new writes to the old master would be lost (found by simulation, seed 1172463)
+  memory: { leadsNew: true }
+  rounds:
+    - redis: { a: master 1000 }
+      pods: { a: terminating }
+      sentinels: { a: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      outside: { f: timeout }
+      plan: []

@@ -613,3 +613,15 @@ the group does not wait long for a crashed container while the only copy of the 
       plan: []
     - at: 5s
       plan: ["promote b for recovery after none: votes 0 epoch 8 others c told a c"]
+
+the wait for other pods begins with the first server, also if the kubelet has not reported their crash:
+  about: the sentinels answered during the whole back-off, and that time must not count (a variant of seed 3220319 of the simulation)
+  rounds:
+    - redis: { a: refused, b: refused, c: refused }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 replid=history-2 }
+      plan: []
+    - at: 10s
+      redis: { c: replica none 1 keys=48 replid=history-8 aof=-60s }
+      plan: []
+      because: ["not up yet: a, b"]

@@ -258,6 +258,15 @@ test("release: if the Service cannot be given back, the old master stays the mas
   expect(made.member.role).toBe("master");
 });
 
+test("release: a handler that no longer leads does not give the Service back", async () => {
+  const made = releasing();
+  made.api.onRequest = () => {
+    made.leads = false;
+  };
+  expect((await made.run("release")).outcome).not.toBe("done");
+  expect(made.calls).not.toContain("Service patched");
+});
+
 test("release: a Service that was given back or deleted does not keep the plain pod from becoming master", async () => {
   const made = releasing();
   made.facts = { ...facts, masterService: undefined };

@@ -156,6 +156,13 @@ test("hand-over: the old master follows, then the Service moves, then the pause 
   expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, PAUSE, `a: ${DEMOTED}`, "Service patched", "a: CLIENT UNPAUSE"]);
 });
 
+test("hand-over: the first pause is shorter than down-after, because redis-ha may end before the promotion", async () => {
+  const made = setup();
+  await made.run();
+  const pauseMs = /^a: CLIENT PAUSE (\d+)/.exec(made.calls[0] ?? "")?.[1];
+  expect(Number(pauseMs)).toBeLessThan(facts.settings.downAfterMs);
+});
+
 test("hand-over: a lost demotion is repeated before the Service moves and before the pause is lifted", async () => {
   const made = setup();
   made.old.failure = failing(2);

@@ -80,6 +80,11 @@ describe("the next steps", () => {
     expect(stepTexts(planPassword({ ...facts, ...more, logins }))).toEqual(wanted);
   });
 
+  test("steps that wait for a master are marked as postponed, so that the next round plans them again", () => {
+    expect(planPassword({ ...facts, logins: [login("a", both)], calm: false })).toMatchObject({ steps: [], postponed: true });
+    expect(planPassword({ ...facts, logins: [login("a", { ...both, uses: "new" })], calm: false }).postponed).toBe(false);
+  });
+
   test("while a server does not answer, the former password stays in use", () => {
     expect(planPassword({ ...facts, logins: [login("a", both)], complete: false }).inUse).toBe("old");
     expect(planPassword({ ...facts, logins: [login("a", both)] }).inUse).toBe("new");

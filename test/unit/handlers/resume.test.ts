@@ -34,3 +34,34 @@ test.for([
   await resume({ links, leading: () => true } as unknown as ActContext, { link, address: OLD }, members);
   expect(sent).toEqual(wanted);
 });
+
+/** Lifts the pause of a server that loses the first commands. Returns how many commands were sent. */
+async function triesToLift(lost: number, namedAfterFirstTry: string): Promise<number> {
+  let tries = 0;
+  const sentinel = {
+    call: async () => [],
+    all: async () => [["ip", tries === 0 ? OLD.ip : namedAfterFirstTry, "port", "6379", "config-epoch", "7"]],
+  };
+  const call = async (): Promise<string> => {
+    tries += 1;
+    if (tries <= lost) throw new LinkError("no answer");
+    return "OK";
+  };
+  const pending: Promise<unknown>[] = [];
+  const context = {
+    links: { masterName: "cache", sentinelLink: () => sentinel },
+    leading: () => true,
+    background: (work: Promise<unknown>) => pending.push(work),
+  } as unknown as ActContext;
+  await resume(context, { link: { call } as unknown as Link, address: OLD }, members);
+  while (pending.length > 0) await pending.shift();
+  return tries;
+}
+
+test("the command that lifts the pause is repeated until the server confirms it", async () => {
+  expect(await triesToLift(5, OLD.ip)).toBe(6);
+});
+
+test("the command that lifts the pause is not repeated after the sentinels have named another master", async () => {
+  expect(await triesToLift(5, "10.0.0.2")).toBe(1);
+});

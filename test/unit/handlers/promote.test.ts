@@ -1,0 +1,101 @@
+/** A failover or a recovery during which the group changes, on simulated servers and a simulated API server. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { CarryOut } from "../../../handlers/group/carry-out.ts";
+import { decide } from "../../../handlers/policies/decide.ts";
+import { freshMemory } from "../../../model/memory.ts";
+import { CONNECTION } from "../../../model/timing.ts";
+import { silentLog } from "../../../report/log.ts";
+import { expand, type Situation } from "../../scenarios/expand.ts";
+
+const DEAD_MASTER: Situation = {
+  redis: { a: "refused", b: "replica a 500 down=0s" },
+  sentinels: { a: "a 7", b: "a 7" },
+  service: { selects: "a", record: "a epoch 7" },
+};
+const PROMOTED = "b: REPLICAOF NO ONE";
+
+/** What can change while the promotion runs. */
+interface World {
+  /** how many times this process has become the leader */
+  term: number;
+  masterAnswers: boolean;
+}
+
+/** Carries out the promotion that the policies plan. Returns the commands that change a server or a sentinel. */
+async function promotion(situation: Situation, duringVotes?: (world: World) => unknown): Promise<string[]> {
+  const facts = expand(situation);
+  const world: World = { term: 1, masterAnswers: false };
+  const sent: string[] = [];
+  const link = (name: string, answer: (command: readonly string[]) => unknown) => {
+    const call = async (command: readonly string[]): Promise<unknown> => {
+      const words = command.join(" ");
+      if (/^(REPLICAOF|SENTINEL (REMOVE|MONITOR))/.test(words)) sent.push(`${name}: ${words}`);
+      return await answer(command);
+    };
+    return { state: "up", call, all: async (commands: readonly (readonly string[])[]) => await Promise.all(commands.map(call)) };
+  };
+  const redis = (name: string) =>
+    link(name, ([command]) => (command === "ROLE" ? ["master"] : "role:slave\r\nslave_repl_offset:500\r\n"));
+  const sentinel = (name: string) =>
+    link(`sentinel ${name}`, async (command) => {
+      if (command[1] !== "IS-MASTER-DOWN-BY-ADDR") return ["ip", "10.0.0.2", "port", "6379", "config-epoch", "8"];
+      await duringVotes?.(world);
+      return [0, command[5], Number(command[4])];
+    });
+  const nothing = (): undefined => undefined;
+  const carryOut = new CarryOut({
+    options: {
+      kube: { mergePatch: async () => ({}) },
+      group: facts.group,
+      log: silentLog(),
+      metrics: { acts: { inc: nothing } },
+      // The endpoints never change, so the work after the promotion does not begin.
+      source: {
+        term: () => world.term,
+        leading: () => true,
+        learnService: nothing,
+        endpoints: { until: () => new Promise(nothing) },
+      },
+    },
+    links: {
+      masterName: "cache",
+      redisLink: (uid: string) => redis(uid.slice(-1)),
+      redisLinkAt: () => (world.masterAnswers ? redis("a") : undefined),
+      sentinelLink: (uid: string) => sentinel(uid.slice(-1)),
+    },
+    notifier: { report: nothing },
+    recordTimeline: nothing,
+  } as unknown as ConstructorParameters<typeof CarryOut>[0]);
+  const { actions, memory } = decide(facts, freshMemory(facts.at));
+  const planned = actions.filter(({ kind }) => kind === "promote");
+  expect(planned).toHaveLength(1);
+  await carryOut.run(planned, facts, memory);
+  return sent;
+}
+
+test("a leader that lost the Lease and got it back promotes no replica with its earlier votes", async () => {
+  expect(await promotion(DEAD_MASTER)).toEqual([PROMOTED]);
+  expect(await promotion(DEAD_MASTER, (world) => Object.assign(world, { term: 2 }))).toEqual([]);
+});
+
+test("a master that answers again after a slow election is not replaced", async () => {
+  const slowly = (masterAnswers: boolean) => async (world: World) => {
+    await sleep(CONNECTION.answerMs + 50);
+    world.masterAnswers = masterAnswers;
+  };
+  expect(await promotion(DEAD_MASTER, slowly(false))).toEqual([PROMOTED]);
+  expect(await promotion(DEAD_MASTER, slowly(true))).toEqual([]);
+});
+
+test("after a recovery a sentinel that still reports the master's address as down gets a new MONITOR", async () => {
+  const sent = await promotion({
+    redis: { a: "replica none 400 keys=5 rdb=-60s", b: "replica none 500 keys=9 rdb=-5s" },
+    sentinels: { a: "b 7 s_down", b: "b 7" },
+    service: { selects: "b", record: "b epoch 7" },
+  });
+  expect(sent.filter((line) => line.startsWith("sentinel"))).toEqual([
+    "sentinel a: SENTINEL REMOVE cache",
+    "sentinel a: SENTINEL MONITOR cache 10.0.0.2 6379 2",
+  ]);
+});
