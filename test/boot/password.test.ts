@@ -10,7 +10,7 @@ import { ENV, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { serverBinary } from "../servers/supported.ts";
 import { ask } from "./ask.ts";
 import { Handlers } from "./handlers.ts";
-import type { Pod } from "./pod.ts";
+import { GROUP, type Pod } from "./pod.ts";
 import { PASSWORD, Sandbox } from "./sandbox.ts";
 import { until } from "./wait.ts";
 import { Writer } from "./writer.ts";
@@ -105,6 +105,22 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
   300_000,
 );
 
+/** Waits until this pod's sentinel reports a matching value in `field` for both other sentinels. */
+async function untilOtherSentinels(
+  what: string,
+  pod: Pod,
+  password: string,
+  field: string,
+  matches: (value: string) => boolean,
+): Promise<void> {
+  const both = async (): Promise<boolean> => {
+    const login = { password, tls: undefined };
+    const lines = await ask(pod.ip, SENTINEL_PORT, login, ["sentinel", "sentinels", GROUP]).catch((): string[] => []);
+    return lines.filter((value, at) => lines[at - 1] === field && matches(value)).length === 2;
+  };
+  await until(what, both, 60_000);
+}
+
 async function changeAndRestart(pods: readonly Pod[], handlers: Handlers): Promise<void> {
   const all = async (password: string, accepted: boolean): Promise<boolean> =>
     await until(
@@ -117,11 +133,16 @@ async function changeAndRestart(pods: readonly Pod[], handlers: Handlers): Promi
   if (first === undefined || replica === undefined || other === undefined) throw new Error("the group is not whole");
 
   // All replicas of redis-ha are down while the Secret changes, and a pod restarts before they are back.
+  await untilOtherSentinels("the other sentinels", replica, PASSWORD, "last-ping-sent", (ms) => ms === "0");
   handlers.stop();
   handlers.setPassword(SECOND);
   restart(replica, SECOND);
+  const connected = (flags: string): boolean => !flags.includes("disconnected");
+  await untilOtherSentinels("refused logins", replica, SECOND, "flags", connected);
   handlers.start();
   await whole(pods, handlers, SECOND);
+  // Sentinel does not repeat a refused login. The value is 0 only after a valid answer to PING.
+  await untilOtherSentinels("the new sentinel to log in to the others", replica, SECOND, "last-ping-sent", (ms) => ms === "0");
   await all(PASSWORD, true);
 
   // redis-ha restarts in the middle of the change, and the master dies.
