@@ -210,12 +210,18 @@ test("a release ends by itself if the last pod dies before it can give its data 
 }) => {
   const { group, pod } = await plainRedis(space, OPEN);
   await adopt(group, OPEN, pod);
-  const { name } = await group.master();
+  const { name, ip } = await group.master();
   // The stopped server answers no request, so its data cannot be copied.
   await signal(k8s, space.namespace, name, "redis", "SIGSTOP");
   await annotate(group, ["cluster-", "master-service-", "auth-"]);
-  await waitUntil("the plain pod", 60_000, async () => {
-    if (!(await group.workloadPods()).some((one) => !injected(one) && isReady(one))) throw new Error("not Ready");
+  const plain = await waitUntil("the plain pod", 60_000, async () => {
+    const ready = (await group.workloadPods()).find((one) => !injected(one) && isReady(one));
+    if (ready?.status?.podIP === undefined) throw new Error("not Ready");
+    return await group.at(ready.status.podIP);
+  });
+  // A release that has begun leaves the plain Redis as a replica. It refuses writes until redis-ha promotes it.
+  await waitUntil("the plain Redis to be a replica", 10_000, async () => {
+    await group.client.command(plain, "REPLICAOF", ip, String(REDIS_PORT));
   });
   await k8s.kubectl(["-n", space.namespace, "delete", "pod", name, "--force", "--grace-period=0"]);
   await waitUntil("the Service given back", 60_000, async () => await expectGivenBack(group));

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
+import { SENTINEL_PORT } from "../../model/names.ts";
 import type { Timeline } from "../../model/timeline.ts";
 import { underFault, verdict } from "./lib/fault.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
@@ -19,6 +20,7 @@ const HANDOVER_GAP_MS = 3000;
  * Replication is asynchronous.
  */
 const KILL_LOST = 8;
+const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
 /**
  * Checks that the change of master has one timeline with at least these steps. Both replicas of the handlers must serve
@@ -45,6 +47,27 @@ async function checkTimeline(k8s: K8s, group: Group, kind: Timeline["kind"], ste
       step,
     ).toBe(true);
   }
+}
+
+/**
+ * Removes a replica's pod from a group of three. For a minute the master must still need a replica to take writes: it may
+ * be cut off before another pod has started (ADR 0070).
+ */
+async function checkMinReplicasStays(k8s: K8s, group: Group): Promise<void> {
+  const { name, ip } = await group.master();
+  const minReplicas = async () => await group.client.command(await group.at(ip), "CONFIG", "GET", "min-replicas-to-write");
+  await waitUntil("the master to need a replica", 10_000, async () => expect(await minReplicas()).toContain("1"));
+  await waitUntil("only the master to have a deletion cost, so that its pod stays", 10_000, async () => {
+    const costly = (await group.pods()).filter(({ metadata }) => Number(metadata?.annotations?.[DELETION_COST]) > 0);
+    expect(costly.map(({ metadata }) => metadata?.name)).toEqual([name]);
+  });
+  await k8s.kubectl(["-n", group.namespace, "scale", "deployment", "cache", "--replicas=2"]);
+  await waitUntil("redis-ha to configure a group of two", 45_000, async () => {
+    expect(await group.pods({ terminating: true })).toHaveLength(2);
+    const masters = await group.client.command(await group.at(ip, SENTINEL_PORT), "SENTINEL", "MASTERS");
+    expect(String(masters)).toContain("parallel-syncs,1");
+  });
+  expect(await minReplicas()).toContain("1");
 }
 
 test("kill -9 of the master: writes continue through the Service, the old master returns as a replica", async ({
@@ -79,7 +102,10 @@ test("kubectl delete pod of the master: handed over without a lost write", async
   expect((await verdict(group)).missing).toBe(0);
 });
 
-test("an annotation on the Service requests a hand-over", async ({ k8s, space }) => {
+test("an annotation on the Service requests a hand-over; then a pod leaves, and the master still needs a replica", async ({
+  k8s,
+  space,
+}) => {
   const group = space.group();
   await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
@@ -102,4 +128,5 @@ test("an annotation on the Service requests a hand-over", async ({ k8s, space })
     "cut",
   ]);
   expect((await verdict(group)).missing).toBe(0);
+  await checkMinReplicasStays(k8s, group);
 });
