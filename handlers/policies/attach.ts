@@ -72,25 +72,27 @@ function counts(member: MemberFact, master: MemberFact): boolean {
 }
 
 /**
- * Whether min-replicas-to-write may change to `wanted` now (ADR 0070). An increase needs `wanted` replicas in sync.
- * A decrease waits REPLACED_MS, unless fewer than `present` replicas remain.
+ * Returns the next value of min-replicas-to-write (ADR 0070). An increase needs `wanted` replicas in sync.
+ * A decrease waits REPLACED_MS. Until then the value drops only to the number of replicas that remain.
  * The value never decreases while `mayBeReplaced` is true, because pods behind a partition may look deleted.
  */
-function mayFollow(
+function nextMinReplicas(
   facts: GroupFacts,
   master: RedisMember,
   present: number,
   wanted: number,
   smallerSince: number | undefined,
-): boolean {
+): number {
   const address = addressOf(master.member);
   const replicas = redisUp(facts).filter(
     ({ redis }) => redis.role === "replica" && sameAddress(redis.master, address) && !redis.loading,
   );
-  if (wanted > present) return replicas.filter(({ redis }) => redis.linkUp).length >= wanted;
+  if (wanted > present) return replicas.filter(({ redis }) => redis.linkUp).length >= wanted ? wanted : present;
   // Count replicas without a link too: the master may be cut off from them, and must then keep refusing writes.
   const staying = replicas.filter(({ member, redis }) => !member.pod.terminating && !member.pod.orphan && !redis.syncing);
-  return !mayBeReplaced(facts) && (staying.length < present || facts.at - (smallerSince ?? facts.at) >= REPLACED_MS);
+  if (wanted === present || mayBeReplaced(facts)) return present;
+  if (facts.at - (smallerSince ?? facts.at) >= REPLACED_MS) return wanted;
+  return Math.max(wanted, Math.min(present, staying.length));
 }
 
 /** The smallest group size for which `minReplicasFor` returns this number. */
@@ -102,7 +104,8 @@ export const configure: Policy = ({ facts, found, memory }): Step => {
   const present = Number(found.redis.parameters[MIN_REPLICAS] ?? 0);
   const bySize = minReplicasFor(counted, {});
   const smallerSince = bySize < present ? (memory.smallerSince ?? facts.at) : undefined;
-  const size = bySize === present || mayFollow(facts, found, present, bySize, smallerSince) ? counted : sizeFor(present);
+  const next = nextMinReplicas(facts, found, present, bySize, smallerSince);
+  const size = next === bySize ? counted : sizeFor(next);
   const actions: Action[] = [];
   for (const one of redisUp(facts)) {
     const wanted = wantedParameters(one, size);

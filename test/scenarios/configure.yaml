@@ -208,6 +208,21 @@ a pod that is drained does not allow a master to take writes alone:
       pods: { c: null }
       plan: []
 
+min-replicas-to-write drops only to the number of replicas that remain:
+  about: a group of five was scaled to three, and then another pod is drained
+  show: [configure-redis]
+  rounds:
+    - redis: { a: master 1000 min=2, b: replica a 1000 min=2, c: replica a 1000 min=2 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 10s
+      pods: { c: terminating }
+      plan:
+        - configure a min-replicas-to-write=1
+        - configure b min-replicas-to-write=1
+        - configure c min-replicas-to-write=1
+
 a master that the sentinels are replacing keeps its min-replicas-to-write:
   about: redis-ha reaches the master, but the other pods do not; with 0 it would take writes beside the new master (found by simulation, seed 2304979)
   show: [configure-redis]
