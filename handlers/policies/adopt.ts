@@ -7,12 +7,12 @@ import type { GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from
 import {
   addressOf,
   highestEpoch,
-  monitoring,
   nameOf,
   type RedisMember,
   redisMembers,
   redisUp,
   sameAddress,
+  sentinelMembers,
 } from "../../model/members.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
@@ -177,7 +177,7 @@ const hasTakenOver = ({ masterService }: GroupFacts, plain: RedisUp, old: RedisU
 
 /**
  * The plain pod and pods of the group have different data, so a user must choose. An interrupted adoption can leave a
- * second master. redis-ha demotes that master, unless a sentinel can lead clients to it.
+ * second master. redis-ha demotes that master, if all sentinels answer and lead no clients to it.
  */
 function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly RedisMember[]): Step {
   const step = wait(
@@ -185,7 +185,8 @@ function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly Re
       `To keep the data of ${source.pod}, delete the pods of the group and their data. ` +
       `To keep the data of a pod of the group, run: ${toChoose(facts.masterService?.name ?? "")}`,
   );
-  const unused = monitoring(facts).length > 0 ? [] : own.filter(({ redis }) => redis.role === "master");
+  const isUnwatched = sentinelMembers(facts).every(({ sentinel }) => sentinel?.state === "up" && sentinel.master === undefined);
+  const unused = isUnwatched ? own.filter(({ redis }) => redis.role === "master") : [];
   return { ...step, actions: unused.map(({ member }) => ({ kind: "demote", member })) };
 }
 

@@ -228,6 +228,15 @@ an interrupted adoption leaves no second master while a user must choose:
       says: [Adopting]
       state: waiting
 
+a master stays while a user must choose, if a silent sentinel may lead clients to it:
+  about: the Service was deleted with its record, and a plain pod with other keys runs beside the group
+  rounds:
+    - redis: { a: master 900 keys=90 replid=history-5 }
+      sentinels: { a: timeout }
+      service: {}
+      outside: { f: master 500 keys=50 no-report }
+      plan: []
+
 the new master restarts empty before the roll-out deletes the old pod:
   about: the old pod is its replica and still has the data (found by simulation, seed 1499)
   rounds:

@@ -90,7 +90,7 @@ export class Partitions {
     // If `host` runs several members of the group, the other nodes can be the minority.
     const ends = [end, ...others.map((other) => this.#partlySevered(other, [host]))];
     // A failover does not wait for a replica that the handlers could not reach before (ADR 0052).
-    if (from === "handlers") ends.push(this.troublesOn([host], "slow"));
+    if (from === "handlers" && host !== this.#group.leader?.host) ends.push(this.troublesOn([host], "slow"));
     const pairs = others
       .filter((other) => other !== host)
       .flatMap((other): Pair[] => [

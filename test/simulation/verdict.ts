@@ -88,8 +88,8 @@ export class Ledger {
   readonly #hosts = new Map<ReadonlySet<Host>, HostTrouble>();
   /** new masters that still wait for their first two replicas */
   readonly #withoutCopies = new Set<RedisServer>();
-  /** when a server last took a write while it was in `#withoutCopies` */
-  readonly #withoutCopiesAt = new Map<RedisServer, number>();
+  /** the times of a server's promotions, and of the writes that it took while it was in `#withoutCopies` */
+  readonly #withoutCopiesAt: { readonly server: RedisServer; readonly at: number }[] = [];
   readonly #falseElections: number[] = [];
   readonly #away: { readonly from: number; to: number }[] = [];
   readonly #now: () => number;
@@ -114,6 +114,7 @@ export class Ledger {
     server.onPromotion = (entry, by, deafMs) => {
       this.onPromotion(server, by, deafMs);
       this.#withoutCopies.add(server);
+      this.#withoutCopiesAt.push({ server, at: world.now });
       const others = this.servers.filter((one) => one !== server && one.proc.alive);
       this.#promotions.push({
         at: world.now,
@@ -208,15 +209,15 @@ export class Ledger {
   /** min-replicas-to-write stays 0 until the group has three servers. After an adoption they can start seconds later. */
   #noteFirstCopies(server: RedisServer, alone: boolean): void {
     if (!this.#withoutCopies.has(server)) return;
-    if (alone && server.followers.online < 2) this.#withoutCopiesAt.set(server, this.#now());
+    if (alone && server.followers.online < 2) this.#withoutCopiesAt.push({ server, at: this.#now() });
     else this.#withoutCopies.delete(server);
   }
 
   /** Whether the server was cut off shortly after its promotion or its first copies, and needed no replicas for writes. */
   #isFirstCopy({ server, alone }: AcceptedWrite, cutAt: number): boolean {
-    const promotedAt = this.#promotions.findLast((one) => one.by === server && one.at <= cutAt)?.at;
-    if (!alone || promotedAt === undefined) return false;
-    return cutAt - Math.max(promotedAt, this.#withoutCopiesAt.get(server) ?? 0) < FIRST_COPY_MS;
+    return (
+      alone && this.#withoutCopiesAt.some((one) => one.server === server && one.at <= cutAt && cutAt - one.at < FIRST_COPY_MS)
+    );
   }
 
   /**
