@@ -14,10 +14,14 @@ const SHORT_TEXT = 128 * 1024;
  */
 export function parseObject(text: string, depth = 1): unknown {
   if (text.length < SHORT_TEXT) return JSON.parse(text);
-  const short = withoutLongValues(text, depth + 2, MOST_VALUES);
+  const short = withoutLongValues(text, depth + 2, inAll(MOST_VALUES));
   // The `data` of a Secret is one level higher.
-  return JSON.parse(short.values > 2 * MOST_VALUES ? withoutLongValues(short.text, depth + 1, 2 * MOST_VALUES).text : short.text);
+  return JSON.parse(
+    short.values > 2 * MOST_VALUES ? withoutLongValues(short.text, depth + 1, inAll(2 * MOST_VALUES)).text : short.text,
+  );
 }
+
+const inAll = (all: number): { each: number; all: number } => ({ each: all, all });
 
 /** Parses a list item by item, and lets other work run in between. */
 export async function parseList(text: string): Promise<unknown> {

@@ -1173,7 +1173,7 @@ spec:
     - name: recordsOldSelector
       expression: 'variables.oldSelector.size() == 0 ? variables.original == ''{}'' : variables.original.split('','').size() == variables.oldSelector.size() && variables.oldSelector.all(key, ''"'' + key + ''":"'' + variables.oldSelector[key] + ''"'' in variables.original.replace(''{'', '''').replace(''}'', '''').split('',''))'
     - name: restoresOriginal
-      expression: 'variables.selector.size() == 0 ? variables.oldOriginal == ''{}'' : variables.oldOriginal.split('','').size() == variables.selector.size() && variables.selector.all(key, ''"'' + key + ''":"'' + variables.selector[key] + ''"'' in variables.oldOriginal.replace(''{'', '''').replace(''}'', '''').split('',''))'
+      expression: 'variables.selector.size() == 0 ? variables.oldOriginal == ''{}'' : variables.oldOriginal.split('','').size() == variables.selector.size() && variables.selector.all(key, ''"'' + key + ''":"'' + variables.selector[key] + ''"'' in variables.oldOriginal.replace('' '', '''').replace(''{'', '''').replace(''}'', '''').split('',''))'
   validations:
     - expression: request.resource.resource != 'services' || !(request.namespace == 'default' && request.name == 'kubernetes') && (object.spec.?externalIPs.orValue([]) == [] || oldObject != null && object.spec.?externalIPs == oldObject.spec.?externalIPs)
       reason: Forbidden

@@ -43,13 +43,18 @@ export interface Shortened {
 }
 
 /**
- * Keeps the lists and maps at this depth while they have at most `most` values together.
+ * Keeps the lists and maps at this depth that have at most `most.each` values, while they have at most `most.all` together.
  * @param replacement JSON for each other one; default: an empty list or map
  */
-export function withoutLongValues(text: string, depth: number, most: number, replacement?: string): Shortened {
+export function withoutLongValues(
+  text: string,
+  depth: number,
+  most: { readonly each: number; readonly all: number },
+  replacement?: string,
+): Shortened {
   let [done, from, kept, removed] = ["", 0, 0, 0];
   const all = scan(text, depth, (start, end, values) => {
-    if (values < SHORT || kept + values <= most) {
+    if (values < SHORT || (values <= most.each && kept + values <= most.all)) {
       kept += values;
       return;
     }

@@ -36,6 +36,8 @@ const PATIENCE_MS = 1000;
 
 /** The depth of `object` and `oldObject` in a review. */
 const OBJECT_DEPTH = 3;
+/** `object` and `oldObject` each have the whole limit. Without `oldObject`, the checks of a running workload are skipped. */
+const VALUES = { each: MOST_VALUES, all: 2.5 * MOST_VALUES } as const;
 const NOTHING = Buffer.alloc(0);
 
 /** @param patienceMs how long a slow body may delay others */
@@ -83,8 +85,8 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
       const text = body.toString("utf8", 0, filled);
       body = NOTHING;
       try {
-        const short = withoutLongValues(text, OBJECT_DEPTH, MOST_VALUES, JSON.stringify(OVERSIZED));
-        if (short.values > 2 * MOST_VALUES) throw new Error("too many values");
+        const short = withoutLongValues(text, OBJECT_DEPTH, VALUES, JSON.stringify(OVERSIZED));
+        if (short.values > VALUES.all) throw new Error("too many values");
         done(null, JSON.parse(short.text));
       } catch {
         done(refusal(400, "the body is not JSON, or has too many values"));

@@ -7,7 +7,7 @@ import { asObject, asString, at, field, type Json, objects } from "./json.ts";
  */
 const MOST_KEYS = 2000;
 
-/** The most values to parse of a new and an old object together. A usual pod has some hundred. */
+/** The most values to parse of one object. A usual pod has some hundred. */
 export const MOST_VALUES = 20_000;
 /** Stands in a review for an object that was not parsed, because it exceeds MOST_VALUES. */
 export const OVERSIZED = "oversized";

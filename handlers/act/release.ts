@@ -47,6 +47,12 @@ export async function release(context: ActContext, { member, outsider }: Release
   });
   if (!end.done) return end.result;
   context.background(end.disconnected);
-  context.say(REASON.ServiceGivenBack, `${copy.name} has the data, and redis-ha no longer manages the Service; ${watch.text()}`);
+  const { outside, originalSelector } = context.facts.masterService ?? {};
+  const closed =
+    outside !== undefined && originalSelector === undefined ? `. The Service is no longer exposed at ${outside}` : "";
+  context.say(
+    REASON.ServiceGivenBack,
+    `${copy.name} has the data, and redis-ha no longer manages the Service${closed}; ${watch.text()}`,
+  );
   return DONE;
 }

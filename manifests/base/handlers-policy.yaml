@@ -137,7 +137,8 @@ spec:
       expression: >-
         variables.selector.size() == 0 ? variables.oldOriginal == '{}' :
         variables.oldOriginal.split(',').size() == variables.selector.size() && variables.selector.all(key,
-        '"' + key + '":"' + variables.selector[key] + '"' in variables.oldOriginal.replace('{', '').replace('}', '').split(','))
+        '"' + key + '":"' + variables.selector[key] + '"' in
+        variables.oldOriginal.replace(' ', '').replace('{', '').replace('}', '').split(','))
   validations:
     - expression: >-
         request.resource.resource != 'services' || !(request.namespace == 'default' && request.name == 'kubernetes') &&

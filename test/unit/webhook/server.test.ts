@@ -57,6 +57,19 @@ describe("a review", () => {
     expect(at((await client.post("/mutate/workloads", removed)).json, "response", "allowed")).toBe(true);
   });
 
+  test("of a change to a large workload: the old object is still compared", async () => {
+    const spec = { containers: [{ name: "redis", image: "redis:7" }], tolerations: Array(7000).fill({ key: "a" }) };
+    const deploymentWith = (quorum: string): JsonObject => ({
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: "cache", annotations: { [ANNOTATION.cluster]: "cache", [ANNOTATION.quorum]: quorum } },
+      spec: { template: { metadata: { annotations: { [ANNOTATION.cluster]: "cache", [ANNOTATION.quorum]: "2" } }, spec } },
+    });
+    const changed = review(deploymentWith("3"), { operation: "UPDATE", oldObject: deploymentWith("2") });
+    const patch = at((await client.post("/mutate/workloads", changed)).json, "response", "patch");
+    expect(Buffer.from(String(patch), "base64").toString()).toContain('annotations/redis-ha.io~1quorum","value":"3"');
+  });
+
   test("of an annotated Deployment: its template is annotated", async () => {
     const deployment = {
       apiVersion: "apps/v1",
