@@ -41,7 +41,9 @@ export class RedisServer extends Server {
   readonly runId: string;
   readonly disk: Disk;
   readonly parameters: Map<string, string>;
-  head: Entry;
+  #head = EMPTY;
+  /** when the server applied its last write, by its clock, in ms since 1970 */
+  #changedAt = 0;
   replid: string;
   replid2 = NO_HISTORY;
   /** the first offset that no longer belongs to replid2 (second_repl_offset) */
@@ -96,6 +98,15 @@ export class RedisServer extends Server {
     this.listen();
   }
 
+  get head(): Entry {
+    return this.#head;
+  }
+
+  set head(next: Entry) {
+    if (next.keys !== this.#head.keys) this.#changedAt = this.proc.wallMs;
+    this.#head = next;
+  }
+
   get isMaster(): boolean {
     return this.following.master === undefined;
   }
@@ -130,15 +141,18 @@ export class RedisServer extends Server {
     if (this.disk.kind !== "none") this.#write();
   }
 
-  /** Only new writes change an append-only file. A restart, a ping or a hello does not (test/boot/data.test.ts). */
+  /**
+   * An append-only file has the time of the last write. The later fsync, a restart, a ping or a hello does not change
+   * that time (test/boot/data.test.ts).
+   */
   #append(): void {
-    if (this.disk.kind === "aof" && !this.loading && this.head.keys !== this.disk.head.keys) this.#write();
+    if (this.disk.kind === "aof" && !this.loading && this.head.keys !== this.disk.head.keys) this.#write(this.#changedAt);
   }
 
-  #write(): void {
+  #write(modifiedAt = this.proc.wallMs): void {
     this.disk.head = this.head;
     this.disk.replid = this.replid;
-    this.disk.modifiedAt = this.proc.wallMs;
+    this.disk.modifiedAt = modifiedAt;
   }
 
   #cron(): void {
