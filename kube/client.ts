@@ -8,10 +8,11 @@ import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Access, inClusterAccess } from "./access.ts";
 import { errorFromAnswer } from "./error.ts";
-import { largeReadsInTurns } from "./large-reads.ts";
+import { fewAtOnce } from "./few-at-once.ts";
+import { LARGE, largeReadsInTurns } from "./large-reads.ts";
 import { parseList, parseObject } from "./parse.ts";
 import { type LineStream, streamLines } from "./stream.ts";
-import { createTransport, type RawRequest } from "./transport.ts";
+import { createTransport, type RawRequest, type RawResponse } from "./transport.ts";
 import type { KubeList, PatchOperation } from "./types.ts";
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -99,7 +100,10 @@ export interface ConnectOptions {
   /** The time limit of a request that sets none. Default 5 s. */
   timeoutMs?: number;
   userAgent?: string;
-  /** Leave out the oversized lists and maps of objects (parse.ts). For a process that serves all tenants. */
+  /**
+   * For a process that serves all tenants. Leaves out the oversized lists and maps of objects (parse.ts). A patch does
+   * not read a large answer: `mergePatch` then gets the object again, and other patches return undefined.
+   */
   limitValues?: boolean;
   /** Called after each request, but not for `stream` and `open`. `status` is 0 if there was no complete answer. */
   onRequest?: (method: string, status: number, seconds: number) => void;
@@ -108,6 +112,9 @@ export interface ConnectOptions {
 /** How often `keepWarm` uses its connections. Shorter than the time after which the transport closes an idle one. */
 const KEEP_WARM_MS = 20_000;
 
+/** With `limitValues`, the most patches of pods that run at once in one namespace. */
+const POD_PATCHES = 4;
+
 /** Creates a client. Nothing is read or sent before the first request. */
 export function connectKube(options: ConnectOptions = {}): Kube {
   const transport = createTransport(() => findAccess(options), options.userAgent ?? "redis-ha");
@@ -115,11 +122,23 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   const inTurn = largeReadsInTurns();
   const stopped = new AbortController();
 
+  const inPodQueue = fewAtOnce(POD_PATCHES);
+
+  /** The answer to a patch is the whole object, which a tenant can make several megabytes large. */
+  function send(raw: RawRequest): Promise<RawResponse> {
+    if (options.limitValues !== true || raw.method !== "PATCH") return transport.send(raw);
+    const patch = (): Promise<RawResponse> => transport.send({ ...raw, dropAfter: LARGE.characters });
+    const namespace = /\/namespaces\/([^/]+)\/pods\//.exec(raw.path)?.[1];
+    return namespace === undefined ? patch() : inPodQueue(namespace, patch);
+  }
+
+  const get: Kube["get"] = (path, rest) => inTurn(path, (limit) => request({ method: "GET", path, ...limit, ...rest }));
+
   async function request<T>(wanted: KubeRequest, parseLimited: (text: string) => unknown = parseObject): Promise<T> {
     const startedAt = performance.now();
     let status = 0;
     try {
-      const answer = await transport.send(rawRequest(wanted, defaultTimeoutMs));
+      const answer = await send(rawRequest(wanted, defaultTimeoutMs));
       status = answer.status;
       if (status < 200 || status > 299) {
         throw errorFromAnswer(`${wanted.method} ${wanted.path}`, status, answer.body, answer.retryAfter);
@@ -146,14 +165,14 @@ export function connectKube(options: ConnectOptions = {}): Kube {
 
   return {
     request,
-    get: (path, rest) => inTurn(path, (limit) => request({ method: "GET", path, ...limit, ...rest })),
+    get,
     list: (path, rest) => request({ method: "GET", path, ...rest }, parseList),
     create: (path, body, rest) => request({ method: "POST", path, body, ...rest }),
     replace: (path, body, rest) => request({ method: "PUT", path, body, ...rest }),
     jsonPatch: (path, body, rest) =>
       request({ method: "PATCH", path, body, contentType: "application/json-patch+json", ...rest }),
-    mergePatch: (path, body, rest) =>
-      request({ method: "PATCH", path, body, contentType: "application/merge-patch+json", ...rest }),
+    mergePatch: async (path, body, rest) =>
+      (await request({ method: "PATCH", path, body, contentType: "application/merge-patch+json", ...rest })) ?? get(path, rest),
     remove: async (path, rest = {}) => {
       const { uid, resourceVersion, gracePeriodSeconds, ...common } = rest;
       const preconditions = uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion };

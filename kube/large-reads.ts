@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { KubeError, TOO_LARGE } from "./error.ts";
 
 /** An answer with more than `characters` is large. Between two large reads in one namespace there is a pause. */
-const LARGE = { characters: 128 * 1024, pauseMs: 100 } as const;
+export const LARGE = { characters: 128 * 1024, pauseMs: 100 } as const;
 
 type Read<T> = (limit: { readonly most?: number }) => Promise<T>;
 

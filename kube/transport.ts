@@ -19,6 +19,8 @@ export interface RawRequest {
   timeoutMs: number;
   /** The longest answer in characters. */
   most?: number;
+  /** An answer with more characters is not read further. It keeps its status, and its body is empty. */
+  dropAfter?: number;
   signal?: AbortSignal;
 }
 
@@ -160,6 +162,10 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
       let body = "";
       for await (const chunk of message) {
         body += chunk;
+        if (body.length > (raw.dropAfter ?? Number.POSITIVE_INFINITY)) {
+          body = "";
+          break;
+        }
         if (body.length > (raw.most ?? Number.POSITIVE_INFINITY))
           throw new KubeError({
             status: 0,

@@ -4,7 +4,7 @@ import type { InjectContext } from "./inject/view.ts";
 import { injectWorkload } from "./inject/workload.ts";
 import { asObject, asString, at } from "./json.ts";
 import { keepSelector } from "./keep-selector.ts";
-import { hasLongName, LONGEST_NAME, MOST_VALUES, manyKeys, OVERSIZED } from "./many-keys.ts";
+import { hasLongAnnotations, hasLongName, LONGEST_NAME, MOST_VALUES, manyKeys, OVERSIZED } from "./many-keys.ts";
 import type { ReviewRequest, Verdict } from "./review.ts";
 
 export type Outcome = "injected" | "selector-kept" | "unchanged" | "skipped" | "denied";
@@ -57,7 +57,10 @@ function decide(request: ReviewRequest, context: InjectContext): InjectResult | 
   if (many !== undefined)
     return { problem: `redis-ha: the ${kind.kind} has thousands of entries in ${many}. Remove most of them` };
   if (hasLongName(object)) return { problem: "redis-ha: the name of a container or volume is too long. Shorten it" };
-  const before = manyKeys(oldObject) === undefined && !hasLongName(oldObject) ? oldObject : undefined;
+  if (hasLongAnnotations(object))
+    return { problem: `redis-ha: the annotations of the ${kind.kind} exceed 256 KiB. Shorten them` };
+  const before =
+    manyKeys(oldObject) === undefined && !hasLongName(oldObject) && !hasLongAnnotations(oldObject) ? oldObject : undefined;
   if (isService) return keepSelector(object, before);
   return isPod ? injectPod(object, context) : injectWorkload(object, { ...context, oldObject: before });
 }

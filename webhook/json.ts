@@ -82,3 +82,19 @@ export function covers(existing: Json | undefined, wanted: Json | undefined): bo
   const found = asObject(existing);
   return found !== undefined && Object.keys(object).every((key) => covers(field(found, key), object[key]));
 }
+
+/** The most characters of JSON in an annotation that redis-ha writes and the webhook reads. */
+const LONGEST_ANNOTATION = 4096;
+
+/**
+ * Parses the JSON in an annotation. Returns undefined if it is invalid or too long. Kubernetes checks the size of
+ * annotations only after the webhooks, and megabytes of brackets would exhaust the memory.
+ */
+export function parseAnnotation(text: string): unknown {
+  if (text.length > LONGEST_ANNOTATION) return undefined;
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

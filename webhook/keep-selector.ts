@@ -4,7 +4,7 @@
  */
 import { LABEL, MARK } from "../model/names.ts";
 import type { InjectResult } from "./inject/pod.ts";
-import { at, type Json, stringMap } from "./json.ts";
+import { at, type Json, parseAnnotation, stringMap } from "./json.ts";
 
 type StringMap = Readonly<Record<string, string>>;
 
@@ -39,11 +39,7 @@ export function keepSelector(service: unknown, old: unknown): InjectResult {
 
 /** The instance label of the recorded master. */
 function instanceOf(record: string): Json | undefined {
-  try {
-    return at(JSON.parse(record), "instance");
-  } catch {
-    return undefined;
-  }
+  return at(parseAnnotation(record), "instance");
 }
 
 function isSame(one: StringMap, other: Readonly<Record<string, Json | undefined>>): boolean {

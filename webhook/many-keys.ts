@@ -1,5 +1,5 @@
 /** Finds objects that would take seconds to check. Pure. */
-import { asObject, asString, at, field, type Json, objects } from "./json.ts";
+import { asObject, asString, at, field, type Json, objects, stringMap } from "./json.ts";
 
 /**
  * More annotations, labels, containers, variables or mounts than any real object has. Kubernetes allows 256 KiB of
@@ -36,6 +36,17 @@ function longListOf(spec: unknown): string | undefined {
   if (list !== undefined) return `spec.${list}`;
   const containers = [...objects(at(spec, "containers")), ...objects(at(spec, "initContainers"))];
   return LISTS_OF_CONTAINER.find((name) => containers.some((container) => hasMany(field(container.object, name))));
+}
+
+/** The most bytes in the annotations of an object. The API server checks this only after the webhooks. */
+const ANNOTATIONS_BYTES = 256 * 1024;
+
+/** Whether the object or its template has longer annotations than Kubernetes allows. Parsing them could exhaust the memory. */
+export function hasLongAnnotations(object: unknown): boolean {
+  return [at(object, "metadata"), at(object, "spec", "template", "metadata")].some(
+    (metadata) =>
+      Object.values(stringMap(at(metadata, "annotations"))).reduce((sum, text) => sum + text.length, 0) > ANNOTATIONS_BYTES,
+  );
 }
 
 /** The longest name in Kubernetes (a DNS subdomain). The API server checks names only after the webhooks. */

@@ -2,7 +2,7 @@
 import { INJECTED, LABEL, MARK } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import type { InjectConfig } from "../config.ts";
-import { at, field, type JsonObject, named, stringMap, strings } from "../json.ts";
+import { asString, at, field, type JsonObject, named, parseAnnotation, stringMap, strings } from "../json.ts";
 
 export interface InjectContext {
   /** the request's namespace: a pod that a controller creates does not have it yet */
@@ -53,12 +53,8 @@ export function isFresh(pod: JsonObject, now: number): boolean {
 }
 
 function statusTime(status: string | undefined): number | undefined {
-  try {
-    const time = Date.parse(String(at(JSON.parse(status ?? ""), "at")));
-    return Number.isNaN(time) ? undefined : time;
-  } catch {
-    return undefined;
-  }
+  const time = Date.parse(asString(at(parseAnnotation(status ?? ""), "at")) ?? "");
+  return Number.isNaN(time) ? undefined : time;
 }
 
 /**

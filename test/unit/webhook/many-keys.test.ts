@@ -1,7 +1,7 @@
 /** Objects that would take the webhook seconds to check. */
 import { expect, test } from "vitest";
 import { admit } from "../../../webhook/admit.ts";
-import type { JsonObject } from "../../../webhook/json.ts";
+import { type JsonObject, parseAnnotation } from "../../../webhook/json.ts";
 import type { ReviewRequest } from "../../../webhook/review.ts";
 import { contextAt } from "./support.ts";
 
@@ -33,6 +33,18 @@ test.each([
   expect(review(deployment(metadata)).denied?.message).toBe(
     `redis-ha: the Deployment has thousands of entries in ${path}. Remove most of them`,
   );
+});
+
+test.each(["status", "injected-resources"])("megabytes in the annotation %s are refused before they are parsed", (key) => {
+  const annotations = { "redis-ha.io/cluster": "cache", [`redis-ha.io/${key}`]: "[a=1,".repeat(500_000) };
+  expect(review(deployment({ annotations })).denied?.message).toBe(
+    "redis-ha: the annotations of the Deployment exceed 256 KiB. Shorten them",
+  );
+});
+
+test("long JSON in an annotation is not parsed", () => {
+  expect(parseAnnotation('{"at":"now"}')).toEqual({ at: "now" });
+  expect(parseAnnotation(`${"[".repeat(100_000)}${"]".repeat(100_000)}`)).toBeUndefined();
 });
 
 test("thousands of labels can be removed again", () => {
