@@ -29,7 +29,10 @@ export function reviews(): Review[] {
       size += JSON.stringify(variable).length + 1;
     }
     const filler = '{"kind":"Deployment","spec":{"value":"0123456789"}} '.repeat(Math.ceil(Math.max(0, bytes - size) / 60));
-    return { name, body: Buffer.from(JSON.stringify(review(podWith(variables, filler)))) };
+    // Kubernetes allows only 256 KiB of annotations, so a variable holds the rest.
+    const [note, rest] = [filler.slice(0, 200_000), filler.slice(200_000)];
+    if (rest !== "") variables.push({ name: "LONG_SETTING", value: rest });
+    return { name, body: Buffer.from(JSON.stringify(review(podWith(variables, note)))) };
   });
 }
 
