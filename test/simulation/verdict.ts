@@ -176,7 +176,17 @@ export class Ledger {
   #comparable(holder: RedisServer, promoted: RedisServer, at: number): boolean {
     const started = (server: RedisServer): number => this.#startedAt.get(server) ?? 0;
     if (started(holder) < at) return true;
-    return started(promoted) > at && holder.proc.host.clockOffset === promoted.proc.host.clockOffset;
+    const sameClock = holder.proc.host.clockOffset === promoted.proc.host.clockOffset;
+    return started(promoted) > at && sameClock && !this.#appendedLate(promoted, at);
+  }
+
+  /**
+   * Whether the append-only file of this server got its writes late at time `at`. The file then looks newer than its
+   * data, and it has no offset that could show the difference (docs/recovery.md).
+   */
+  #appendedLate({ disk }: RedisServer, at: number): boolean {
+    const troubles = this.servers.filter((one) => one.disk === disk).flatMap((one) => this.#troubles.get(one) ?? []);
+    return disk.kind === "aof" && troubles.some(({ kind, from, to }) => kind === "slow" && from <= at && at <= to);
   }
 
   /** Marks a time in which there may be no leading handler, until the returned function is called. */
