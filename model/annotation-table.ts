@@ -259,7 +259,7 @@ export const TABLE = {
   injectedResources: {
     key: ANNOTATION.injectedResources,
     parse: parseResources,
-    allowed: "a list of resources and quantities, such as cpu=100m,memory=128Mi",
+    allowed: "a list of at most 16 resources and quantities, such as cpu=100m,memory=128Mi",
     defaultText: "small requests and memory limits; a CPU limit only if all other containers of the pod have one",
     description:
       "The requests and limits of each container that redis-ha adds to the pod, for namespaces whose LimitRange or ResourceQuota refuses the defaults.",

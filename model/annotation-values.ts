@@ -42,8 +42,13 @@ export function dnsLabel(text: string, length: number): string | undefined {
 /** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
 const RESOURCE = /^([a-z0-9][-a-z0-9./]{0,100})=(\d{1,15}(\.\d{1,9})?([mkMGT]|[KMGT]i)?)$/;
 
+/** The handlers keep the resources for each pod, and the webhook copies them into its patch. */
+const MOST_RESOURCES = 16;
+
 export function parseResources(text: string): Readonly<Record<string, string>> | undefined {
-  const found = text.split(",").map((one) => RESOURCE.exec(one.trim()));
+  const entries = text.split(",", MOST_RESOURCES + 1);
+  if (entries.length > MOST_RESOURCES) return undefined;
+  const found = entries.map((one) => RESOURCE.exec(one.trim()));
   const pairs = found.flatMap((match) => (match?.[1] === undefined || match[2] === undefined ? [] : [[match[1], match[2]]]));
   return pairs.length === found.length ? Object.fromEntries(pairs) : undefined;
 }

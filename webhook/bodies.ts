@@ -4,6 +4,7 @@
  * reviews need little extra memory.
  */
 
+import { isUtf8 } from "node:buffer";
 import type { Server } from "node:https";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { withoutLongValues } from "../model/long-values.ts";
@@ -82,7 +83,8 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
     payload.once("end", () => {
       const turn = largeTurns.get(request);
       if (turn !== undefined) setImmediate(afterLarge, turn);
-      const text = body.toString("utf8", 0, filled);
+      // Each invalid byte would become a character of three bytes in the answer.
+      const text = isUtf8(body.subarray(0, filled)) ? body.toString("utf8", 0, filled) : "";
       body = NOTHING;
       try {
         const short = withoutLongValues(text, OBJECT_DEPTH, VALUES, JSON.stringify(OVERSIZED));

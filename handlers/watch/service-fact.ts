@@ -66,9 +66,13 @@ function parse(text: string | undefined): unknown {
   }
 }
 
+/** A parsed selector needs ten times the memory of its annotation, and the memory budget counts only the annotation. */
+const MOST_LABELS = 64;
+
 function asSelector(value: unknown): Record<string, string> | undefined {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
-  return Object.fromEntries(Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string"));
+  const labels = Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string");
+  return labels.length > MOST_LABELS ? undefined : Object.fromEntries(labels);
 }
 
 function asHistory(value: unknown): MasterRecord[] {

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
+import { sizeOf } from "../../kube/memory-budget.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment, ObjectRef, Pod, ReplicaSet, Service } from "../../kube/types.ts";
@@ -17,7 +18,7 @@ type Labels = Readonly<Record<string, string>>;
  * Limits for what is kept about workloads until this process ends. A tenant can create any number of workloads, with
  * owner names and selectors of up to a megabyte.
  */
-const MOST = { workloads: 5000, uid: 64, selector: 8192 } as const;
+const MOST = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: 253, selector: 8192 } as const;
 
 /** Pods are listed in small pages, because each can be a megabyte large. The pause leaves time for other groups. */
 const PAGE = { size: 10, pauseMs: 100 } as const;
@@ -46,6 +47,8 @@ export class WorkloadRefs {
   readonly #deployments = new Map<string, Promise<Owner | undefined>>();
   /** by `NAMESPACE/UID` of a ReplicaSet: its Deployment, after a lookup has found it */
   readonly #known = new Map<string, Owner>();
+  /** the estimated memory of `#known` */
+  #bytes = 0;
   /** by namespace: the last request in the queue of `#inTurn` */
   readonly #turns = new Map<string, Promise<unknown>>();
 
@@ -125,34 +128,51 @@ export class WorkloadRefs {
     const key = `${namespace}/${uid}`;
     const known = this.#deployments.get(key);
     if (known !== undefined) return known;
-    if (uid.length > MOST.uid) return Promise.resolve(undefined);
+    if (uid.length > MOST.uid || name.length > MOST.name) return Promise.resolve(undefined);
     const lookup = this.#lookUp(namespace, name);
     this.#deployments.set(key, lookup);
-    const [oldest] = this.#deployments.keys();
-    if (oldest !== undefined && this.#deployments.size > MOST.workloads) {
-      this.#deployments.delete(oldest);
-      this.#known.delete(oldest);
-    }
+    this.#forgetOldest();
     lookup.then(
-      (owner) => owner !== undefined && this.#deployments.has(key) && this.#known.set(key, owner),
-      () => this.#deployments.delete(key),
+      (owner) => {
+        if (owner === undefined || this.#deployments.get(key) !== lookup) return;
+        this.#known.set(key, owner);
+        this.#bytes += sizeOf(owner);
+        this.#forgetOldest();
+      },
+      () => this.#deployments.get(key) === lookup && this.#deployments.delete(key),
     );
     return lookup;
   }
 
-  async #lookUp(namespace: string, name: string): Promise<Owner | undefined> {
-    const replicaSet = await this.#kube.get<ReplicaSet>(PATH.replicaSets(namespace, name));
-    const owner = replicaSet.metadata?.ownerReferences?.find((one) => one.controller === true && one.kind === "Deployment");
-    if (owner === undefined) return undefined;
-    const deployment = await this.#kube.get<Deployment>(PATH.deployments(namespace, owner.name));
-    const selector = deployment.spec?.selector.matchLabels;
-    if (owner.uid.length > MOST.uid || JSON.stringify([owner, selector]).length > MOST.selector)
-      throw new Error(`the selector of Deployment ${owner.name} is too long`);
-    return {
-      ref: { apiVersion: owner.apiVersion, kind: owner.kind, namespace, name: owner.name, uid: owner.uid },
-      ...(selector === undefined ? {} : { selector }),
-    };
+  #forgetOldest(): void {
+    for (const key of this.#deployments.keys()) {
+      if (this.#deployments.size <= MOST.workloads && this.#bytes <= MOST.bytes) return;
+      const owner = this.#known.get(key);
+      if (owner !== undefined) this.#bytes -= sizeOf(owner);
+      this.#deployments.delete(key);
+      this.#known.delete(key);
+    }
   }
+
+  async #lookUp(namespace: string, name: string): Promise<Owner | undefined> {
+    // Keep only the short reference: many lookups can wait for their Deployment, and a ReplicaSet can have a megabyte.
+    const ref = await this.#kube
+      .get<ReplicaSet>(PATH.replicaSets(namespace, name))
+      .then((one) => deploymentRefOf(one, namespace));
+    if (ref === undefined) return undefined;
+    const deployment = await this.#kube.get<Deployment>(PATH.deployments(namespace, ref.name));
+    const selector = deployment.spec?.selector.matchLabels;
+    if (selector === undefined) return { ref };
+    if (JSON.stringify(selector).length > MOST.selector) throw new Error(`the selector of Deployment ${ref.name} is too long`);
+    return { ref, selector };
+  }
+}
+
+/** The Deployment that controls a ReplicaSet. undefined: there is none, or no real Deployment can have this reference. */
+function deploymentRefOf({ metadata }: ReplicaSet, namespace: string): ObjectRef | undefined {
+  const owner = metadata?.ownerReferences?.find((one) => one.controller === true && one.kind === "Deployment");
+  if (owner === undefined || owner.uid.length > MOST.uid || owner.name.length > MOST.name) return undefined;
+  return { apiVersion: "apps/v1", kind: "Deployment", namespace, name: owner.name, uid: owner.uid };
 }
 
 export const podRef = ({ metadata: { namespace, name = "", uid } = {} }: Pod): ObjectRef => ({

@@ -62,6 +62,11 @@ test("the last program besides redis-ha that wrote the selector is named by its 
   expect(writerOf([entry("x".repeat(128), "", { "f:selector": {} })])).toHaveLength(60);
 });
 
+test("an original selector with thousands of labels is not kept", () => {
+  const selector = JSON.stringify(Object.fromEntries(Array.from({ length: 2000 }, (_, at) => [`k${at}`, ""])));
+  expect(serviceFact(service({ "redis-ha.io/original-selector": selector }))?.originalSelector).toBeUndefined();
+});
+
 test("a new Service has no records", () => {
   const fact = serviceFact({ metadata: { name: "cache-master", uid: "s", resourceVersion: "1" } });
   expect(fact).toMatchObject({ selector: {}, record: undefined, history: [], halted: undefined, requests: {} });

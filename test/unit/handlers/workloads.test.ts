@@ -6,9 +6,9 @@ import type { Pod } from "../../../kube/types.ts";
 import { LABEL } from "../../../model/names.ts";
 
 /** An API server with one Deployment and its ReplicaSet. */
-function newRefs(labels: Record<string, string> = { app: "cache" }, items: readonly Pod[] = []) {
+function newRefs(labels: Record<string, string> = { app: "cache" }, items: readonly Pod[] = [], uid = "d1") {
   const asked: string[] = [];
-  const owner = { apiVersion: "apps/v1", kind: "Deployment", name: "cache", uid: "d1", controller: true };
+  const owner = { apiVersion: "apps/v1", kind: "Deployment", name: "cache", uid, controller: true };
   const get = async (path: string): Promise<unknown> => {
     asked.push(path);
     return path.includes("replicasets")
@@ -50,6 +50,21 @@ test("of thousands of owners only the newest are kept", async () => {
   const before = asked.length;
   expect(refs.of([podOf("r0")])).toEqual([]);
   expect(asked.length).toBeGreaterThan(before);
+});
+
+test("a ReplicaSet whose owner has a UID of a megabyte is not kept while a Deployment is requested", async () => {
+  const { refs, asked } = newRefs(undefined, [], "x".repeat(1_000_000));
+  refs.of([podOf("r1")]);
+  await turn();
+  expect(asked).toHaveLength(1);
+});
+
+test("of hundreds of owners with long selectors only the newest are kept", async () => {
+  const { refs } = newRefs(Object.fromEntries(Array.from({ length: 800 }, (_, at) => [`k${at}`, ""])));
+  for (let at = 0; at <= 500; at += 1) refs.of([podOf(`r${at}`)]);
+  await turn();
+  expect(refs.of([podOf("r500")])).toHaveLength(1);
+  expect(refs.of([podOf("r0")])).toEqual([]);
 });
 
 test("a selector of many kilobytes counts as unknown, not as none", async () => {

@@ -42,6 +42,12 @@ test.each(["status", "injected-resources"])("megabytes in the annotation %s are 
   );
 });
 
+test("thousands of injected resources are refused", () => {
+  const resources = Array.from({ length: 5000 }, (_, at) => `r${at}=1`).join(",");
+  const annotations = { "redis-ha.io/cluster": "cache", "redis-ha.io/injected-resources": resources };
+  expect(review(deployment({ annotations })).denied?.message).toContain("injected-resources");
+});
+
 test("long JSON in an annotation is not parsed", () => {
   expect(parseAnnotation('{"at":"now"}')).toEqual({ at: "now" });
   expect(parseAnnotation(`${"[".repeat(100_000)}${"]".repeat(100_000)}`)).toBeUndefined();
