@@ -38,6 +38,8 @@ export interface Memory {
    * since when the group has had fewer pods than min-replicas-to-write was computed for; undefined while it has enough
    */
   readonly smallerSince: number | undefined;
+  /** the volumes that a recovery waits for, and when a pod last had each of them */
+  readonly awaitedVolumes: readonly { readonly volume: string; readonly seenAt: number }[];
   /** when a sentinel was last restarted */
   readonly sentinelRestartedAt: number;
   /** a failed hand-over, adoption or release is not tried again before this time */
@@ -90,6 +92,7 @@ export function freshMemory(at: number): Memory {
     sentinelRestartedAt: 0,
     quorumLost: false,
     smallerSince: undefined,
+    awaitedVolumes: [],
     handoverNotBefore: 0,
     handoverWanted: undefined,
     slotsGiven: new Map(),

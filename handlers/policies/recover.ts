@@ -25,6 +25,7 @@ import type { Action } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { CHECKS_PLAIN_PODS, mayBeOutside } from "./adopt.ts";
+import { awaitVolumes, volumesBetweenPods } from "./awaited-volumes.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import {
@@ -134,8 +135,11 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
         ],
         state: "waiting",
         stop: true,
+        memory: awaitVolumes(facts, memory, withVolume),
       };
     }
+    const between = volumesBetweenPods(facts, memory);
+    if (between.length > 0) return waitFor(`no pod has the volume ${between.join(", ")} yet`);
     // Wait for a missing pod's files if the best server is empty, or if servers save their data. But do not wait if the
     // best server has keys and is terminating: its pod may end during the wait, and its data would be lost.
     const filesMatter = best.redis.keys === 0 || (best.redis.saves && !best.member.pod.terminating);

@@ -77,6 +77,23 @@ the last master was killed right after a hand-over, and the former master was sh
       pods: { e: volume=data-1 }
       plan: ["promote e for recovery after none: votes 0 epoch 8 others d told d e"]
 
+the group keeps waiting for a volume while its pod is created again:
+  about: a StatefulSet creates the new pod only after the old pod is gone (found by simulation, seed 8219882)
+  rounds:
+    - redis: { d: replica none 1440 keys=16 replid=history-1 rdb=-60s, e: "-" }
+      pods: { d: volume=data-0, e: volume=data-1 no-ip terminating }
+      sentinels: { d: idle }
+      service: { selects: d, record: d epoch 7 volume=data-0 replid=history-2 }
+      plan: []
+      because: [volume data-1 of pod e]
+    - at: 1s
+      redis: { e: null }
+      pods: { e: null }
+      plan: []
+      because: [no pod has the volume data-1 yet]
+    - at: 6s
+      plan: ["promote d for recovery after none: votes 0 epoch 8 others none told d"]
+
 of equal snapshots that of the last master is used:
   about: then the master stays the same
   rounds:

@@ -1,0 +1,22 @@
+/**
+ * A StatefulSet creates a pod again only after the former pod is gone. In between no pod has the volume, and a recovery
+ * must keep waiting for that volume. Pure.
+ */
+import type { GroupFacts, MemberFact } from "../../model/facts.ts";
+import type { Memory } from "../../model/memory.ts";
+
+/** How long a recovery waits for the next pod of a volume, in ms. */
+const NEXT_POD_MS = 5000;
+
+/** Returns the volumes that a recovery has waited for, and whose pod has just been removed. */
+export function volumesBetweenPods({ at, members }: GroupFacts, { awaitedVolumes }: Memory): string[] {
+  const hasPod = (volume: string): boolean => members.some(({ pod }) => pod.volume === volume && !pod.orphan);
+  return awaitedVolumes.filter(({ volume, seenAt }) => at - seenAt < NEXT_POD_MS && !hasPod(volume)).map(({ volume }) => volume);
+}
+
+/** Returns the memory for a round in which a recovery waits for these members. */
+export function awaitVolumes(facts: GroupFacts, memory: Memory, missing: readonly MemberFact[]): Partial<Memory> {
+  const between = volumesBetweenPods(facts, memory);
+  const present = missing.flatMap(({ pod }) => (pod.volume === undefined ? [] : [{ volume: pod.volume, seenAt: facts.at }]));
+  return { awaitedVolumes: [...memory.awaitedVolumes.filter(({ volume }) => between.includes(volume)), ...present] };
+}
