@@ -8,9 +8,9 @@ import type { Memory } from "../../model/memory.ts";
 /** How long a recovery waits for the next pod of a volume, in ms. */
 const NEXT_POD_MS = 5000;
 
-/** Returns the volumes that a recovery has waited for, and whose pod has just been removed. */
+/** Returns the volumes that a recovery has waited for, and whose pod has just ended or been removed. */
 export function volumesBetweenPods({ at, members }: GroupFacts, { awaitedVolumes }: Memory): string[] {
-  const hasPod = (volume: string): boolean => members.some(({ pod }) => pod.volume === volume && !pod.orphan);
+  const hasPod = (volume: string): boolean => members.some(({ pod }) => pod.volume === volume && !pod.orphan && !pod.ended);
   return awaitedVolumes.filter(({ volume, seenAt }) => at - seenAt < NEXT_POD_MS && !hasPod(volume)).map(({ volume }) => volume);
 }
 

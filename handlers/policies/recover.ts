@@ -139,7 +139,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
       };
     }
     const between = volumesBetweenPods(facts, memory);
-    if (between.length > 0) return waitFor(`no pod has the volume ${between.join(", ")} yet`);
+    if (between.length > 0) return waitFor(`no pod has the volume ${between.join(", ")} yet`, up.flatMap(readyWhileWaiting));
     // Wait for a missing pod's files if the best server is empty, or if servers save their data. But do not wait if the
     // best server has keys and is terminating: its pod may end during the wait, and its data would be lost.
     const filesMatter = best.redis.keys === 0 || (best.redis.saves && !best.member.pod.terminating);
@@ -285,8 +285,8 @@ export function readyWhileWaiting({ member }: RedisMember): Action[] {
   return [{ kind: "mark-pod", pod, role: undefined, inSync: true }];
 }
 
-function waitFor(message: string): Step {
-  return { actions: [], notices: [{ reason: REASON.WaitingForPods, message }], state: "waiting", stop: true };
+function waitFor(message: string, actions: readonly Action[] = []): Step {
+  return { actions, notices: [{ reason: REASON.WaitingForPods, message }], state: "waiting", stop: true };
 }
 
 function halt(reason: (typeof REASON)[keyof typeof REASON], message: string): Step {

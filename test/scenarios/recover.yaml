@@ -86,6 +86,10 @@ the group keeps waiting for a volume while its pod is created again:
       service: { selects: d, record: d epoch 7 volume=data-0 replid=history-2 }
       plan: []
       because: [volume data-1 of pod e]
+    - at: 500ms
+      pods: { e: volume=data-1 no-ip terminating ended }
+      plan: []
+      because: [no pod has the volume data-1 yet]
     - at: 1s
       redis: { e: null }
       pods: { e: null }
