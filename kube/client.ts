@@ -7,7 +7,7 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Access, inClusterAccess } from "./access.ts";
-import { errorFromAnswer } from "./error.ts";
+import { errorFromAnswer, KubeError } from "./error.ts";
 import { fewAtOnce } from "./few-at-once.ts";
 import { LARGE, largeReadsInTurns } from "./large-reads.ts";
 import { parseList, parseObject } from "./parse.ts";
@@ -129,7 +129,13 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     if (options.limitValues !== true || raw.method !== "PATCH") return transport.send(raw);
     const patch = (): Promise<RawResponse> => transport.send({ ...raw, dropAfter: LARGE.characters });
     const namespace = /\/namespaces\/([^/]+)\/pods\//.exec(raw.path)?.[1];
-    return namespace === undefined ? patch() : inPodQueue(namespace, patch);
+    if (namespace === undefined) return patch();
+    const queuedAt = performance.now();
+    return inPodQueue(namespace, async () => {
+      // The patch may be outdated after a long wait. The caller plans it again.
+      if (performance.now() - queuedAt < raw.timeoutMs) return await patch();
+      throw new KubeError({ status: 0, reason: "Timeout", message: `PATCH ${raw.path}: not sent in ${raw.timeoutMs} ms` });
+    });
   }
 
   const get: Kube["get"] = (path, rest) => inTurn(path, (limit) => request({ method: "GET", path, ...limit, ...rest }));

@@ -50,3 +50,11 @@ test("only four pods of a namespace are patched at once, and other patches do no
   for (const response of held) response.end("{}");
   expect(await Promise.all(patches)).toHaveLength(40);
 });
+
+test("the patch of a pod is not sent if it has waited longer than its time limit", async () => {
+  const kube = await clientOf(() => undefined);
+  const patch = (timeoutMs: number): Promise<unknown> =>
+    kube.jsonPatch(PATH.pods("a", "pod", "status"), [], { timeoutMs }).catch(String);
+  const ends = await Promise.all([100, 100, 100, 100, 10].map(patch));
+  expect(ends.at(-1)).toContain("not sent in 10 ms");
+});
