@@ -87,6 +87,8 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
       const text = isUtf8(body.subarray(0, filled)) ? body.toString("utf8", 0, filled) : "";
       body = NOTHING;
       try {
+        // Each value needs a character, so a usual review is too short to exceed the limit.
+        if (text.length <= MOST_VALUES) return done(null, JSON.parse(text));
         const short = withoutLongValues(text, OBJECT_DEPTH, VALUES, JSON.stringify(OVERSIZED));
         if (short.values > VALUES.all) throw new Error("too many values");
         done(null, JSON.parse(short.text));
