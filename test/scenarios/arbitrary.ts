@@ -258,6 +258,7 @@ export const facts: fc.Arbitrary<GroupFacts> = fc.oneof({ weight: 2, arbitrary: 
 
 export const memory: fc.Arbitrary<Memory> = fc.record({
   copies: fc.constant(undefined),
+  awaitedVolumes: fc.constant([]),
   slotsGiven: fc.constant(new Map()),
   handoverWanted: fc.constantFrom(undefined, { cause: "adoption", since: START - 5000 }),
   previous: fc.constant(undefined),
