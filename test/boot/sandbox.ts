@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { busyboxBinary, type ServerBinary } from "../servers/install.ts";
+import { reserveNetwork } from "../servers/network.ts";
 import type { Login } from "./ask.ts";
 import { Pod } from "./pod.ts";
 
@@ -18,8 +19,6 @@ export type Shell = "dash" | "ash";
 
 /** Contains characters that a shell, a quoted word of a configuration or a pattern could misread. */
 export const PASSWORD = `p"a\\ss 'w$o#r*d\``;
-
-let sandboxes = 0;
 
 export class Sandbox {
   readonly #folder: string;
@@ -33,16 +32,12 @@ export class Sandbox {
   /** for all pods of the sandbox */
   tls: Login["tls"];
 
-  private constructor(folder: string, binary: ServerBinary, shell: Shell, password: string, ipv6: boolean) {
+  private constructor(folder: string, binary: ServerBinary, shell: Shell, password: string, network: string, ipv6: boolean) {
     this.#folder = folder;
     this.binary = binary;
     this.shell = shell;
     this.password = password;
-    // Test files run at the same time in separate processes. Their process IDs differ, so their pods hardly ever share
-    // an address.
-    this.#network = ipv6
-      ? `fd99:${(process.pid % 65_536).toString(16)}:${++sandboxes}::`
-      : `127.${10 + (process.pid % 240)}.${++sandboxes}.`;
+    this.#network = ipv6 ? `fd99:${network.replaceAll(".", ":")}::` : `${network}.`;
     this.#ipv6 = ipv6;
   }
 
@@ -54,7 +49,7 @@ export class Sandbox {
     { ipv6 = false }: { readonly ipv6?: boolean } = {},
   ): Promise<Sandbox> {
     const folder = await mkdtemp(join(tmpdir(), "redis-ha-boot-"));
-    const sandbox = new Sandbox(folder, binary, shell, password, ipv6);
+    const sandbox = new Sandbox(folder, binary, shell, password, await reserveNetwork(), ipv6);
     await mkdir(join(folder, "fake"));
     await writeFile(join(folder, "addresses"), "");
     await sandbox.fake("getent", `[ "$1" = ahosts ] && [ -s ${folder}/addresses ] && cat ${folder}/addresses`);

@@ -8,6 +8,7 @@ import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { Running } from "../boot/running.ts";
 import { until } from "../boot/wait.ts";
 import type { ServerBinary } from "../servers/install.ts";
+import { reserveNetwork } from "../servers/network.ts";
 import { asText, NO_ANSWER, type ServerName, type TestConnection, type TestServers } from "./servers.ts";
 
 /**
@@ -17,7 +18,6 @@ import { asText, NO_ANSWER, type ServerName, type TestConnection, type TestServe
 const LOAD_SLOWLY = ["--key-load-delay", "20000", "--loading-process-events-interval-bytes", "1024"];
 /** The last part of each server's address. */
 const NUMBER: Readonly<Record<ServerName, number>> = { r1: 1, r2: 2, s1: 3, s2: 4, s3: 5 };
-let groups = 0;
 
 /**
  * @param password the password of all servers. A script must give it to the sentinels itself, as `auth-pass` of the
@@ -25,8 +25,7 @@ let groups = 0;
  */
 export async function realServers(binary: ServerBinary, password?: string): Promise<TestServers> {
   const folder = await mkdtemp(join(tmpdir(), "redis-ha-conformance-"));
-  groups += 1;
-  const network = `127.${10 + (process.pid % 240)}.${100 + groups}`;
+  const network = await reserveNetwork();
   const ip = (server: ServerName): string => `${network}.${NUMBER[server]}`;
   const running = new Map<ServerName, Running>();
   const connections: Redis[] = [];

@@ -14,7 +14,7 @@ import { startHostile } from "./start.ts";
 const wanted = Number(process.argv[2] ?? 100_000);
 const seed = Number(process.argv[3] ?? Date.now() % 1_000_000);
 console.error(`seed ${seed}`);
-const servers = await startHostile("random", seed, 83, 20);
+const servers = await startHostile("random", seed, 20);
 const mib = (): number => Math.round(process.memoryUsage().rss / 2 ** 20);
 const healthy = expand({ redis: { a: "master 1000" }, sentinels: { a: "a 7" } });
 const hints = new SentinelHints();

@@ -77,13 +77,13 @@ function startGroup(pods: readonly PodFact[]): { group: Group; rounds: () => num
 }
 
 test.each([
-  ["a sentinel that publishes without end", "publisher", 91],
-  ["replies of a megabyte", "large", 92],
-  ["connections that are closed as soon as they are ready", "closer", 93],
-  ["another role in each answer", "changing", 94],
-] as const)("a hostile group does not delay calls to another group's Redis: %s", async (_, kind, net) => {
+  ["a sentinel that publishes without end", "publisher"],
+  ["replies of a megabyte", "large"],
+  ["connections that are closed as soon as they are ready", "closer"],
+  ["another role in each answer", "changing"],
+] as const)("a hostile group does not delay calls to another group's Redis: %s", async (_, kind) => {
   const alone = await medianMs();
-  const hostile = await startHostile(kind, 1, net, 5);
+  const hostile = await startHostile(kind, 1, 5);
   const { group, rounds } = startGroup(hostile.pods);
   try {
     await expect.poll(rounds, { timeout: 10_000 }).toBeGreaterThan(1);

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { PodFact } from "../../model/facts.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
 import { expand } from "../scenarios/expand.ts";
+import { reserveNetwork } from "../servers/network.ts";
 
 const REDIS_PORT = 26378;
 
@@ -18,16 +19,15 @@ export interface HostileServers {
 /**
  * Resolves when the servers listen.
  * @param kind see KINDS in server.ts
- * @param net the second byte of the addresses. The third byte comes from the process ID, to separate parallel runs
  * @param count the number of pods, each with a redis and a sentinel
  */
-export async function startHostile(kind: string, seed: number, net: number, count: number): Promise<HostileServers> {
+export async function startHostile(kind: string, seed: number, count: number): Promise<HostileServers> {
   const [sample] = expand({ redis: { a: "master 1000" }, sentinels: { a: "a 7" } }).members;
   if (sample === undefined) throw new Error("no pod");
-  const part = process.pid % 251;
+  const network = await reserveNetwork();
   const pods = Array.from({ length: count }, (_, at) => {
     const name = `hostile-${at}`;
-    return { ...sample.pod, name, uid: `${kind}-${name}`, ip: `127.${net}.${part}.${at + 1}`, port: REDIS_PORT };
+    return { ...sample.pod, name, uid: `${kind}-${name}`, ip: `${network}.${at + 1}`, port: REDIS_PORT };
   });
   const addresses = pods.flatMap(({ ip, port }) => [`${ip}:${port}`, `${ip}:${SENTINEL_PORT}`]);
   const child: ChildProcess = fork(join(import.meta.dirname, "server.ts"), [kind, String(seed), ...addresses]);

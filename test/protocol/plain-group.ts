@@ -16,6 +16,7 @@ import { parseSettings } from "../../model/settings.ts";
 import { Running } from "../boot/running.ts";
 import { until } from "../boot/wait.ts";
 import type { ServerBinary } from "../servers/install.ts";
+import { reserveNetwork } from "../servers/network.ts";
 
 export const NAME = "default.cache";
 const PASSWORD = "handlers-password";
@@ -32,8 +33,6 @@ const WATCHER =
 const PEER =
   "allchannels +auth +client|getname +client|id +client|setname +command +hello +ping +role +sentinel|get-master-addr-by-name +sentinel|master +sentinel|myid +sentinel|replicas +sentinel|sentinels +sentinel|is-master-down-by-addr +info +publish +subscribe +psubscribe";
 
-let groups = 0;
-
 export class PlainGroup {
   readonly #folder: string;
   readonly #network: string;
@@ -45,18 +44,17 @@ export class PlainGroup {
   /** the state from the sentinels' events */
   readonly hints = new SentinelHints();
 
-  private constructor(folder: string, binary: ServerBinary, access: Access) {
+  private constructor(folder: string, network: string, binary: ServerBinary, access: Access) {
     this.#folder = folder;
     this.#binary = binary;
     this.#access = access;
-    // Addresses that test/boot, which may run at the same time, does not use.
-    this.#network = `127.${10 + (process.pid % 240)}.${200 + ++groups}`;
+    this.#network = network;
     this.#links = new GroupLinks({ masterName: NAME, wake: () => undefined, onEvent: (event) => this.hints.add(event, NAME) });
   }
 
   /** Three servers, the first one the master, and three sentinels that list each other and both replicas. */
   static async make(binary: ServerBinary, access: Access): Promise<PlainGroup> {
-    const group = new PlainGroup(await mkdtemp(join(tmpdir(), "redis-ha-protocol-")), binary, access);
+    const group = new PlainGroup(await mkdtemp(join(tmpdir(), "redis-ha-protocol-")), await reserveNetwork(), binary, access);
     for (const number of [1, 2, 3]) {
       await group.#startRedis(number);
       await group.#startSentinel(number);

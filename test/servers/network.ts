@@ -1,0 +1,26 @@
+/** Gives each group of test servers its own range of loopback addresses, also across processes. */
+import { randomInt } from "node:crypto";
+import { createServer } from "node:net";
+
+/**
+ * Returns the first three bytes of 254 loopback addresses, such as `127.31.7`. No other caller gets them while this
+ * process runs.
+ * @param choose for tests: returns the next range to try
+ */
+export async function reserveNetwork(choose: () => string = randomNetwork): Promise<string> {
+  for (;;) {
+    const network = choose();
+    if (await reserve(network)) return network;
+  }
+}
+
+const randomNetwork = (): string => `127.${randomInt(10, 250)}.${randomInt(1, 255)}`;
+
+/** The reservation is an abstract Unix socket. Linux frees its name when the process ends, also after a crash. */
+function reserve(network: string): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const socket = createServer().unref();
+    socket.once("error", (error: NodeJS.ErrnoException) => (error.code === "EADDRINUSE" ? resolve(false) : reject(error)));
+    socket.listen(`\0redis-ha-test-network-${network}`, () => resolve(true));
+  });
+}
