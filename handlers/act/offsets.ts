@@ -29,11 +29,6 @@ export async function allEqual(context: ActContext, old: Link, members: readonly
   return (await askUntil(old, linksOf(context, members), all)) === true;
 }
 
-/** Whether all members have the master's offset now. */
-export async function areEqual(context: ActContext, old: Link, members: readonly MemberFact[]): Promise<boolean> {
-  return all((await equalNow(old, linksOf(context, members))) ?? [false]) === true;
-}
-
 /** Whether a replica reaches the paused master's offset in time. The replica need not be a member of the group. */
 export async function untilEqual(old: Link, replica: Link): Promise<boolean> {
   return (await askUntil(old, [replica], all)) === true;

@@ -13,7 +13,7 @@ import { disconnectAndUnpause, untilRouted } from "./cut.ts";
 import { demote, isDemoted, PAUSE, pauseFor } from "./demote.ts";
 import { agrees } from "./hello.ts";
 import type { Stopwatch } from "./keep-timeline.ts";
-import { areEqual } from "./offsets.ts";
+import { allEqual } from "./offsets.ts";
 import { pointTo } from "./promote.ts";
 import { historyOf } from "./redis.ts";
 import { resume } from "./resume.ts";
@@ -50,7 +50,7 @@ export interface Paused {
    */
   readonly objection: () => string | undefined;
   /**
-   * Extends the pause until the old master can be demoted, and checks that these replicas have every byte. Returns why
+   * Extends the pause until the old master can be demoted, and waits until these replicas have every byte. Returns why
    * the promotion must not begin; undefined: it may begin.
    */
   readonly extend: (replicas: readonly MemberFact[]) => Promise<string | undefined>;
@@ -109,11 +109,13 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   const extend = async (replicas: readonly MemberFact[]): Promise<string | undefined> => {
     const why = objection();
     if (why !== undefined) return why;
-    // The old master answers CLIENT PAUSE before it reports its offset, so the offset is final.
-    const [extended, equal] = await Promise.all([succeeds(old.link.call(PAUSE)), areEqual(context, old.link, replicas)]);
-    return extended && equal
+    // The old master answers CLIENT PAUSE before it reports its offset, so that offset includes every write. Wait for
+    // the replicas again: a paused master still sends them PING, which raises its offset (replicationCron).
+    const [extended, equal] = await Promise.all([succeeds(old.link.call(PAUSE)), allEqual(context, old.link, replicas)]);
+    if (!extended) return `${old.name} did not confirm the pause of writes`;
+    return equal
       ? objection()
-      : "the old master did not confirm the pause of writes, or a replica does not have all writes";
+      : `redis-ha could not confirm again within ${TRANSFER.equalMs} ms that the successor has every write`;
   };
   const promoted = await plan.promote({ old: old.link, watch, since, objection, extend });
   if (!promoted.done) return await goBack(context, plan, since, promoted);

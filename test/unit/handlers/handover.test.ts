@@ -30,6 +30,7 @@ type Failure = "lost" | "late" | undefined;
 class Server {
   readonly state = "up";
   failure: (words: string) => Failure = () => undefined;
+  info = (): string => INFO;
   readonly #name: string;
   readonly #calls: string[];
   #isMaster: boolean;
@@ -42,7 +43,7 @@ class Server {
 
   async call(command: readonly string[]): Promise<unknown> {
     const words = command.join(" ");
-    if (words.startsWith("INFO")) return INFO;
+    if (words.startsWith("INFO")) return this.info();
     if (words.startsWith("CLIENT KILL")) return 0;
     if (words === "ROLE") return [this.#isMaster ? "master" : "slave"];
     const failure = this.failure(words);
@@ -86,6 +87,7 @@ class Sentinel {
 interface Setup {
   readonly calls: string[];
   readonly old: Server;
+  readonly successor: Server;
   readonly sentinel: Sentinel;
   run(): Promise<ActResult>;
   fence(): Promise<ActResult>;
@@ -124,6 +126,7 @@ function setup(): Setup {
   return {
     calls,
     old: servers.get("uid-a") as Server,
+    successor: servers.get("uid-b") as Server,
     sentinel,
     run: () => handover(context, action),
     fence: () => fence(context, { kind: "fence", member, master: { ip: IP.b, port: 6379 }, message: "" }),
@@ -242,4 +245,24 @@ test("fence: a lost demotion is repeated, and a server that cannot be demoted st
   deaf.old.failure = failing(1000);
   expect(await deaf.fence()).toMatchObject({ outcome: "failed" });
   expect(new Set(deaf.calls)).toEqual(new Set([PAUSE]));
+});
+
+/** A paused master still sends PING to its replicas (replicationCron in replication.c), which adds 14 to its offset. */
+function pingAfterFirstCheck({ old, successor }: Setup, successorOffsets: number[]): void {
+  const masterOffsets = [500];
+  old.info = () => INFO.replaceAll("500", String(masterOffsets.shift() ?? 514));
+  successor.info = () => INFO.replaceAll("500", String(successorOffsets.shift() ?? 500));
+}
+
+test("a hand-over waits for a successor that falls behind during the votes", async () => {
+  const group = setup();
+  pingAfterFirstCheck(group, [500, 500, 514]);
+  expect(await group.run()).toEqual({ outcome: "done" });
+});
+
+test("a successor that falls behind during the votes and stays behind is not promoted", async () => {
+  const group = setup();
+  pingAfterFirstCheck(group, []);
+  expect(await group.run()).toMatchObject({ outcome: "failed", why: expect.stringContaining("every write") });
+  expect(group.calls).not.toContain("b: REPLICAOF NO ONE");
 });
