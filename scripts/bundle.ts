@@ -40,7 +40,6 @@ export async function buildProgram(folder: string, images?: Images): Promise<Met
     // scripts/licenses.ts collects the licences in a file of their own.
     legalComments: "none",
     metafile: true,
-    keepNames: true,
     logLevel: "warning",
     plugins: [pageInBundle, manifestsInBundle(images)],
   });

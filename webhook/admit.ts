@@ -4,8 +4,8 @@ import type { InjectContext } from "./inject/view.ts";
 import { injectWorkload } from "./inject/workload.ts";
 import { asObject, asString, at } from "./json.ts";
 import { keepSelector } from "./keep-selector.ts";
-import { hasLongAnnotations, hasLongName, LONGEST_NAME, MOST_VALUES, manyKeys, OVERSIZED } from "./many-keys.ts";
 import type { ReviewRequest, Verdict } from "./review.ts";
+import { LONGEST_NAME, sizeProblem } from "./size-limits.ts";
 
 export type Outcome = "injected" | "selector-kept" | "unchanged" | "skipped" | "denied";
 
@@ -49,18 +49,11 @@ function decide(request: ReviewRequest, context: InjectContext): InjectResult | 
     (isWorkload && (operation === "CREATE" || operation === "UPDATE")) ||
     (isService && operation === "UPDATE");
   if (!applies) return undefined;
-  if (object === OVERSIZED)
-    return { problem: `redis-ha: the ${kind.kind} has more than ${MOST_VALUES} values. Shorten its longest lists and maps` };
+  const problem = sizeProblem(object, kind.kind);
+  if (problem !== undefined) return { problem: `redis-ha: ${problem}` };
   if (asObject(object) === undefined) return { problem: `redis-ha: the request to ${operation} a ${kind.kind} has no object` };
   if (context.namespace === "") return { problem: `redis-ha: the request to ${operation} a ${kind.kind} has no namespace` };
-  const many = manyKeys(object);
-  if (many !== undefined)
-    return { problem: `redis-ha: the ${kind.kind} has thousands of entries in ${many}. Remove most of them` };
-  if (hasLongName(object)) return { problem: "redis-ha: the name of a container or volume is too long. Shorten it" };
-  if (hasLongAnnotations(object))
-    return { problem: `redis-ha: the annotations of the ${kind.kind} exceed 256 KiB. Shorten them` };
-  const before =
-    manyKeys(oldObject) === undefined && !hasLongName(oldObject) && !hasLongAnnotations(oldObject) ? oldObject : undefined;
+  const before = sizeProblem(oldObject, kind.kind) === undefined ? oldObject : undefined;
   if (isService) return keepSelector(object, before);
   return isPod ? injectPod(object, context) : injectWorkload(object, { ...context, oldObject: before });
 }

@@ -9,7 +9,7 @@ import type { Server } from "node:https";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { withoutLongValues } from "../model/long-values.ts";
 import { connectionLimit } from "./connections.ts";
-import { MOST_VALUES, OVERSIZED } from "./many-keys.ts";
+import { MOST_VALUES, OVERSIZED } from "./size-limits.ts";
 import { createTurns, type Turn } from "./turns.ts";
 
 /** The limit of controller-runtime. An object of at most 3 MiB is sent twice (object and oldObject). */

@@ -35,10 +35,13 @@ export function at(value: unknown, ...path: readonly string[]): Json | undefined
 
 /** The objects of a list with their positions. Other items are left out. */
 export function objects(value: unknown): readonly { readonly index: number; readonly object: JsonObject }[] {
-  return (asArray(value) ?? []).flatMap((item, index) => {
+  const found = [];
+  // A plain loop, because flatMap is slow and each admission calls this function dozens of times.
+  for (const [index, item] of (asArray(value) ?? []).entries()) {
     const object = asObject(item);
-    return object === undefined ? [] : [{ index, object }];
-  });
+    if (object !== undefined) found.push({ index, object });
+  }
+  return found;
 }
 
 /** The first object of a list with this name. A plain loop, because it runs for every injected variable. */
@@ -47,7 +50,7 @@ export function named(value: unknown, name: string): { readonly index: number; r
   if (list === undefined) return undefined;
   for (let index = 0; index < list.length; index += 1) {
     const object = asObject(list[index]);
-    if (object !== undefined && field(object, "name") === name) return { index, object };
+    if (object?.name === name) return { index, object };
   }
   return undefined;
 }

@@ -2,7 +2,6 @@
 import type { Static } from "typebox";
 import { Compile } from "typebox/schema";
 import type { Operation } from "./inject/patch.ts";
-import type { Json } from "./json.ts";
 
 const text = { type: "string", maxLength: 253 } as const;
 const GROUP_VERSION_KIND = {
@@ -73,21 +72,21 @@ const WARNING_LENGTH = 120;
 /** Kubernetes accepts 4096 characters of warnings in all. */
 const MOST_WARNINGS = 30;
 
-export function answer(uid: string, verdict: Verdict): Json {
-  const { denied, operations, warnings, auditAnnotations } = verdict;
-  const patch = denied === undefined && operations.length > 0;
-  return {
-    apiVersion: "admission.k8s.io/v1",
-    kind: "AdmissionReview",
-    response: {
-      uid,
-      allowed: denied === undefined,
-      ...(denied === undefined ? {} : { status: { status: "Failure", ...denied } }),
-      ...(patch ? { patchType: "JSONPatch", patch: Buffer.from(JSON.stringify(operations)).toString("base64") } : {}),
-      ...(warnings.length > 0 ? { warnings: shortWarnings(warnings) } : {}),
-      auditAnnotations,
-    },
-  };
+/** Returns the AdmissionReview that answers the request with this `uid`, as JSON text. */
+export function answer(uid: string, { denied, operations, warnings, auditAnnotations }: Verdict): string {
+  const fields = JSON.stringify({
+    uid,
+    allowed: denied === undefined,
+    status: denied === undefined ? undefined : { status: "Failure", ...denied },
+    warnings: warnings.length > 0 ? shortWarnings(warnings) : undefined,
+    auditAnnotations,
+  }).slice(1, -1);
+  // The patch is most of the answer. Base64 needs no escaping, so JSON.stringify does not have to scan it.
+  const patch =
+    denied === undefined && operations.length > 0
+      ? `,"patchType":"JSONPatch","patch":"${Buffer.from(JSON.stringify(operations)).toString("base64")}"`
+      : "";
+  return `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","response":{${fields}${patch}}}`;
 }
 
 /** The warnings within the limits of Kubernetes. */

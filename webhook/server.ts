@@ -173,7 +173,7 @@ function handle({ config, logger, metrics, random, now }: WebhookOptions, reques
   else if (outcome === "selector-kept")
     logger.info({ ...line, user: review.userInfo?.username }, "selector of a master Service kept");
   else logger.debug(line, "admission");
-  return reply.send(answer(review.uid, admission));
+  return reply.type("application/json; charset=utf-8").send(answer(review.uid, admission));
 }
 
 /** All other kinds are counted as `other`, so that a caller cannot create new series of the metrics. */

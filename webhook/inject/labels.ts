@@ -1,7 +1,7 @@
 /**
  * Sets the labels and annotations of an injected pod: its group, its identity, the chosen container, and the status.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { ANNOTATION, INJECTED, LABEL, MARK } from "../../model/names.ts";
 import { asString, at, field } from "../json.ts";
 import type { Patch } from "./patch.ts";
@@ -67,10 +67,7 @@ function status(view: PodView): string {
 function injectionHash({ settings, context }: PodView): string {
   // The list of forbidden annotations changes no pod.
   const { forbidden: _, ...config } = context.config;
-  return createHash("sha256")
-    .update(JSON.stringify([settings, config]))
-    .digest("hex")
-    .slice(0, 12);
+  return hash("sha256", JSON.stringify([settings, config])).slice(0, 12);
 }
 
 function existing(view: PodView, map: "labels" | "annotations"): unknown {

@@ -16,7 +16,7 @@ export function judge(text: string): Judged {
   const review = parseReview(JSON.parse(text));
   if ("problem" in review) return "malformed";
   const admission = admit(review, context);
-  const reply: unknown = JSON.parse(JSON.stringify(answer(review.uid, admission)));
+  const reply: unknown = JSON.parse(answer(review.uid, admission));
   const response = at(reply, "response");
   check(at(response, "uid") === review.uid, "the uid is not echoed");
   check((at(response, "allowed") === false) === (admission.outcome === "denied"), "allowed does not fit the outcome");

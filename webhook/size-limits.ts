@@ -24,8 +24,18 @@ const MAPS: readonly (readonly string[])[] = [
 const LISTS: readonly string[] = ["containers", "initContainers", "volumes"];
 const LISTS_OF_CONTAINER: readonly string[] = ["env", "volumeMounts", "ports"];
 
+/** Returns which size limit the object exceeds, and what to change. undefined: the object is within all limits. */
+export function sizeProblem(object: unknown, kind: string): string | undefined {
+  if (object === OVERSIZED) return `the ${kind} has more than ${MOST_VALUES} values. Shorten its longest lists and maps`;
+  if (asObject(object) === undefined) return undefined;
+  const many = manyKeys(object);
+  if (many !== undefined) return `the ${kind} has thousands of entries in ${many}. Remove most of them`;
+  if (hasLongName(object)) return "the name of a container or volume is too long. Shorten it";
+  return hasLongAnnotations(object) ? `the annotations of the ${kind} exceed 256 KiB. Shorten them` : undefined;
+}
+
 /** The name of a map or list with more than MOST_KEYS entries; undefined: there is none. */
-export function manyKeys(object: unknown): string | undefined {
+function manyKeys(object: unknown): string | undefined {
   const found = MAPS.find((path) => hasMany(at(object, ...path)));
   if (found !== undefined) return found.join(".");
   return podSpecsOf(object).flatMap((spec) => longListOf(spec) ?? [])[0];
@@ -42,7 +52,7 @@ function longListOf(spec: unknown): string | undefined {
 const ANNOTATIONS_BYTES = 256 * 1024;
 
 /** Whether the object or its template has longer annotations than Kubernetes allows. Parsing them could exhaust the memory. */
-export function hasLongAnnotations(object: unknown): boolean {
+function hasLongAnnotations(object: unknown): boolean {
   return [at(object, "metadata"), at(object, "spec", "template", "metadata")].some(
     (metadata) =>
       Object.values(stringMap(at(metadata, "annotations"))).reduce((sum, text) => sum + text.length, 0) > ANNOTATIONS_BYTES,
@@ -53,13 +63,14 @@ export function hasLongAnnotations(object: unknown): boolean {
 export const LONGEST_NAME = 253;
 
 /** Whether a container or volume has a longer name than Kubernetes allows. Thousands of messages could repeat that name. */
-export function hasLongName(object: unknown): boolean {
+function hasLongName(object: unknown): boolean {
   const named = podSpecsOf(object).flatMap((spec) => LISTS.flatMap((list) => objects(at(spec, list))));
   return named.some((entry) => (asString(field(entry.object, "name")) ?? "").length > LONGEST_NAME);
 }
 
 /** The spec of a pod, and that of a workload's template. A forged object can have both. */
-const podSpecsOf = (object: unknown): unknown[] => [at(object, "spec", "template", "spec"), at(object, "spec")];
+const podSpecsOf = (object: unknown): unknown[] =>
+  [at(object, "spec", "template", "spec"), at(object, "spec")].filter((spec) => spec !== undefined);
 
 /** Whether a map or list has more than MOST_KEYS entries. Counts in a loop, because Object.keys() would take long. */
 function hasMany(map: Json | undefined): boolean {
