@@ -33,7 +33,7 @@ export interface AnnotationRow<T> {
 
 /**
  * With a shorter down-after, failovers repeat for ever. Sentinel connects to a new master up to 1 s late, and would
- * report the new master as down before that.
+ * report that master as down before the connection is open.
  */
 export const DOWN_AFTER_FLOOR_MS = 2_000;
 export const DOWN_AFTER_DEFAULT_MS = 5_000;

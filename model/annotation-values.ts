@@ -42,7 +42,10 @@ export function dnsLabel(text: string, length: number): string | undefined {
 /** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
 const RESOURCE = /^([a-z0-9][-a-z0-9./]{0,100})=(\d{1,15}(\.\d{1,9})?([mkMGT]|[KMGT]i)?)$/;
 
-/** The handlers keep the resources for each pod, and the webhook copies them into its patch. */
+/**
+ * Limits the size of the list, because the handlers keep it in memory for each pod and the webhook copies it into
+ * patches.
+ */
 const MOST_RESOURCES = 16;
 
 export function parseResources(text: string): Readonly<Record<string, string>> | undefined {
@@ -61,12 +64,13 @@ export function parseAuth(text: string): Auth | undefined {
 }
 
 /**
- * Reads the name of a master in Sentinel. Sentinel allows letters, digits and ".-_" (sentinelIsValidMasterName in
- * sentinel.c). This function refuses the dot: every default name contains a dot, so a chosen name never equals one.
+ * Reads the name of a master in Sentinel. Sentinel allows letters, digits and ".-_" (sentinel.c,
+ * sentinelIsValidMasterName). This function refuses the dot, so that a chosen name never equals the default name of
+ * another group (NAMESPACE.CLUSTER).
  */
 export const sentinelMasterName = (text: string): string | undefined => (/^[\w-]{1,63}$/.test(text) ? text : undefined);
 
 export const containerName = (text: string): string | undefined => (CONTAINER_NAME.test(text) ? text : undefined);
 
-/** `secret:NAME` */
+/** Returns NAME from `secret:NAME`. */
 export const secretOf = (text: string): string | undefined => SECRET_NAME.exec(text)?.[1];

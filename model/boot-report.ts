@@ -21,7 +21,7 @@ export interface BootReport {
   readonly holdsKeys: boolean;
   /** a checksum of the user's configuration; undefined: an older boot script, which does not report it */
   readonly configuration: string | undefined;
-  /** replica-priority in the user's configuration. INFO shows 0 instead, until the server has followed a master. */
+  /** replica-priority in the user's configuration. The server itself reports 0 until it has followed a master. */
   readonly priority: number | undefined;
 }
 

@@ -19,8 +19,8 @@ export function reasonOfChange(recorded: string, kind: string | undefined): stri
 }
 
 /**
- * The longest time in ms between the start of a change of master and the time in its master record. `before`: a
- * hand-over can wait long for its conditions. `after`: the clocks of two processes of redis-ha may differ a little.
+ * How many ms a change of master may start before or after the time in its master record. `before` is long because a
+ * hand-over has several steps that can wait. `after` allows for a difference between the clocks of two processes.
  */
 const NEAR_MS = { before: 30_000, after: 2_000 } as const;
 

@@ -1,6 +1,6 @@
 /**
  * Returns `read` with a cache, so that each object is read once. Use it only for objects that never change in place,
- * such as the objects of a watch (kube/store.ts). The cache does not keep objects in memory.
+ * such as the objects of a watch (kube/store.ts). The cache does not prevent their garbage collection.
  */
 export function readOnce<T extends object, R>(read: (object: T) => R): (object: T) => R {
   const cache = new WeakMap<T, { readonly result: R }>();

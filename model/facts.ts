@@ -88,7 +88,7 @@ export interface RedisUp {
   readonly offset: number;
   readonly replid: string;
   readonly replid2: string;
-  /** the first offset that the server got under its present replication ID; absent: it had no other ID */
+  /** the offset at which its present replication ID began (second_repl_offset); absent: it had no earlier ID */
   readonly secondOffset?: number;
   readonly keys: number;
   /** the run-time parameters that redis-ha sets, by name (CONFIG GET) */
@@ -161,7 +161,7 @@ export interface SentinelUp {
   readonly infoPeriodMs?: number;
   /** undefined: it does not watch this group */
   readonly master: Monitored | undefined;
-  /** masters with other names that it watches too; absent: none */
+  /** the masters that it watches under another name than the group's; absent: none */
   readonly others?: readonly { readonly name: string; readonly ip: string }[];
 }
 

@@ -10,9 +10,9 @@ const MAX_CHARACTERS = 850;
 const LOG_PREFIX = /^\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ [*#.-] /;
 
 /**
- * Finds the reason in a termination message: the refusal of the boot script, or else the last three lines. Those lines
- * usually come from the server's log (terminationMessagePolicy FallbackToLogsOnError). Lines that quote the
- * configuration (`>>> …`) are left out, because they may contain a password.
+ * Finds the reason in a container's termination message: the line in which the boot script refuses to start, or else
+ * the last three lines, usually of the server's log (terminationMessagePolicy FallbackToLogsOnError). Leaves out lines
+ * that quote the configuration (`>>> …`), because they may contain a password.
  * @returns "" if there is no reason
  */
 export function lastError(message: string): string {

@@ -1,6 +1,6 @@
 /**
- * Removes oversized lists and maps from a JSON text before it is parsed. JSON.parse needs most of a second for the keys
- * that fit into one object of Kubernetes, and the process can do nothing else meanwhile. Pure.
+ * Removes oversized lists and maps from a JSON text before it is parsed. One Kubernetes object can have so many keys
+ * that JSON.parse blocks the process for most of a second. Pure.
  */
 
 const [QUOTE, COMMA, BACKSLASH] = [0x22, 0x2c, 0x5c] as const;
@@ -9,8 +9,8 @@ const [OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = [0x5b, 0x5d, 0x7b, 0x7d] as
 const SHORT = 100;
 
 /**
- * Calls `visit` for each list and map at this depth. The outermost one has depth 1. Returns about how many values the
- * text has.
+ * Calls `visit` for each list and map at this depth; the outermost list or map has depth 1. Returns the approximate
+ * number of values in the text.
  */
 export function scan(text: string, depth: number, visit: (start: number, end: number, values: number) => void): number {
   let [level, values, start, before] = [0, 0, 0, 0];
@@ -46,8 +46,9 @@ export interface Shortened {
 }
 
 /**
- * Keeps the lists and maps at this depth that have at most `most.each` values, while they have at most `most.all` together.
- * @param replacement JSON for each other one; default: an empty list or map
+ * Replaces the oversized lists and maps at this depth. A list or map is oversized if it has more than `most.each`
+ * values, or if keeping it would raise the number of kept values above `most.all`.
+ * @param replacement the JSON text for each oversized list or map; default: an empty list or map
  */
 export function withoutLongValues(
   text: string,

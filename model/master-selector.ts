@@ -32,8 +32,8 @@ export function selectorDifference(selector: Labels, cluster: string, instance: 
 const MOST_SHOWN = 4;
 
 /**
- * Describes what is wrong with the Service if it should send clients to this pod. undefined: the Service selects this
- * pod only, also while the pod is not Ready.
+ * Returns why the Service does not send clients to this pod, for messages. undefined: the Service selects only this
+ * pod, even while the pod is not Ready.
  */
 export function astray(service: ServiceFact, { cluster }: GroupId, { instance }: PodFact): string | undefined {
   const difference = selectorDifference(service.selector, cluster, instance);

@@ -33,7 +33,8 @@ const isOver = ({ ended, orphan }: PodFact): boolean => ended || orphan;
 
 /**
  * The answer from a member's address, if it comes from the member's own process. The address may belong to another pod
- * by now, so the pod UID in the boot report must match. A server without a boot report counts unless `isOver` is true.
+ * by now, so the pod UID in the boot report must match. An answer without a boot report counts unless the pod has ended
+ * or is gone.
  */
 export function ownRedis({ pod, redis }: MemberFact): RedisUp | undefined {
   if (redis?.state !== "up") return undefined;
@@ -60,9 +61,9 @@ export const sentinelMembers = readLast((facts: GroupFacts): readonly MemberFact
 });
 
 /**
- * Sentinels that answered and are not in TILT mode. A sentinel that monitors no master cannot leave TILT (sentinel.c,
- * sentinelHandleRedisInstance), so it counts even in TILT. But it does not count if its pod `isOver`, because the
- * answer may then come from another pod.
+ * Sentinels that answered and are not in TILT mode. A sentinel that monitors no master never leaves TILT (sentinel.c,
+ * sentinelHandleRedisInstance), so TILT does not exclude it. Such a sentinel is excluded if its pod has ended or is
+ * gone, because the answer may then come from another pod.
  */
 export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember[] => {
   const found: SentinelMember[] = [];
@@ -81,7 +82,7 @@ export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember
 export const isConnecting = (facts: GroupFacts): boolean =>
   facts.members.some(({ redis, sentinel }) => redis?.state === "unknown" || sentinel?.state === "unknown");
 
-/** Sentinels that do not answer but may run: they may still vote and elect. */
+/** Sentinels that do not answer redis-ha but may still run. They may vote, and may elect a master. */
 export function silentSentinels(facts: GroupFacts): MemberFact[] {
   return sentinelMembers(facts).filter(({ sentinel }) => sentinel !== undefined && !["up", "refused"].includes(sentinel.state));
 }
@@ -125,7 +126,10 @@ export function majority(facts: GroupFacts): number {
   return Math.floor(voters(facts) / 2) + 1;
 }
 
-/** Sentinels that run, or may run later. The kubelet does not restart a sentinel that has ended in a terminating pod. */
+/**
+ * Sentinels that run, or may run later. Excludes a sentinel that has ended in a terminating pod, because the kubelet
+ * does not restart it.
+ */
 export const livingSentinels = (facts: GroupFacts): MemberFact[] =>
   sentinelMembers(facts).filter(({ pod, sentinel }) => !(pod.terminating && sentinel?.state === "refused"));
 
@@ -135,9 +139,9 @@ export function livingMajority(facts: GroupFacts): number {
 }
 
 /**
- * Whether a majority of the living sentinels answers. Then every election that they have won includes a sentinel that
- * answers, so redis-ha knows its result. A demotion requires this. Always true in a group without sentinels, where the
- * master record decides.
+ * Whether a majority of the living sentinels answers. Any two majorities overlap, so redis-ha then learns of every
+ * election. redis-ha demotes a master only if this is true. Always true in a group without sentinels, where the master
+ * record decides.
  */
 export function quorumReached(facts: GroupFacts): boolean {
   return sentinelMembers(facts).length === 0 || sentinelsUp(facts).length >= livingMajority(facts);
@@ -156,8 +160,8 @@ export function sentinelElecting(facts: GroupFacts): boolean {
 
 /**
  * Whether the sentinels may be replacing the master, or may have replaced it unnoticed. Writes to that master may then
- * be lost (ADR 0079). True during an election or a promotion. Also true unless a majority of the living sentinels
- * answers and does not report the master as down.
+ * be lost (ADR 0079). False only if no election or promotion is under way, and a majority of the living sentinels
+ * answers without reporting the master as down.
  */
 export function mayBeReplaced(facts: GroupFacts): boolean {
   if (sentinelMembers(facts).length === 0) return false;
@@ -172,9 +176,7 @@ export function nameOf(member: MemberFact): string {
 
 const podName = ({ name, ip }: PodFact): string => `${name} (${ip ?? "no address yet"})`;
 
-/**
- * The message about the first master. The text is the same whichever replica of the handlers completes the bootstrap.
- */
+/** The message about the first master. Any process of the handlers may complete the bootstrap; all use this text. */
 export const firstMaster = (pod: PodFact): string => `${podName(pod)} is the first master of the group`;
 
 /** The member that has this address now. A living pod comes before one that has ended or is gone from the API. */
@@ -193,8 +195,8 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * For how many ms the group has had no master while enough servers answered to choose one (`Memory.majority`). 0: too
- * few servers have answered, or there is a master.
+ * For how many ms enough servers have answered to choose a new master (`Memory.majority`). 0: too few servers have
+ * answered, or the group has a master.
  */
 export const couldChooseForMs = (facts: GroupFacts, { majority: seen }: Memory): number => facts.at - (seen?.since ?? facts.at);
 

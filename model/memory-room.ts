@@ -5,7 +5,9 @@ const SHARE = {
   ofRest: 0.8,
   /** A namespace may reserve this many bytes even if its share is less. */
   small: 1024 * 1024,
-  /** All reservations together may exceed the room by this fraction. */
+  /**
+   * All reservations together may exceed the room by this fraction, so that `small` reservations fit in a full room.
+   */
   forSmall: 0.15,
   /** The running groups of a namespace may exceed their reservations by this fraction, plus `small` bytes. */
   growth: 0.25,
@@ -37,7 +39,8 @@ export class MemoryRoom {
 
   /**
    * Changes how many bytes a holding uses. Returns false, and changes nothing, if there is no room.
-   * @param isRunning true: the holding keeps its reservation, and may exceed it
+   * @param isRunning whether the holding belongs to a running group. Its reservation then never shrinks, and it may use
+   *   more than it has reserved (`SHARE.growth`)
    * @param least the smallest reservation
    */
   resize(holding: Holding, used: number, isRunning = false, least = 0): boolean {
@@ -56,8 +59,8 @@ export class MemoryRoom {
   }
 
   /**
-   * Returns one limit for all namespaces: the highest at which the demands, each cut to the limit, fit into the room
-   * (max-min fairness). The limit is at least `SHARE.small`.
+   * Returns one limit in bytes for all namespaces: the highest limit with which all demands fit into the room, if
+   * larger demands are reduced to the limit (max-min fairness). The limit is at least `SHARE.small`.
    */
   fairLimit(demands: Iterable<number>): number {
     const sorted = [...demands].sort((a, b) => b - a);

@@ -26,9 +26,7 @@ export interface Memory {
   readonly firstSeenAt: number;
   /** since when this process leads; undefined while it does not */
   readonly leadingSince: number | undefined;
-  /**
-   * since when a sentinel has listed a dead entry (`deadEntries` in policies/sentinels.ts), by sentinel ID and entry
-   */
+  /** since when a sentinel has listed a peer or replica that is gone; by the key from `deadEntries` (sentinels.ts) */
   readonly deadSince: ReadonlyMap<string, number>;
   /** when a sentinel was last reset; only one is reset at a time */
   readonly forgotAt: number;
@@ -46,7 +44,7 @@ export interface Memory {
   readonly handoverNotBefore: number;
   /** why a planned change of master is wanted, and since when; undefined: none is wanted */
   readonly handoverWanted: { readonly cause: string; readonly since: number } | undefined;
-  /** slots that were given recently, by pod UID: the watch may not show them yet, and no slot may be given twice */
+  /** sentinel slots that were given recently, by pod UID; the watch may not show them yet, and each must stay unique */
   readonly slotsGiven: ReadonlyMap<string, { readonly slot: number; readonly at: number }>;
   /** the master before the present one */
   readonly previous: Address | undefined;

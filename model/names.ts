@@ -82,7 +82,7 @@ export const MARK = {
   exposed: `${PREFIX}exposed`,
   /** On a Service that was taken over (`master-service`): its old selector, as JSON. */
   originalSelector: `${PREFIX}original-selector`,
-  /** On a Service that was taken over: "true" if publishNotReadyAddresses was set before. */
+  /** On a Service that was taken over: "true" if it had publishNotReadyAddresses before redis-ha took it over. */
   originalPublish: `${PREFIX}original-publish-not-ready`,
 } as const;
 
@@ -253,14 +253,14 @@ export const budgetName = (cluster: string): string => `${cluster}-redis-ha`;
 export const sentinelBudgetName = (cluster: string): string => `${cluster}-redis-ha-sentinel`;
 
 /**
- * The default name of the group in Sentinel. The name is unique in the Kubernetes cluster, because two groups with the
- * same name could merge when a pod of one group gets a former IP address of the other.
+ * The default name of the group in Sentinel. The name must be unique in the Kubernetes cluster: two groups with the
+ * same name could merge when a pod of one group gets a former IP address of the other group.
  */
 export const masterName = (namespace: string, cluster: string): string => `${namespace}.${cluster}`;
 
 /**
- * The address that a Redis replicates from while it has no master. A stopped process listens there and never answers.
- * With a closed port instead, Redis would log three lines a second (ADR 0006).
+ * The address that a Redis replicates from while it has no master. A process that was stopped with SIGSTOP listens
+ * there and never answers. If the port were closed, Redis would log three lines a second (ADR 0006).
  */
 export const PLACEHOLDER = { host: "127.0.0.1", port: 6378 } as const;
 

@@ -95,7 +95,10 @@ export interface CopyAction {
   readonly message: string;
 }
 
-/** Completes an adoption: pause, equal offsets, promote, demote the plain Redis, route, disconnect. */
+/**
+ * Completes an adoption: pauses the plain Redis, waits for equal offsets, promotes `member`, demotes the plain Redis,
+ * moves the Service and disconnects the old clients.
+ */
 export interface AdoptAction {
   readonly kind: "adopt";
   readonly member: MemberFact;
@@ -104,8 +107,8 @@ export interface AdoptAction {
 }
 
 /**
- * Completes a release: pause, equal offsets, promote the plain Redis, restore the Service's old selector, demote,
- * disconnect.
+ * Completes a release: pauses `member`, waits for equal offsets, promotes the plain Redis, restores the Service's old
+ * selector, demotes `member` and disconnects its clients.
  */
 export interface ReleaseAction {
   readonly kind: "release";
@@ -128,7 +131,7 @@ export interface AttachAction {
   readonly master: Address;
 }
 
-/** Makes a master without clients a replica of no server. It keeps its data, and refuses writes. */
+/** Makes a master without clients wait for a master (PLACEHOLDER in names.ts). It keeps its data and refuses writes. */
 export interface DemoteAction {
   readonly kind: "demote";
   readonly member: MemberFact;
@@ -141,7 +144,7 @@ export interface ConfigureRedisAction {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** Sets on a replica what was changed on its master with CONFIG SET. */
+/** Copies to a replica the settings that were changed on its master with CONFIG SET. */
 export interface CopySettingsAction {
   readonly kind: "copy-settings";
   readonly from: MemberFact;
@@ -172,7 +175,7 @@ export interface MonitorAction {
   readonly replace: boolean;
 }
 
-/** Announces a newer configuration to a sentinel with a hello, as the sentinels do among themselves. */
+/** Tells a sentinel of a newer master with a hello: the message that sentinels publish to each other. */
 export interface HelloAction {
   readonly kind: "hello";
   readonly member: MemberFact;
@@ -185,17 +188,17 @@ export interface SetSentinelAction {
   readonly member: MemberFact;
   readonly settings: Partial<SentinelSettings>;
   readonly periods: Partial<SentinelPeriods>;
-  /** other names of the group that the sentinel must forget; absent: none */
+  /** former names of the group (`master-name`) that the sentinel must stop watching; absent: none */
   readonly remove?: readonly string[];
 }
 
-/** Removes dead peers and replicas from a sentinel (RESET), and introduces the living peers again at once. */
+/** Removes dead peers and replicas from a sentinel (SENTINEL RESET), then tells it its living peers again at once. */
 export interface ForgetAction {
   readonly kind: "forget";
   readonly member: MemberFact;
   readonly deadEntries: readonly string[];
   readonly monitored: Monitored;
-  /** the other sentinels that watch the group, to be introduced */
+  /** the other sentinels that watch the group; `member` is told of them after the reset */
   readonly peers: readonly MemberFact[];
 }
 

@@ -81,8 +81,8 @@ type StringMap = Readonly<Record<string, string>>;
 
 /**
  * Reads the settings. `cluster` and `role` may also be labels; a label that differs from its annotation is an error. On
- * an injected pod (MARK.status) the label `role` is ignored: the handlers write it, and the webhook has copied the
- * user's value to the annotation.
+ * an injected pod (MARK.status) the label `role` is ignored, because the handlers overwrite it. The webhook has copied
+ * the user's value of that label to the annotation.
  * @param forbidden annotations that this installation does not allow (`serve --forbid`): each is an error, and ignored
  */
 export function parseSettings(
@@ -156,9 +156,9 @@ export function parseSettings(
 }
 
 /**
- * The value of min-replicas-to-write for a group with this many Redis pods. By default, a master and this many replicas
- * are at least half of the pods. So the remaining pods are no majority, and cannot elect another master (ADR 0069). A
- * value from the annotation `min-replicas-to-write` is used unchanged.
+ * The value of min-replicas-to-write for a group with this many Redis pods. By default, the master and this many
+ * replicas are at least half of the pods, so the other pods cannot elect another master (ADR 0069). A value from the
+ * annotation `min-replicas-to-write` is used unchanged.
  */
 export function minReplicasFor(
   redisPods: number,

@@ -1,6 +1,6 @@
 /** Commands that a user copies from an Event, the page or the command line into a shell. */
 
-/** A DNS name, an image, `key=value`, a number. No shell gives these characters a meaning. */
+/** Matches words that no shell interprets, such as a DNS name, an image name, `key=value` or a number. */
 const SAFE = /^([\w./:@][\w./:@=-]*)?$/;
 /**
  * Characters that are unsafe in some shell even inside quotes: a quote (for PowerShell also a typographic one), a final

@@ -157,7 +157,7 @@ export interface RedisStatus {
 
 export interface SentinelStatus {
   readonly state: "up";
-  /** TILT mode: its clock has jumped, so it takes no part in decisions */
+  /** TILT mode: its clock has jumped or it was blocked, so it starts no failover; it still votes */
   readonly tilt: boolean;
   /** the pod name (or else the address) of the master that it monitors; absent: it monitors no master */
   readonly names?: string;

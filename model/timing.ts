@@ -19,11 +19,13 @@ export const ROUTINE = {
   /** A round is due this long after the last one. */
   roundMs: 1000,
   /**
-   * A healthy group counts as calm after this time without an event or an action. Most waits of policies are shorter.
+   * A healthy group counts as calm after this time without an event or an action. Rounds of a calm group may be rare,
+   * so this time is longer than most waits in the policies.
    */
   calmAfterMs: 15_000,
   /**
-   * The time between two routine rounds of one process: of all calm groups together, and of all other groups together.
+   * All calm groups of a process share one queue, and all other groups share a second queue. This is the time between
+   * two routine rounds from the same queue.
    */
   everyMs: { calm: 25, unsettled: 20 },
   /**
@@ -31,7 +33,7 @@ export const ROUTINE = {
    * or after `turnMs`.
    */
   first: { atOnce: 8, turnMs: 250 },
-  /** How often a group reads its Secrets. With many groups the period grows, to limit the requests to the API server. */
+  /** How often a group reads its Secrets. The period grows with many groups, to limit requests to the API server. */
   secretMs: { least: 30_000, forEachGroup: 1000, most: 270_000 },
 } as const;
 
@@ -63,9 +65,9 @@ export const FAILOVER = {
    * 0052). TCP repeats lost packets after 0.2, 0.4 and 0.8 s.
    */
   silentReplicaMs: 1000,
-  /** The longest total wait for silent replicas in one failover. Without it, a slow replica could restart the wait. */
+  /** The longest total wait for silent replicas in one failover: a slow replica can restart `silentReplicaMs`. */
   silentReplicasInAllMs: 3000,
-  /** Waits for missing data start again after this time without a majority of the sentinels (ADR 0073). */
+  /** If no majority of the sentinels answers for this long, the waits for missing data start again (ADR 0073). */
   majorityGapMs: 3000,
   /** A replica that lost its link this long before the master was lost is stale: another server may have newer data. */
   staleReplicaMs: 15_000,
@@ -79,9 +81,9 @@ export const FAILOVER = {
   agreeMs: 600,
   /** After Sentinel's event that a promotion has begun (the hint), redis-ha expects the promotion for this long. */
   hintMs: 3000,
-  /** How long a master that Sentinel is replacing stays paused. Rounds renew the pause until `hintMs` is over. */
+  /** How long a master that Sentinel is replacing stays paused. Each round renews the pause until `hintMs` is over. */
   pauseMs: 1500,
-  /** The pause before the next try. */
+  /** The wait before the next try of a promotion, by what happened in the last try. */
   nextTryMs: {
     /** Another replica of redis-ha or a sentinel is promoting. */
     refused: 150,
@@ -101,14 +103,18 @@ export const FAILOVER = {
 export const GUARD = {
   /** The time between two heartbeats. */
   tickMs: 100,
-  /** After this silence, a peer's guard makes the handlers check the master. Their checks then time out by `lostMs`. */
+  /**
+   * After this silence, the guard of another pod makes the handlers query the master. If the master is lost, these
+   * queries have timed out by `lostMs`.
+   */
   lateMs: 300,
   /**
    * After this silence, the master's guard pauses writes. One lost packet is not enough: TCP resends it after 200 ms.
    */
   isolatedMs: 500,
   /**
-   * After this silence, a peer's guard shortens down-after. Later than `isolatedMs`, so the master is paused by then.
+   * After this silence, the guard of another pod shortens down-after of its own sentinel. This time is longer than
+   * `isolatedMs`, so the master is paused by then.
    */
   lostMs: 800,
   /** After this silence, the guard closes the connection. By then the default down-after has passed. */
@@ -120,11 +126,11 @@ export const GUARD = {
    */
   workingMs: 1000,
   /**
-   * A server counts as busy for this long after that PING, so that the sentinels get a reply before down-after is
-   * reset.
+   * A server counts as busy for this long after that PING. The sentinels need this time to get a reply from the server
+   * before down-after returns to its usual value.
    */
   busyMs: 3000,
-  /** The handlers reset the long down-after when the master has answered for this long, in case the guard has died. */
+  /** If the master has answered for this long, the handlers restore the usual down-after: the guard may have died. */
   restoreMs: 10_000,
   /** How often the guard renews a pause, and checks whether the sentinel names another master. */
   repeatMs: 200,
@@ -159,20 +165,20 @@ export const TRANSFER = {
   answerMs: 500,
   /** How long to repeat the demotion of the old master. */
   demoteMs: {
-    /** The Service moves after the demotion, so a stopped server must not delay the Service for longer. */
+    /** Short, because the Service moves only after these tries, and a stopped server must not delay that for long. */
     handover: 1000,
     /** After this time the adoption is undone. */
     adopt: 2000,
     /** Long enough that the pod of the old master usually ends first. */
     release: 20_000,
-    /** For further tries in the background, after a hand-over or release went on. Later the policy `fence` tries. */
+    /** For more tries in the background, after the limit of a hand-over or release. Then the policy `fence` tries. */
     late: 30_000,
     /** After this time the next round tries again. */
     fence: 2000,
   },
   /** Limits for a release, which must restore the Service's original selector while writes are still paused. */
   giveBackMs: {
-    /** A failed try is not repeated if the next try could end later than this after the start of the pause. */
+    /** A try is repeated only if the repetition will end within this time after the start of the pause. */
     sincePause: 7000,
     /** The time limit of one request. Each try makes two requests. */
     request: 1500,
@@ -197,7 +203,8 @@ export const PROXIES = {
   /** If a terminating master has a shorter grace period than this, the hand-over does not wait for kube-proxy. */
   shortGraceMs: 10_000,
   /**
-   * The deletion of a pod changes EndpointSlices too, which makes kube-proxy busy. redis-ha sees that within this time.
+   * The deletion of a pod changes EndpointSlices, which starts a sync of kube-proxy. redis-ha sees that change within
+   * this time.
    */
   deletionMs: 500,
   /** A drain usually follows a cordon. Its evictions change EndpointSlices within this time. */
@@ -207,9 +214,9 @@ export const PROXIES = {
 /** From the patch of the master Service until no client is connected to the old master. */
 export const ROUTING = {
   /**
-   * How long the patch may take in all. The API server calls the cluster's admission webhooks for every write. It waits
-   * for a dead webhook until `timeoutSeconds`, which is 30 at most. With a shorter limit here, no try would then
-   * succeed (ADR 0054).
+   * How long the patch may take in all. For every write, the API server waits up to 30 s (`timeoutSeconds`) for an
+   * admission webhook that does not answer. While such a webhook exists, no try with a shorter limit would succeed
+   * (ADR 0054).
    */
   patchMs: 31_000,
   /**
@@ -226,7 +233,10 @@ export const ROUTING = {
   waitLateMs: 300_000,
   /** After this time without news from the EndpointSlice watch, ask the API server, and again at this interval. */
   askMs: 1000,
-  /** Pauses between disconnections: a slow proxy lets a few new connections through to the old master. */
+  /**
+   * The old master's clients are disconnected again after each of these pauses, because a slow kube-proxy still sends a
+   * few new connections there.
+   */
   disconnectAgainMs: [60, 90, 250],
   /**
    * Pauses before two more disconnections. A kube-proxy that had just begun a sync applies the change a second later
@@ -261,12 +271,12 @@ export const SENTINELS = {
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
   startMs: 15_000,
   /**
-   * During a roll-out, a new pod waits this long for the slot (the sentinel identity) of the pod that it replaces. Then
-   * the pod gets a new slot. Its sentinel waits only 15 s, and then starts with an identity from the pod's UID
-   * (ADR 0003).
+   * During a roll-out, the handlers wait this long to give a new pod the slot (the sentinel identity) of the pod that
+   * it replaces. Then they give it a new slot. The pod's sentinel waits only 15 s for a slot, and then starts with an
+   * identity from the pod's UID (ADR 0003).
    */
   slotMs: 30_000,
-  /** By this time the watch shows a slot that was written. Otherwise the write failed and is tried again. */
+  /** The watch shows a written slot within this time. If it does not, the write counts as failed and is repeated. */
   slotSeenMs: 3000,
   /**
    * A sentinel's peer without a living pod is removed after this time. The delay is needed because the sentinels may

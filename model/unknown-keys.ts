@@ -12,7 +12,9 @@ const LABELS_TOO: readonly string[] = [ANNOTATION.cluster, ANNOTATION.role];
 
 type StringMap = Readonly<Record<string, string>>;
 
-/** Longer keys get no suggestion. Until the API server checks a key, it can have thousands of characters. */
+/**
+ * Longer keys get no suggestion. The webhook sees keys before the API server validates them, so they can be very long.
+ */
 const LONGEST = 75;
 /** Only this many keys are checked: an object can have thousands. */
 const MOST = 100;

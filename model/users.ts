@@ -5,11 +5,11 @@
 import { createHash } from "node:crypto";
 
 export const USER = {
-  /** sentinels and redis-ha */
+  /** The user with which sentinels and redis-ha log in. */
   system: "redis-ha",
   /**
-   * The user of the replicas. Applications can read its password with `CONFIG GET masterauth`, because ACL rules cannot
-   * hide a single setting. So this user may only replicate.
+   * The user with which replicas log in to the master. Applications can read its password with `CONFIG GET masterauth`,
+   * because ACL rules cannot hide a single setting. So this user may only replicate.
    */
   replica: "redis-ha-replica",
 } as const;
