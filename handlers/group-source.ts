@@ -78,8 +78,8 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
   const { kube, log, leading, term, pods, services, slices, proxies, budgets, policies, nodes, workloads, indexes, readPod } =
     watches;
   const { namespace, cluster } = group;
-  // The version of pods and nodes. Each round uses the facts and settings many times, so they are computed only once
-  // for each version.
+  // A number that rises with each change of a pod or node. Each round uses the pod facts and the settings many times,
+  // so they are computed again only when this number has changed.
   const podsVersion = (): number => pods.changes + (nodes?.changes ?? 0);
   const own = (): readonly Pod[] => indexes.podsOf(`${namespace}/${cluster}`);
   let lastFacts: readonly PodFact[] = [];
@@ -94,7 +94,8 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
   let askingEndpoints = false;
   const settings = readAgain(podsVersion, (): GroupSettings => {
     const newest = settingsPod(facts());
-    // Ignore the annotation `cluster`, which users can change on a running pod. The pod's spec decides (`groupOf`).
+    // Replace the group name from the annotation, which users can change on a running pod. The name in the pod's spec
+    // counts (`groupOf` in watch/pod-spec.ts).
     if (newest !== undefined) lastSettings = { ...newest.settings, cluster };
     if (lastSettings === undefined) throw new Error(`group ${namespace}/${cluster} has no pod`);
     return lastSettings;

@@ -23,7 +23,9 @@ import { decide } from "./policies/decide.ts";
 
 export type { GroupOptions, GroupSource, GroupView } from "./group/source.ts";
 
-/** The pause between rounds while Sentinel promotes a replica: no event announces the replica's new role in time. */
+/**
+ * The pause between rounds while Sentinel promotes a replica. Sentinel reports the new role late, so redis-ha polls.
+ */
 const BUSY_MS = 20;
 /** Limits of the pause between rounds while a planned hand-over waits for kube-proxy. */
 const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
@@ -88,7 +90,10 @@ export class Group {
     this.#rounds.wake();
   }
 
-  /** Like `wake`, for an event that concerns all groups. Healthy, idle groups queue up instead of starting together. */
+  /**
+   * Like `wake`, for an event that concerns all groups. Healthy, idle groups wait in a queue, so that not all start at
+   * once.
+   */
   wakeInTurn(): void {
     this.#rounds.wakeInTurn();
   }
@@ -130,7 +135,8 @@ export class Group {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
     const { promoteNotBefore, handoverNotBefore, majority } = this.#memory;
-    // No event marks these times, so a timer must. At the third time, `failover` stops waiting for a silent replica.
+    // No event occurs at these times, so a timer starts the round. The third time is when the policy `failover` stops
+    // waiting for a silent replica.
     const retries = [promoteNotBefore, handoverNotBefore, (majority?.since ?? 0) + FAILOVER.silentReplicaMs]
       .map((at) => at - now)
       .filter((wait) => wait > 0);
@@ -152,8 +158,8 @@ export class Group {
     this.#links.sync(pods, passwords.inUse, passwords.others, this.#objects.systemLogins);
     users.carryOut(pods, this.#links, this.#facts, this.#plan);
     const observed = performance.now();
-    // Read the Service before the members. If the Service changes after that, the patch fails with a conflict. In the
-    // other order, a patch with old facts could undo a newer route.
+    // Read the Service before the members. If the Service changes after that, this round's patch fails with a conflict.
+    // In the other order, old facts about the members could make the round move the Service back to an old master.
     const masterService = source.masterService(source.masterServiceName());
     const members = await this.#links.read(pods, source.leading());
     if (this.#rounds.isStopped) return;

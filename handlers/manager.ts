@@ -49,7 +49,7 @@ export interface HandlersOptions {
   readonly watchNamespace?: string;
   /** watch the metadata of Secrets, so that unchanged ones are not requested again; needs more rights */
   readonly watchSecrets?: boolean;
-  /** annotations that users may not set, also not on running pods */
+  /** annotations that users may not set; on a running pod they are ignored */
   readonly forbidden?: ReadonlySet<string>;
   readonly onReady?: () => void;
 }
@@ -71,7 +71,8 @@ interface Entry {
 
 /**
  * Starts the watches. Resolves when the first lists of pods, Services, EndpointSlices and nodes have arrived.
- * @param fairLimit the memory for each namespace in bytes, if not all groups had room in a first attempt
+ * @param fairLimit the memory limit of each namespace, in bytes. This function calls itself again with this limit if
+ *   the first lists did not fit in memory
  */
 export async function startHandlers(options: HandlersOptions, fairLimit?: number): Promise<Handlers> {
   const { kube, log, metrics, reporter } = options;
@@ -149,8 +150,8 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     ...(inNamespace === undefined ? {} : { namespace: inNamespace }),
     onRestart: restarted("ProxyEndpointSlice"),
   });
-  // Watch the budgets of all owners: Kubernetes evicts no pod that two budgets select, so redis-ha must not add a
-  // second one. The start of the handlers does not wait for this watch.
+  // Watch all PodDisruptionBudgets, not only those of redis-ha. Kubernetes evicts no pod that two budgets select, so
+  // redis-ha must not add a second budget. The start of the handlers does not wait for this watch.
   const budgets = watchObjects<PodDisruptionBudget>({
     kube,
     log,
@@ -159,8 +160,8 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     used: usedOfBudget,
     onRestart: restarted("PodDisruptionBudget"),
   });
-  // Watch the policies of all owners: if a user's policy selects the same pods, the policy of redis-ha opens fewer
-  // ports. The start of the handlers does not wait for this watch.
+  // Watch all NetworkPolicies, not only those of redis-ha. If a user's policy selects the same pods, the policy of
+  // redis-ha opens fewer ports. The start of the handlers does not wait for this watch.
   const policies = watchObjects<NetworkPolicy>({
     kube,
     log,

@@ -16,7 +16,7 @@ const AGAIN_MS = 60_000;
 
 /** Fractions of the heap: for watched objects that a failover does not need, for Secrets, and for large replies. */
 const OF_HEAP = { others: 0.08, secrets: 0.04, replies: 0.08 } as const;
-/** The part of the heap that groups cannot use, in bytes: for the program itself and for parsing a page. */
+/** The part of the heap that groups cannot use, in bytes: for the program itself and for parsing one page of a list. */
 const OWN_BYTES = 70 * 1024 * 1024;
 /**
  * An object counts as `factor` times its size, which covers derived facts and garbage. Each pod adds `pod` bytes for

@@ -26,8 +26,8 @@ export interface ActionKind<A extends Action> {
   readonly phase: "first" | "parallel" | "background";
   /**
    * Whether another round starts at once after a success, because the new roles need more actions. False for `route`
-   * and `claim`: the watch of the Service starts the next round. An earlier round could see the old Service and repeat
-   * them.
+   * and `claim`: the watch of the Service starts their next round. A round before the watch event could see the old
+   * Service and repeat the action.
    */
   readonly changesRoles: boolean;
   /**

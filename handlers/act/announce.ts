@@ -10,8 +10,9 @@ import { makeAgree } from "./hello.ts";
 import { monitor } from "./sentinel-commands.ts";
 
 /**
- * Returns how many sentinels agree, which may be more than `needed`. A hello must name a known peer as its sender, so a
- * sentinel without peers gets REMOVE and MONITOR instead. That is safe, because no peer can tell it the old master.
+ * Announces the master, and returns how many sentinels agree; that may be more than `needed`. A hello must name a known
+ * peer as its sender, so a sentinel without peers gets REMOVE and MONITOR instead. That is safe, because no peer can
+ * tell that sentinel the old master.
  */
 export async function announceMaster(
   context: ActContext,

@@ -22,7 +22,7 @@ export interface ActContext {
   leading(): boolean;
   /** reports to people, with the same reason in the Event, the log and the metric */
   say(reason: Reason, message: string, fields?: Readonly<Record<string, unknown>>): void;
-  /** takes the API server's answer about the master Service, so that the next round need not wait for the watch */
+  /** stores a master Service that the API server returned, so that the next round need not wait for the watch */
   learnService(service: Service): void;
   /** stores the steps of a change of master: in the histograms, in memory and on the master Service */
   recordTimeline(timeline: Timeline): void;

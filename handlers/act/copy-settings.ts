@@ -1,4 +1,4 @@
-/** Sets on a replica what was changed on its master with CONFIG SET. */
+/** Copies to a replica the settings that were changed on its master with CONFIG SET. */
 import type { CopySettingsAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { LinkError } from "../observe/calls.ts";

@@ -29,7 +29,7 @@ export async function copy(context: ActContext, action: CopyAction): Promise<Act
         return refused(source === undefined ? `redis-ha is not connected to ${action.from.ip}` : NOT_LEADING);
       await source.call(["REPLICAOF", "NO", "ONE"]);
     }
-    // A plain server has only the user `default`. GroupUsers sets the group's own user again after the adoption.
+    // A plain server has only the user `default`. After the adoption, group/users.ts sets `masteruser` again.
     if (member?.settings.users !== undefined) await link.call(["CONFIG", "SET", "masteruser", ""]);
     await link.call(["CONFIG", "SET", "masterauth", withoutPassword ? "" : (context.links.password ?? "")]);
     // A plain server has no TLS. `configure` (policies/attach.ts) sets the parameter back when the group has a master.

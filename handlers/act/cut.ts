@@ -21,15 +21,15 @@ interface Patience {
 
 /**
  * Waits until the EndpointSlices of the master Service have the address `to` and no longer `from`. Then waits the time
- * that kube-proxy usually needs, and returns true. Returns false after `withinMs`. Asks the API server if the watch is
- * silent.
+ * that kube-proxy usually needs, and returns true. Returns false after `withinMs`. Every `askMs` it also asks the API
+ * server, in case the watch is late.
  */
 export async function untilRouted(context: ActContext, to: string, from: string, patience: Patience = {}): Promise<boolean> {
   const leads = (addresses: ReadonlySet<string>): boolean => addresses.has(to) && (from === to || !addresses.has(from));
-  return await untilLeading(context, leads, patience);
+  return await untilAddresses(context, leads, patience);
 }
 
-async function untilLeading(
+async function untilAddresses(
   context: ActContext,
   leads: (addresses: ReadonlySet<string>) => boolean,
   { withinMs = ROUTING.waitMs, askMs = ROUTING.askMs }: Patience,
@@ -81,7 +81,7 @@ export async function cutLate(context: ActContext, former: Former): Promise<numb
   const { from, to } = former;
   const leads = (addresses: ReadonlySet<string>): boolean =>
     from === to ? addresses.has(to) : addresses.size > 0 && !addresses.has(from);
-  return (await untilLeading(context, leads, { withinMs: ROUTING.waitLateMs })) ? await cutUnlessMaster(context, former) : 0;
+  return (await untilAddresses(context, leads, { withinMs: ROUTING.waitLateMs })) ? await cutUnlessMaster(context, former) : 0;
 }
 
 /**
@@ -108,8 +108,8 @@ async function cutUnlessMaster(context: ActContext, { link, returned = false }: 
 }
 
 /**
- * Disconnects the clients again after each wait, until the server is master again. Skips a repetition while the link is
- * down: the other process of redis-ha disconnects the clients too.
+ * Disconnects the clients again after each wait, until the server is master again. Skips a repetition while this
+ * process has no connection to the server; the other process of redis-ha disconnects the clients too.
  */
 async function cutAgain(link: Link, pausesMs: readonly number[]): Promise<number> {
   let count = 0;

@@ -8,7 +8,7 @@ import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
 /** The command that pauses writes for this time. */
 export const pauseFor = (ms: number): readonly string[] => ["CLIENT", "PAUSE", String(ms), "WRITE"];
 
-/** The command that pauses writes until the server can be demoted. */
+/** The command that pauses writes for long enough to demote the server. */
 export const PAUSE: readonly string[] = pauseFor(TRANSFER.pauseMs);
 
 const TRY_AGAIN_MS = 50;

@@ -1,6 +1,7 @@
 /**
- * Returns the answers of several servers in order of arrival: as soon as `enough` accepts those that have arrived, or
- * when all have arrived. So a majority never waits for the slowest server. Rejects if a question rejects before that.
+ * Returns the answers of several servers in order of arrival. Resolves as soon as `enough` returns true for the answers
+ * so far, or when all have arrived. So a caller that needs only a majority does not wait for the slowest server.
+ * Rejects if one of `questions` rejects before that.
  */
 export async function gather<T>(questions: readonly Promise<T>[], enough: (answers: readonly T[]) => boolean): Promise<T[]> {
   const answers: T[] = [];

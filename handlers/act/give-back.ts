@@ -43,7 +43,7 @@ export async function giveBack({ kube, group, facts, leading }: ActContext, dead
   }
 }
 
-/** The state of a Service before redis-ha took it over. No selector: redis-ha made the Service. */
+/** The state of a Service before redis-ha took it over. `selector` is undefined if redis-ha created the Service. */
 export interface Original {
   readonly selector: Readonly<Record<string, string>> | undefined;
   readonly publishNotReady: boolean;
@@ -57,8 +57,9 @@ export function originalOf(service: Service): Original {
 }
 
 /**
- * The merge patch that gives a Service back. A Service that redis-ha made then selects the pods of the workload, and is
- * no longer exposed: those pods may have no password, and the admission policy refuses it (docs/security.md).
+ * The merge patch that gives a Service back. A Service that redis-ha created then selects the pods of the workload, and
+ * becomes ClusterIP. Those pods may have no password, and the admission policy does not let redis-ha expose them
+ * (docs/security.md).
  */
 export function givenBack(service: Service, original: Original, workload: Readonly<Record<string, string>> = {}): object {
   const { metadata, spec } = service;

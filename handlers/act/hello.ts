@@ -17,8 +17,8 @@ type Peer = Pick<PeerSeen, "ip" | "port" | "runId">;
 
 /**
  * Sends one hello to one sentinel. As its sender, the hello names a peer that the sentinel already lists, with the same
- * address and run ID. An unknown sender would become a dead peer. Returns false if the sentinel lists no peer, or
- * cannot be reached.
+ * address and run ID. The sentinel would add an unknown sender to its peers, and count it as a voter. Returns false if
+ * the sentinel lists no peer, or cannot be reached.
  */
 export async function sayHello(context: ActContext, member: MemberFact, master: Address, epoch: number): Promise<boolean> {
   const hello = helloTo(context, member, master, epoch);

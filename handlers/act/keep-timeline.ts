@@ -56,8 +56,8 @@ export class Stopwatch {
 const TRIES = 4;
 
 /**
- * Adds a timeline to those on the Service (ADR 0017). Does nothing if the Service has no master record: then it was
- * given back. Rejects if the Service cannot be read or written.
+ * Adds a timeline to those on the Service (ADR 0017). Does nothing if the Service has no master record, because
+ * redis-ha then no longer manages the Service. Rejects if the Service cannot be read or written.
  */
 export async function keepTimeline(kube: Kube, group: GroupId, service: string, timeline: Timeline): Promise<void> {
   const path = PATH.services(group.namespace, service);

@@ -17,7 +17,8 @@ export interface LinkedLogin extends Login {
 }
 
 /**
- * The logins of a member. undefined in the list: a Redis or Sentinel that does not answer or has not started yet.
+ * The logins of a member's Redis and sentinel. An entry is undefined if that server does not answer or has not started
+ * yet.
  * @param groupHashes the hashes of the group's passwords; a user without a password accepts all of them
  */
 export async function readLogins(
@@ -119,7 +120,7 @@ export async function use({ link, part }: LinkedLogin, password: string, masterN
   }
   // A sentinel never repeats a login that another sentinel refused. This command makes it reconnect to all sentinels.
   await link.call(["SENTINEL", "CONFIG", "SET", "sentinel-pass", password]);
-  // A sentinel that watches no master yet gets the password with its MONITOR.
+  // Ignore "No such master": a sentinel that watches no master yet gets the password later, with SENTINEL MONITOR.
   await link.call(["SENTINEL", "SET", masterName, "auth-pass", password]).catch((error: unknown) => {
     if (!(error instanceof Error && /No such master/i.test(error.message))) throw error;
   });

@@ -80,7 +80,10 @@ export async function restoreRecord(context: ActContext, { pod, address, epoch }
   return writeRecord(context, record);
 }
 
-/** Returns the record of a master whose pod is gone. It needs a pod name, because `asRecord` ignores a record without one. */
+/**
+ * Returns the record of a master whose pod is gone. The pod name is a placeholder, because `asRecord`
+ * (watch/service-fact.ts) ignores a record without a name.
+ */
 export function recordOfAddress(ip: string, epoch: number, since: string): MasterRecord {
   return { pod: "unknown", uid: "", instance: "", ip, epoch, since, reason: REASON.RecordRestored };
 }

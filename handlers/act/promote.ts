@@ -73,7 +73,7 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
   const problem = await makeMaster(server);
   if (problem !== undefined) return failed(problem);
   watch.mark("promoted");
-  // The next leader finishes this promotion. Do not touch the replicas: they may have another master by now.
+  // Without the Lease, leave the rest to the next leader. The other replicas may have another master by now.
   if (!context.leading()) return refused(NOT_LEADING);
 
   const others = othersThan(chosen, action);
@@ -138,7 +138,7 @@ async function finish(context: ActContext, action: PromoteAction, promoted: Prom
   watch.timeline.to = member.pod.name;
   watch.timeline.outcome = routed.outcome;
   context.background(settle(context, action, promoted));
-  // After a failure `route` moves the Service in the next round, because the sentinels name the new master.
+  // If the patch failed, the policy `route` moves the Service in the next round: the sentinels name the new master.
   return routed.outcome === "failed"
     ? failed(`promoted ${member.pod.name}, but the selector of the Service could not be changed yet: ${routed.why}`)
     : DONE;

@@ -18,8 +18,9 @@ const COUNTS = 2;
 const WAITS = "wait_start";
 
 /**
- * Whether a sentinel was elected to lead a failover. Asks again while a sentinel is still counting its votes. A
- * sentinel can still win after the result `false`, unless a majority has voted for redis-ha before this call.
+ * Whether a sentinel was elected to lead a failover. Asks again while a sentinel is still counting its votes. The
+ * result `false` is final only if a majority has voted for redis-ha before this call; otherwise a sentinel can still
+ * win.
  */
 export async function rivalElected(context: ActContext, sentinels: readonly MemberFact[]): Promise<boolean> {
   for (let count = 0; ; count += 1) {

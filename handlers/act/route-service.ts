@@ -88,8 +88,8 @@ async function patchUntilTaken(
   const began = new Date().toISOString();
   /** Whether a try had no clear result: the API server may have applied its patch. */
   let unsure = false;
-  // Report the bootstrap from the process whose patch completes it. The process that promoted the server may have ended
-  // or lost the Lease.
+  // The process whose patch completes a bootstrap reports it. The process that promoted the server cannot, because it
+  // may have ended or lost the Lease.
   const done = (taken: MasterRecord, byThisProcess = unsure): ActResult => {
     if (byThisProcess && taken.reason === REASON.Bootstrapped && taken.since === began)
       say(REASON.Bootstrapped, firstMaster(pod));

@@ -132,9 +132,9 @@ function authentication({ links: { password, own } }: ActContext, { pod }: Membe
 }
 
 /**
- * Resets one sentinel: it drops peers and replicas but keeps the master and its epoch. The living peers are introduced
- * again at once, and the replicas come back with the master's next INFO. Meanwhile the other sentinels can fail over,
- * if they are a majority.
+ * Resets one sentinel: it forgets its peers and replicas, but keeps the master and its epoch. redis-ha tells it the
+ * living peers again at once, and it learns the replicas from the master's next INFO. Meanwhile the other sentinels can
+ * fail over, if they are a majority.
  */
 export async function forget(context: ActContext, action: ForgetAction): Promise<ActResult> {
   const link = sentinelLink(context, action.member);

@@ -1,6 +1,6 @@
 /**
  * Moves the role of master to another server without losing a write. A hand-over, an adoption and a release all take
- * these steps. They differ in how they promote the new master, and in the moment after which there is no way back
+ * these steps. They differ in how they promote the new master, and in the step after which they cannot be undone
  * (ADR 0071).
  */
 import type { MemberFact } from "../../model/facts.ts";
@@ -59,7 +59,7 @@ export interface Paused {
 export interface Promoted {
   readonly done: true;
   readonly master: Server;
-  /** Sentinels or clients may use the new master already, so there is no way back. */
+  /** true: sentinels or clients may use the new master already, so the promotion must not be undone */
   readonly isFinal: boolean;
   /** true: fewer than a majority of the sentinels have confirmed the new master */
   readonly isUnconfirmed?: boolean;
@@ -125,7 +125,8 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   // outage.
   const { master, record } = promoted;
   const [history, demotion] = await Promise.all([historyOf(master), demote(context, old.link, master.address, plan.demoteMs)]);
-  // In an adoption, the result `ended` is not enough: a plain server that has ended may restart as a master.
+  // A promotion that can still be undone (an adoption) needs the old master as a replica. The result `ended` is not
+  // enough, because a plain server (without redis-ha) may restart as a master.
   if (!promoted.isFinal && demotion.end !== "replica")
     return await goBack(context, plan, since, { why: `${old.name} could not be demoted`, changed: [master], toldToFollow: true });
   const demoted = isDemoted(demotion);
@@ -161,7 +162,7 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
 
 /**
  * The first pause lasts at most `down-after`. A paused master does not answer a sentinel's PUBLISH, so the sentinel
- * reports it as down after that time. If this process ended during a longer pause, the sentinels would elect another
+ * reports it as down after that time. If this process died during a longer pause, the sentinels would elect another
  * master while the Service still leads to the old master.
  */
 const firstPause = ({ facts }: ActContext): readonly string[] =>

@@ -1,4 +1,4 @@
-/** Sets on a Redis or a Sentinel the users that policies/users.ts has chosen. */
+/** Gives a Redis or a Sentinel the users that policies/users.ts has chosen. */
 import { RULES, replicaPassword, USER, type Users } from "../../model/users.ts";
 import type { Link } from "../observe/link.ts";
 import { hashOf } from "./logins.ts";
@@ -10,7 +10,7 @@ export interface UsersStep {
   readonly users: Users;
   /** the passwords of the system user, the present one first */
   readonly passwords: readonly string[];
-  /** whether a Redis may get its own login for replication again; false while it copies from a plain server */
+  /** whether to make a Redis log in to its master as `USER.replica`; false during an adoption or a release */
   readonly replicates: boolean;
 }
 

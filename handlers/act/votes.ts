@@ -39,8 +39,8 @@ export async function winVotes(
     // raised our epoch above all reported epochs, such a vote means that another election is running.
     const foreign = answered.some((ballot) => ballot.leader !== candidate && ballot.leader !== "*" && ballot.epoch >= thisEpoch);
     if (foreign && ahead) return { won: false, electing: true, granted, epoch: thisEpoch };
-    // Ask again in the same epoch. A sentinel may have voted although its answer was late, and repeats its answer to
-    // the same candidate at once.
+    // Too few sentinels answered, so ask again in the same epoch. A sentinel may have voted although its answer was
+    // late. It then repeats that vote to the same candidate at once.
     if (answered.length < needed) continue;
     // Too few sentinels voted for us. Our epoch may be lower than their current epoch, which they do not report.
     // Failed elections can raise their epoch a lot, so each round raises ours by a larger step.

@@ -5,7 +5,10 @@
 
 /** Rounds in one batch. A round needs about 5 ms of CPU time, so a batch ends long before a server's answer is late. */
 const BATCH = 4;
-/** An iteration that takes longer shows overload. The next batch then has only one non-urgent round (ADR 0088). */
+/**
+ * An iteration of the event loop that takes longer shows overload. The next batch then has at most one round that is
+ * not urgent (ADR 0088).
+ */
 const BEHIND_MS = 50;
 
 export class Batches {

@@ -56,7 +56,7 @@ export class CarryOut {
     const others = actions.filter(({ kind }) => ACTIONS[kind].phase === "parallel");
     const memory = remember(urgent, outcomes, facts, before);
     outcomes.push(...(await Promise.all(others.map((action) => this.#one(context, action)))));
-    // Failed actions do not count: they would only fail again.
+    // Only a successful action starts another round at once. A failed action would only fail again.
     const again = [...urgent, ...others].some(({ kind }, index) => outcomes[index] === "done" && ACTIONS[kind].changesRoles);
     return { again, memory };
   }

@@ -16,7 +16,7 @@ import type { GroupOptions } from "./source.ts";
 const ALGORITHM = "aes-256-gcm";
 const LENGTH = { key: 32, nonce: 12, tag: 16 } as const;
 
-/** Shortens a long list to its newest and oldest passwords. Each password that a server refuses costs a connection. */
+/** Shortens a long list to its newest and oldest passwords, because trying each password needs a new connection. */
 export const limited = (passwords: readonly string[]): readonly string[] =>
   passwords.toSpliced(PASSWORDS.most / 2, passwords.length - PASSWORDS.most);
 

@@ -38,8 +38,8 @@ export const refusedSecret = (error: unknown): string | undefined =>
   lacksRight(error) ? /secrets "([^"]+)" is forbidden: .* cannot get resource "secrets"/.exec(error.message)?.[1] : undefined;
 
 /**
- * The command grants all Secrets of the group at once (ADR 0095). The Role is named after the refused Secret, so the
- * command also works if the group has a Role for its former Secrets.
+ * Returns the notice about a Secret that redis-ha may not read. Its command grants access to all Secrets of the group
+ * (ADR 0095). The new Role is named after the refused Secret, so its name differs from that of an earlier Role.
  */
 function missingSecretRight(refused: string, { group, source, handlersNamespace }: GroupOptions): Notice {
   const { namespace, cluster } = group;

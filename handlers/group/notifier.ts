@@ -31,7 +31,7 @@ const MOST_REPORTED = 200;
 
 interface Reported {
   readonly message: string;
-  /** this process led when it reported the message, so the Event exists */
+  /** this process was the leader when it reported the message, so the Event exists */
   readonly led: boolean;
 }
 
@@ -52,8 +52,8 @@ export class GroupNotifier {
   }
 
   /**
-   * Reports a condition once, and again when its text changes. A new leader repeats the warnings that it reported as a
-   * follower. Their Events may be missing, because there may have been no leader at that time.
+   * Reports a condition once, and again when its text changes. A new leader repeats the warnings that it found before
+   * it became the leader. Their Events may be missing, because there may have been no leader at that time.
    */
   raise({ reason, message }: Notice, subject?: string): void {
     const key = keyOf(reason, subject);

@@ -41,7 +41,7 @@ export class GroupObjects {
   readonly #budgets: Reconciler;
   readonly #exposure: Reconciler;
   readonly #networkPolicy: Reconciler;
-  /** the API server's last error, while the password is not known */
+  /** the API server's last error; set only while the password is not known */
   #problem: Notice | undefined;
   #invalid: Notice | undefined;
 

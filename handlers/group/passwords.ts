@@ -58,7 +58,7 @@ export class GroupPasswords {
   #lookedAt = 0;
   /** the last reading of the logins led to steps, or failed */
   #unfinished = false;
-  /** this process has seen an old password that was still needed */
+  /** this process has seen an unfinished password change, and must report its end */
   #changing = false;
   /** why the password in the Secret is not used */
   #problem: Notice | undefined;
@@ -106,8 +106,9 @@ export class GroupPasswords {
   }
 
   /**
-   * Takes the password of the group's Secret; undefined: the group has none. Returns the password that the group should
-   * have: an unusable value is reported and not used. Rejects if the group's old passwords cannot be read.
+   * Accepts the value that was read from the group's Secret; undefined: the group has no password. Returns the password
+   * that the group should have: an unusable value is reported and not used. Rejects if the group's old passwords cannot
+   * be read.
    */
   async take(value: string | undefined): Promise<string | undefined> {
     if (value === undefined) {
@@ -120,7 +121,7 @@ export class GroupPasswords {
     const problem = value === wanted ? undefined : unusable(value, this.#options);
     this.#problem = wanted === undefined && value !== "" ? undefined : problem;
     if (this.#problem !== undefined) {
-      // A container may have been started with the unusable password all the same.
+      // Keep the unusable password at the end of the list, because a container may have been started with it.
       this.#all = value === "" ? rest : limited([...rest, value]);
     } else {
       this.#all = limited([value, ...rest]);
@@ -192,8 +193,8 @@ export class GroupPasswords {
   }
 
   async #writeKept(): Promise<void> {
-    // If another process of redis-ha led meanwhile, it stored each password before using it. So the stored list is
-    // complete, except perhaps for the password that this process has read from the Secret.
+    // If another process of redis-ha was the leader meanwhile, it stored each password before using it. So the stored
+    // list is complete, except perhaps for the password that this process has read from the Secret.
     const kept = this.#kept.changed ? await this.#kept.read() : [];
     if (kept.length > 0) this.#all = limited([...new Set([...this.#all.slice(0, 1), ...kept])]);
     if (this.#inUse !== undefined && !this.#all.includes(this.#inUse)) [this.#inUse] = this.#all;

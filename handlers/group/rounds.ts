@@ -28,7 +28,7 @@ export class Rounds {
   /** when the last event came or the last action ran; undefined: the first round waits for its turn */
   #activeAt: number | undefined;
   #isWanted = false;
-  /** when the last wait for a turn ended; undefined: a round waits now */
+  /** when the last wait in the queue ended; undefined: a round waits there now */
   #waitedUntil: number | undefined = 0;
   /** an event has come while the group was calm: its master may have failed */
   #isDisturbed = false;
@@ -59,7 +59,7 @@ export class Rounds {
     else this.wake();
   }
 
-  /** Notes that the group is not calm. */
+  /** Notes an event or an action, so that the group is not calm for `ROUTINE.calmAfterMs`. */
   noteActivity(): void {
     this.#activeAt = steadyNow();
   }

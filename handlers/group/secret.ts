@@ -17,8 +17,8 @@ import { secretPeriodMs } from "./schedule.ts";
 import type { GroupOptions } from "./source.ts";
 
 /**
- * The minimum interval between two reads of the Secret. The interval applies while servers refuse the password.
- * The interval also applies after a failed read, if pods run with the known password.
+ * The shortest time between two reads of the Secret, in two cases: while servers refuse the password, and after a
+ * failed read while pods run with the known password.
  */
 const DENIED_MS = 5000;
 
@@ -32,10 +32,10 @@ export class GroupSecret {
   /** the last known password, and the `keyOf` of its settings; undefined: not known yet */
   #known: { readonly value: string | undefined; readonly key: string; readonly readAt: number } | undefined;
   #checkedAt = 0;
-  /** this process led in the previous round */
+  /** this process was the leader in the previous round */
   #led = false;
   #readAgain = false;
-  /** when the last reading began; 0: it succeeded, or there was none */
+  /** when the last read began, if it failed or is still running; otherwise 0 */
   #failedAt = 0;
   #halted: Notice | undefined;
 
@@ -148,7 +148,8 @@ export class GroupSecret {
   }
 
   /**
-   * Reads the Secret again and takes a changed password. Restores a deleted Secret if redis-ha generated its password.
+   * Reads the Secret again and accepts a changed password. Restores a deleted Secret if redis-ha generated its
+   * password.
    */
   async #check(settings: GroupSettings): Promise<void> {
     const { kube, group, source } = this.#options;

@@ -34,7 +34,7 @@ export interface GroupSource {
   rivals(name: string): Rival[];
   /** whether a pod of the group has all of these labels */
   selectsPod(selector: Readonly<Record<string, string>>): boolean;
-  /** takes the API server's answer about the master Service; `masterService` returns no older version after that */
+  /** stores a master Service that the API server returned; `masterService` returns no older version after that */
   learnService(service: Service): void;
   /** pods of the same workloads that run without redis-ha, and the labels by which the workloads select their pods */
   outsiders(): Promise<PlainPods>;
@@ -43,7 +43,9 @@ export interface GroupSource {
   /** how many times this process has become the leader */
   term(): number;
   readonly endpoints: Endpoints;
-  /** asks the API server where the master Service leads, in case the watch is silent; the answer starts a round */
+  /**
+   * reads the master Service's EndpointSlices from the API server, in case the watch is late; a change starts a round
+   */
   askEndpoints(): void;
   /** facts about PodDisruptionBudgets; empty until the watch has listed them */
   budgets(): BudgetFacts[];

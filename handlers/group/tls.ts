@@ -38,12 +38,14 @@ export class GroupTls {
   readonly #notifier: GroupNotifier;
   readonly #known = new Map<string, Known>();
   /**
-   * TLS options with only the CA, for Secrets without a usable certificate since this process started. With these
-   * options redis-ha reaches servers that still have an older certificate of the same CA.
+   * TLS options with only the CA, for each Secret in which this process has never found a usable certificate. With
+   * these options redis-ha reaches servers that still have an older certificate of the same CA.
    */
   readonly #authorityOnly = new Map<string, ConnectionOptions>();
   readonly #readAt = new Map<string, number>();
-  /** for each Secret: the last inspected version, and when. Inspecting many certificates takes tens of ms */
+  /**
+   * for each Secret: the last inspected version, and when; avoids repeating an inspection, which can take tens of ms
+   */
   readonly #inspected = new Map<string, { readonly version: string | undefined; readonly at: number }>();
   readonly #reading = new Set<string>();
   readonly #shown: ShownCertificates;

@@ -35,7 +35,7 @@ export class GroupUsers {
   readonly #notifier: GroupNotifier;
   readonly #secret: SystemSecret;
   #done = new WeakMap<Link, Done>();
-  /** the users that all servers of the group had last */
+  /** the last set of users that redis-ha gave to every server of the group */
   #last: Users | undefined;
   #busy = false;
 

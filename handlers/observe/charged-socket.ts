@@ -11,12 +11,13 @@ export interface Peer {
   readonly cpu?: CpuBudget | undefined;
 }
 
-/** Takes bytes, which are valid only during the call. Returns for how many ms the connection must not be read. */
+/** Receives bytes, which are valid only during the call. Returns how many ms to wait before the next read. */
 export type Receiver = (bytes: Buffer) => number;
 
 /**
- * The read buffer that all connections share. Node calls back before it reads from another connection, so sharing is
- * safe. libuv fills the buffer up to 32 times in a row from one connection, so a larger buffer would delay the others.
+ * The read buffer that all connections share. Sharing is safe, because Node passes the bytes to the callback before it
+ * reads another connection. libuv fills the buffer up to 32 times in a row from one connection, so a larger buffer
+ * would delay the other connections.
  */
 const received = Buffer.allocUnsafeSlow(16 * 1024);
 /** The shortest wait for CPU budget. Many connections may wait for one budget, and each check costs CPU time too. */

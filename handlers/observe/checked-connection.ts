@@ -26,8 +26,8 @@ const ERROR = "-".charCodeAt(0);
 
 /**
  * CPU time in µs. `reply`, `element` and `byte` are costs, measured with ioredis 6.0.0. Each connection has a token
- * bucket of size `atOnce` that refills by `perSecond`. While it is empty, reading pauses, so other groups do not wait.
- * For comparison, one sentinel in a group of three costs 400 µs in each round.
+ * bucket of size `atOnce` that refills by `perSecond`. A connection with an empty bucket is not read, so that it cannot
+ * delay other groups. For comparison, one sentinel in a group of three costs 400 µs in each round.
  */
 const COST = { reply: 5, element: 1, byte: 0.02, atOnce: 100_000, perSecond: 20_000 } as const;
 
@@ -62,10 +62,7 @@ class CheckedConnector extends AbstractConnector {
   }
 }
 
-/**
- * Returns a function that adds the cost of a reply and returns for how long the connection must not be read, in ms; 0:
- * continue.
- */
+/** Returns a function that charges the cost of a reply, and returns how many ms to wait before the next read. */
 function costLimit(): (reply: Reply) => number {
   let budget: number = COST.atOnce;
   let at = performance.now();

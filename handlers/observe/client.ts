@@ -14,7 +14,7 @@ export interface UserCredential {
   readonly password: string;
 }
 
-/** A text alone is a password of the user `default`. */
+/** A string is a password of the user `default`. */
 export type Credential = string | UserCredential;
 
 export interface Endpoint extends Peer {

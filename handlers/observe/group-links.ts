@@ -50,8 +50,8 @@ export class GroupLinks {
   }
 
   /**
-   * Opens connections to new pods. Closes those to a removed pod when its Redis does not answer, when another pod has
-   * its address, or after ORPHAN_MS.
+   * Opens connections to new pods. Closes the connections to a removed pod when its Redis does not answer, when another
+   * pod has its address, or after ORPHAN_MS.
    * @param password the password with which servers and sentinels log in to each other; undefined: the group has none
    * @param others other passwords that a server may accept while the group's password is being changed
    * @param own the logins of redis-ha's own user, for pods with separate users
@@ -65,8 +65,8 @@ export class GroupLinks {
     this.#own = own;
     this.#password = password;
     this.#passwords = password === undefined ? others : [password, ...others];
-    // The webhook refuses a change of `master-name` in a running group. If pods differ all the same, use the oldest
-    // pod.
+    // The webhook refuses a change of `master-name` in a running group. If the pods have different names anyway, use
+    // the name of the oldest pod.
     const [oldest] = pods.filter(({ ended }) => !ended).sort((a, b) => a.createdAt - b.createdAt);
     if (oldest !== undefined) this.#masterName = oldest.settings.masterName ?? this.#options.masterName;
     const present = new Set(pods.map((pod) => pod.uid));
@@ -199,8 +199,8 @@ export class GroupLinks {
   #open(pod: PodFact, ip: string): Member {
     const { tlsSecret } = pod.settings;
     const tls = tlsSecret === undefined ? {} : { tls: () => this.#options.tls?.(tlsSecret) };
-    // Send no password to an ended pod: its address may already belong to a pod of another tenant. With TLS the
-    // certificate is checked first.
+    // Send no password to an ended pod: its address may already belong to a pod of another tenant. With TLS there is no
+    // such risk, because the certificate is checked before the password is sent.
     const passwords = (): readonly Credential[] => {
       const { ended, settings } = this.#members.get(pod.uid)?.pod ?? pod;
       if (ended && tlsSecret === undefined) return [];

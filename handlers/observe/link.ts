@@ -14,7 +14,7 @@ import { RetryPause } from "./retry-pause.ts";
 import { SilenceWatch } from "./silence-watch.ts";
 
 export interface LinkOptions extends Endpoint {
-  /** creates the counter for `memory`, if `memory` is not given */
+  /** creates the counter that limits the memory of this server's replies; used only if `memory` is not given */
   readonly replies?: (() => ReplyMemory) | undefined;
   /** called when the connection opened, closed or changed its state */
   readonly onChange: () => void;

@@ -26,7 +26,7 @@ function text(reply: unknown): string {
 /** How many texts `byText` remembers, each at most MOST.text long. Addresses and ids are the same in every round. */
 const REMEMBERED = 1000;
 
-/** Returns `read` with a cache of its latest results. */
+/** Returns `read` with a cache of its results, by text. The cache is emptied when it is full. */
 function byText<R>(read: (text: string) => R): (text: string) => R {
   const cache = new Map<string, R>();
   return (text) => {

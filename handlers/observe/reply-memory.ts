@@ -1,4 +1,4 @@
-/** Counts the replies of one server against the memory of its namespace, because facts keep parts of them (ADR 0083). */
+/** Counts the replies of one server against its namespace's memory, because facts keep parts of them (ADR 0083). */
 import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
 import { InvalidReply } from "./reply-reader.ts";
 

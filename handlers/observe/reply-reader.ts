@@ -6,8 +6,8 @@
 
 /**
  * The largest real reply is that of SENTINEL REPLICAS: about 1 KiB and 45 elements for each replica that the sentinel
- * has ever seen. Real replies have arrays at most 3 deep (ROLE, ACL GETUSER). Errors are limited because ioredis makes
- * a stack trace for each; only a reply to EXEC has errors in an array.
+ * has ever seen. Real replies have arrays at most 3 deep (ROLE, ACL GETUSER). The number of errors in one reply is
+ * limited because ioredis makes a stack trace for each error.
  */
 export const REPLY_LIMITS = { bytes: 1024 * 1024, elements: 65_536, errors: 128, depth: 4, lineBytes: 4096 } as const;
 

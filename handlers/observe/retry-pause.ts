@@ -1,8 +1,8 @@
 /** How long a link waits before it connects again. */
 
 /**
- * The pauses between attempts to connect. After the loss of a connection that was up for a while, the first attempt is
- * immediate. The attempts continue until the pod is deleted.
+ * The pauses between attempts to connect, in ms. After the loss of a connection that was up for a while, the first
+ * attempt is immediate. The last pause repeats until the link is closed.
  */
 const RETRY_MS = [0, 20, 50, 100, 200, 200, 500];
 /** The pauses after invalid replies, longer each time. */

@@ -10,7 +10,8 @@ export const ALL_SETTINGS: readonly string[] = ["CONFIG", "GET", "*"];
 const PERIOD_MS = { master: 1000, replica: 10_000 } as const;
 
 /**
- * A replica's settings are read at most once in this many rounds. This matters with many groups, when rounds are rare.
+ * A replica's settings are read at most once in this many rounds. With many groups, rounds can be 10 s apart, and
+ * PERIOD_MS alone would allow a read in every round.
  */
 const REPLICA_ROUNDS = 10;
 
@@ -44,7 +45,7 @@ export class SettingsReader {
     return isOld || last.runId !== this.#runId;
   }
 
-  /** Takes the reply to ALL_SETTINGS from the process with this run ID. */
+  /** Stores the reply to ALL_SETTINGS from the process with this run ID. */
   take(reply: unknown, runId: string): void {
     if (!Array.isArray(reply)) return;
     const shared = [...flatFields(reply)].filter(

@@ -1,7 +1,7 @@
 /**
- * Restores the selector of a master Service after an unfinished release. The annotation was removed and the last
- * injected pod is gone, but the pod was killed or no handlers ran. The Service then leads to no pod, although the
- * workload's plain pods (without redis-ha) run.
+ * Restores the selector of a master Service after an unfinished release. A user removed the annotation, but the last
+ * injected pod was killed, or ended while no handlers ran. The Service then leads to no pod, although the workload's
+ * plain pods (without redis-ha) run.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
@@ -62,9 +62,9 @@ export function deploymentOf(pod: string): string | undefined {
 }
 
 /**
- * The selector that the Service should get back; undefined: leave the Service alone. Pure. While the last master's
- * Deployment has annotations or labels of redis-ha, the Service keeps its master record for a recovery. That Deployment
- * may be scaled to 0, or its pods may wait for the webhook.
+ * The selector that the Service should get back; undefined: leave the Service alone. Pure. A Deployment that still has
+ * annotations or labels of redis-ha may only be scaled to 0, or wait for the webhook. Its Service then keeps the
+ * selector and the master record, for a later recovery.
  */
 export function selectorBack(service: Service, deployment: Deployment): Labels | undefined {
   const { metadata, spec } = deployment;

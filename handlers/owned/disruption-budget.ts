@@ -41,7 +41,7 @@ export interface BudgetFacts {
     | undefined;
 }
 
-/** `retire`: change the budget so that it selects no pod. redis-ha has no right to delete it. */
+/** `retire`: change the budget so that it selects no pod, because redis-ha has no right to delete budgets. */
 export type BudgetPlan =
   | { readonly act: "nothing" }
   | { readonly act: "make" | "repair"; readonly maxUnavailable: number }
@@ -54,8 +54,9 @@ const LEAST = 2;
 const SENTINELS_AT_A_TIME = 1;
 
 /**
- * The budget's spec. IfHealthyBudget is Kubernetes' default, but is set because the data depends on it: a pod that is
- * not Ready may be evicted only while enough others are Ready. If no pod is Ready, any of them may have the only data.
+ * The budget's spec. With IfHealthyBudget, a pod that is not Ready may be evicted only while enough other pods are
+ * Ready. That is Kubernetes' default, but the spec sets it explicitly: if no pod is Ready, any pod may have the only
+ * copy of the data.
  */
 export function budgetSpec({ part }: Pick<BudgetFacts, "part">, cluster: string, maxUnavailable: number): object {
   const selector =

@@ -59,8 +59,8 @@ export function objection({ group, service, byAnnotation, pods, endpointsByHand 
 }
 
 /**
- * Whether the Service consents to being used by the group: it names the group, or redis-ha created it for the group.
- * Matching pod labels are no consent, because a user without rights on the Service can choose the labels of a pod.
+ * Whether the group may use the Service: the Service names the group, records one of its pods as master, or was created
+ * by redis-ha. Matching pod labels are not enough, because a user without rights on the Service can choose them.
  */
 function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGroup" | "endpointsByHand">): boolean {
   const { annotations, labels } = service.metadata ?? {};
@@ -70,9 +70,9 @@ function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGr
 }
 
 /**
- * Whether a new group waits until the Service names the group, instead of using its default Service name. The group
- * waits if the selector has a label in common with the group's pods. The Service then probably leads to the Redis whose
- * data the group must copy first.
+ * Whether a new group waits until a user annotates the Service with the group's name, instead of creating its default
+ * Service. The group waits if the selector has a label in common with the group's pods. The Service then probably leads
+ * to the Redis whose data the group must copy first.
  */
 export function awaitsConsent(asked: Asked): boolean {
   const { service, pods, selectsGroup } = asked;

@@ -22,7 +22,7 @@ type Port = { readonly protocol: "TCP" | "UDP"; readonly port: number; readonly 
 export interface NetworkPolicyFacts {
   /** the policy that redis-ha made for the group; undefined: none, or not listed yet */
   readonly managed: NetworkPolicy | undefined;
-  /** the policies are not listed yet, or exceed the budget of the namespace */
+  /** the policies are not listed yet, or are too large for the memory or CPU time of the namespace */
   readonly unknown?: true;
   /** another policy has the name that redis-ha would use */
   readonly taken: boolean;
@@ -82,8 +82,7 @@ export function networkPolicySpec(
   const own = { matchLabels: { [LABEL.cluster]: cluster } };
   const policyTypes = ["Ingress"];
   if (networkPolicy === "none") {
-    // This selector matches no pod: a label cannot both exist and be missing. redis-ha has no right to delete the
-    // policy.
+    // redis-ha has no right to delete the policy, so make it select no pod: a label cannot both exist and be missing.
     const never = ["Exists", "DoesNotExist"].map((operator) => ({ key: LABEL.cluster, operator }));
     return { podSelector: { matchExpressions: never }, policyTypes };
   }

@@ -34,8 +34,8 @@ export function serviceRepairs(
 }
 
 /**
- * Makes former master Services lead to the master too. The annotation `master-service` named them earlier, and clients
- * may still use their names.
+ * Makes the group's former master Services lead to the master too. After a change of the annotation `master-service`,
+ * clients may still use their names.
  */
 function follow(master: Service | undefined, formerMasterServices: () => readonly Service[]): Change[] {
   const record = master?.metadata?.annotations?.[MARK.master];

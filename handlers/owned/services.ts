@@ -53,7 +53,10 @@ export class GroupServices {
     return this.#options.source.leading() ? this.#halted : undefined;
   }
 
-  /** Runs on the process that leads. Rejects if the API server does not answer. */
+  /**
+   * Creates missing Services and repairs changed ones. Call it only on the leader. Rejects if the API server does not
+   * answer.
+   */
   async ensure(pods: Pods, settings: GroupSettings): Promise<void> {
     const { source } = this.#options;
     const { replicas, sentinel } = serviceSpecs(settings.cluster, settings.port);

@@ -22,7 +22,7 @@ export async function relabel(kube: Kube, group: GroupId, name: string): Promise
     await kube.mergePatch(path, { metadata: { resourceVersion, labels: { [LABEL.cluster]: group.cluster } } });
     return true;
   } catch (error) {
-    // The Service was deleted or changed: the next round looks again.
+    // The Service was deleted or changed meanwhile. Report no problem: the next round checks it again.
     if (isConflict(error) || isNotFound(error)) return true;
     throw error;
   }

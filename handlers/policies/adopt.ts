@@ -21,7 +21,7 @@ import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import { proxiesAreReady, wanted } from "./proxies.ts";
 
-/** Why `bootstrap` and `recover` do not start an empty group yet. */
+/** The message of `bootstrap` and `recover` while they wait for the list of plain pods, which may have data. */
 export const CHECKS_PLAIN_PODS =
   "no pod of the group has data. redis-ha checks whether a pod that runs without redis-ha has data";
 
@@ -58,8 +58,8 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
   );
   if (own.length > 0 && plain.keys === 0) return NOTHING;
   if (own.length > 0) return waitForChoice(facts, source, own);
-  // The successor is the oldest pod of the group that answers. If the successor is already a master, an earlier
-  // adoption was interrupted. The plain pod still serves the clients then, so the successor copies the data again.
+  // The successor is the oldest pod of the group that answers. If it is already a master, an earlier adoption was
+  // interrupted. In that case the plain pod still serves the clients, so the successor copies the data again.
   const successor = redisUp(facts)
     .filter(({ member, redis }) => !redis.loading && !member.pod.terminating && !member.pod.orphan)
     .sort((a, b) => a.member.pod.createdAt - b.member.pod.createdAt || (a.member.pod.name < b.member.pod.name ? -1 : 1))[0];
@@ -98,8 +98,8 @@ function abandoned(facts: GroupFacts, record: MasterRecord): boolean {
 }
 
 /**
- * Whether a plain pod can have newer data than the recorded master: that master's pod is gone, or the group has no
- * other pod. In the second case a roll-out may not have deleted the plain pod yet.
+ * Whether a plain pod can have newer data than the recorded master. True if that master's pod is gone. Also true if the
+ * group has only one Redis pod, because a roll-out may not have deleted the plain pod yet.
  */
 export function mayBeOutside(redisPods: readonly Pick<MemberFact, "pod">[], record: MasterRecord): boolean {
   return redisPods.length === 1 || !redisPods.some(({ pod }) => pod.uid === record.uid);
@@ -117,14 +117,15 @@ export function hasOwnData({ outsiders }: Pick<GroupFacts, "outsiders">, redis: 
 }
 
 /**
- * The plain pod that served clients until now: the oldest that is a master or does not answer. After an interrupted
- * adoption or release there may be none. Then it is the oldest replica that has data and has lost its master. A syncing
- * replica counts only if it syncs from a pod of the group, because that pod may have restarted empty.
+ * The plain pod that served clients until now: the oldest plain pod that is a master or does not answer. After an
+ * interrupted adoption or release there may be no such pod. The result is then the oldest plain replica that has data
+ * and has lost its master.
  */
 function predecessor({ outsiders, members, masterService }: GroupFacts): OutsiderFact | undefined {
   const masters = outsiders.filter(({ redis }) => redis.state !== "up" || redis.role === "master");
   const ofGroup = ({ master }: RedisUp): boolean => members.some((member) => sameAddress(master, addressOf(member)));
-  // If the last master's node is lost, a replica reports its link as up until `repl-timeout`. So ignore that link.
+  // A replica of the last master counts even if its link is up: after the loss of a node, Redis reports the link as up
+  // until `repl-timeout`. A syncing replica counts if it syncs from a pod of the group, which may have restarted empty.
   const hasLostMaster = (redis: RedisUp): boolean =>
     redis.master?.ip === masterService?.record?.ip || (!redis.linkUp && (!redis.syncing || ofGroup(redis)));
   const replicas = outsiders.filter(({ redis }) => redis.state === "up" && redis.keys > 0 && hasLostMaster(redis));
@@ -176,8 +177,8 @@ const hasTakenOver = ({ masterService }: GroupFacts, plain: RedisUp, old: RedisU
   masterService?.record === undefined && plain.role === "master" && hasHistoryOf(plain, old) && plain.offset >= old.offset;
 
 /**
- * The plain pod and pods of the group have different data, so a user must choose. An interrupted adoption can leave a
- * second master. redis-ha demotes that master, if all sentinels answer and lead no clients to it.
+ * The plain pod and pods of the group have different data, so a user must choose. After an interrupted adoption, a pod
+ * of the group can be a second master. redis-ha demotes that pod if all sentinels answer and none watches a master.
  */
 function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly RedisMember[]): Step {
   const step = wait(

@@ -57,9 +57,9 @@ function wantedParameters(one: RedisMember, size: number): Readonly<Record<strin
 }
 
 /**
- * Whether a pod counts for the group's size. A Redis that never answered does not count: the master would wait for it
- * and refuse writes. The master and a silent Redis count even while their pod is being deleted. The silent Redis may be
- * a master behind a partition, whose min-replicas-to-write must not become 0.
+ * Whether a pod counts for the group's size. A Redis that never answered does not count, or the master would refuse
+ * writes for lack of replicas. A terminating pod counts if it is the master or its Redis is silent. A silent Redis may
+ * be a master behind a partition, and min-replicas-to-write must not drop to 0 then.
  */
 function counts(member: MemberFact, master: MemberFact): boolean {
   const { pod, redis } = member;
@@ -72,9 +72,9 @@ function counts(member: MemberFact, master: MemberFact): boolean {
 }
 
 /**
- * Returns the next value of min-replicas-to-write (ADR 0070). An increase needs `wanted` replicas in sync.
- * A decrease waits REPLACED_MS. Until then the value drops only to the number of replicas that remain.
- * The value never decreases while `mayBeReplaced` is true, because pods behind a partition may look deleted.
+ * Returns the next value of min-replicas-to-write (ADR 0070). It rises only when `wanted` replicas are in sync. It
+ * drops to `wanted` after REPLACED_MS, and before that at most to the number of remaining replicas. It never drops
+ * while the sentinels may be replacing the master, because pods behind a partition may look deleted.
  */
 function nextMinReplicas(
   facts: GroupFacts,

@@ -1,6 +1,6 @@
 /**
- * A StatefulSet creates a pod again only after the former pod is gone. In between no pod has the volume, and a recovery
- * must keep waiting for that volume. Pure.
+ * Remembers the volumes that a recovery waits for. A StatefulSet replaces a pod only after the former pod is gone. In
+ * between, no pod has the volume, but the recovery must keep waiting for it. Pure.
  */
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";

@@ -13,8 +13,9 @@ const PATIENCE_MS = 8000;
 const NEXT_POD_MS = 15_000;
 
 /**
- * Begins when the Service has no master record and no sentinel names a master. Two idempotent steps: a conditional
- * write records the chosen pod (a claim), then that pod is promoted. A new leader that finds a claim finishes it.
+ * Begins when the Service has no master record and no sentinel names a master. The first step records the chosen pod
+ * with a conditional write (a claim). The second step promotes that pod. Both steps can be repeated, so a new leader
+ * that finds a claim continues with the promotion.
  */
 export const bootstrap: Policy = (context): Step => {
   const { facts, found, memory } = context;
@@ -55,9 +56,9 @@ export const bootstrap: Policy = (context): Step => {
 };
 
 /**
- * Chooses the pod with the best data, whatever its role. If no pod has data, prefers role master, then role auto, then
- * the older pod, then the name; an empty pod with role replica is never chosen. Waits at most `recovery-wait` for pods
- * that may have newer data, and PATIENCE_MS for the preferred empty pod.
+ * Chooses the pod with the best data, whatever its role. If no pod has data, prefers role master to role auto, then the
+ * older pod, then the lower name. An empty pod with role replica is never chosen. Returns undefined while it waits: up
+ * to `recovery-wait` for pods that may have newer data, and PATIENCE_MS for the preferred empty pod.
  */
 function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: number): RedisMember | undefined {
   const members = redisMembers(facts);

@@ -1,4 +1,4 @@
-/** Gives the replicas what was changed on the master with CONFIG SET. */
+/** Copies to the replicas the settings that were changed on the master with CONFIG SET. */
 import type { RedisUp } from "../../model/facts.ts";
 import { redisUp, sameAddress } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";

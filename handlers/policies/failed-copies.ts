@@ -19,7 +19,7 @@ export const failedCopies: Policy = ({ facts, found, memory }) => {
     ({ redis }) => redis.role === "replica" && sameAddress(redis.master, found.address) && !redis.linkUp,
   );
   const before = memory.copies?.master === runId ? memory.copies.firstAt : undefined;
-  // For each waiting replica: how many full copies the master had made when the link was first seen to be missing.
+  // For each waiting replica: the master's count of full copies in the first round that saw the replica's link down.
   const firstAt = new Map(waiting.map(({ member: { pod } }) => [pod.uid, before?.get(pod.uid) ?? fullSyncs]));
   // sync_full of the master counts the copies of all replicas together, so multiply the limit.
   const enough = MIN_FAILURES * waiting.length;

@@ -76,8 +76,9 @@ export const failover: Policy = (context): Step => {
           .filter(({ member, redis }) => member !== chosen?.member && redis.role === "replica")
           .map(({ member }) => member),
         sentinels: watching.map(({ member }) => member),
-        // With `ask`, either `promotion: sentinel` forbids a hello, or the sentinels ignored earlier hellos. Use
-        // MONITOR instead, but only on all sentinels at once: a sentinel that is left out would restore the old master.
+        // If the way is `ask`, redis-ha cannot use a hello: `promotion: sentinel` forbids it, or earlier tries with a
+        // hello failed. Use MONITOR, but only on all sentinels at once: a sentinel that is left out would restore the
+        // old master.
         ...(everybody && way === "ask" ? { byMonitor: true } : {}),
         ...since(memory),
         reason: REASON.FailedOver,
@@ -169,7 +170,8 @@ function unproven({ facts, memory }: Context, member: MemberFact | undefined, ip
 
 /**
  * Reports that too few sentinels can vote. Asks for no votes, because each try raises the epoch and delays the
- * sentinels' own election. Meanwhile the policy `sentinels` configures the sentinels that watch nothing yet.
+ * sentinels' own election. Meanwhile the policy `sentinels` makes new sentinels watch the master, so that they can
+ * vote.
  */
 function tooFewVoters(problem: string, watching: number, needed: number): Step {
   const message = `${problem}. A failover needs the votes of ${needed} sentinels, and only ${watching} can vote. Start the missing sentinels`;

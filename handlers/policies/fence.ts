@@ -9,8 +9,8 @@ import { NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
  * Acts only with a confirmed master and answers from a majority of the sentinels: seen from the small side of a
- * partition, the wrong server may look like the master. Waits while Sentinel may be promoting the second master, which
- * Sentinel itself confirms up to 1 s late (sentinel.c, sentinelRefreshInstanceInfo).
+ * partition, the wrong server may look like the master. Does not demote a server that Sentinel may be promoting.
+ * Sentinel notices its own promotion up to 1 s late (sentinel.c, sentinelRefreshInstanceInfo).
  */
 export const fence: Policy = ({ facts, found }): Step => {
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;

@@ -28,9 +28,9 @@ interface NamedAddress {
 }
 
 /**
- * The addresses that sentinels or the master record name as master. The record counts only while fewer than a majority
- * of the sentinels watch the group; then it outranks a sentinel with an outdated configuration file. Against a majority
- * the record must not count, because their epochs may have been reset to 0.
+ * The addresses that sentinels or the master record name as master. The record counts only while no majority of the
+ * sentinels watches the group. It then overrules a sentinel with an outdated configuration file. It must not overrule a
+ * majority, whose epoch may be lower only because SENTINEL MONITOR has reset it to 0.
  */
 function mastersNamed(facts: GroupFacts): NamedAddress[] {
   const named: NamedAddress[] = monitoring(facts).map(({ master }) => ({ address: master.address, epoch: master.configEpoch }));

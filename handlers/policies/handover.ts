@@ -25,8 +25,8 @@ import { proxiesAreReady, wanted } from "./proxies.ts";
 import { handoverCandidates, lacksData, priorityOf, rank } from "./successor.ts";
 
 /**
- * The request on the Service. It is ignored until the Service records the present master: before that, the watch may
- * still show a request that has already been carried out.
+ * A user's request for a hand-over, from the master Service. The request is ignored until the Service records the
+ * present master: before that, the watch may still show a request that has already been carried out.
  */
 function request({ facts, found }: Context): string | undefined {
   const service = facts.masterService;
@@ -66,8 +66,8 @@ function askedFor(context: Context, candidates: readonly RedisMember[]): RedisMe
 
 /**
  * Returns the replicas that Sentinel may choose with `promotion: sentinel`, or why one of them is not ready. Sentinel
- * may choose any replica whose priority is not 0, from INFO that is up to 1 s old (10 s with the default `info-period`,
- * ADR 0014). So all these replicas must be in sync before writes are paused.
+ * may choose any replica whose priority is not 0. Its information is up to 1 s old (10 s with the default
+ * `info-period`, ADR 0014). So all these replicas must be in sync before writes are paused.
  */
 function sentinelMayChoose(facts: GroupFacts, master: Address): RedisMember[] | string {
   const others = redisMembers(facts).filter(
@@ -173,7 +173,7 @@ export const handover: Policy = (context): Step => {
 };
 
 /**
- * Reports why there is no hand-over. Until each server has answered or failed once, reports nothing and keeps the
+ * Reports why there is no hand-over. While redis-ha is still connecting to a server, reports nothing and keeps the
  * request.
  * @param clear whether to remove the request for a hand-over
  */

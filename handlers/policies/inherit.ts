@@ -5,7 +5,7 @@ import { nameOf, quorumReached, redisUp, sameAddress, sentinelElecting } from ".
 import type { Action } from "../../model/plan.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
-/** A change of master that is older than this needs no work: it was finished, or its clients have reconnected. */
+/** After this time a change of master needs no more work: the old clients were disconnected, or have reconnected. */
 const LATELY_MS = 60_000;
 
 /** Runs once each time this process becomes the leader, as soon as a master is confirmed. */

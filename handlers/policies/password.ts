@@ -39,7 +39,9 @@ export interface PasswordPlan<L extends Login = Login> {
    * logins whose container was started with an older password; that password stays valid until the container restarts
    */
   readonly waitingFor: readonly L[];
-  /** logins that do not accept the wanted password, and whose user `default` redis-ha must not change */
+  /**
+   * logins that do not accept the wanted password, and that redis-ha must not change because a person set their rules
+   */
   readonly blockedBy: readonly L[];
 }
 
@@ -74,7 +76,7 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   const inUse = (complete || isRefusedByAll ? byAge.find(acceptedByAll) : undefined) ?? facts.inUse;
   const behind = complete && acceptedByAll(inUse) ? asDefault.filter(({ uses }) => uses !== inUse) : [];
   // A container that started with a newer password cannot log in to a server that does not accept that password yet.
-  // Make it use the older password, because sentinels that cannot log in would elect another master.
+  // Make that container use the older password, because sentinels that cannot log in would elect another master.
   const isAhead = ({ uses, startedWith = inUse }: L): boolean => byAge.indexOf(uses ?? startedWith) < byAge.indexOf(inUse);
   const ahead = complete ? [] : asDefault.filter(isAhead);
   // A sentinel reconnects when it gets another password. Do not change the password while an election may need the

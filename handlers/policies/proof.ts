@@ -29,9 +29,9 @@ export function proof(
 }
 
 /**
- * Either is proof: the kubelet reports that the container ended (unless the connection timed out), or a new process at
- * the address waits for a master. A refused connection, or a missing or failed pod, needs a second sign, because on a
- * lost node the process may still run. The second sign is a replica that lost its link or was promoted.
+ * Two facts are proof alone: the kubelet reports an ended container and the connection did not time out, or a new
+ * process at the address waits for a master. Other facts, such as a refused connection or a missing pod, need a second
+ * sign, because the process may still run. The second sign is a replica that lost its link or was promoted.
  * @param begun servers with the lost master's data that report the role of a master: a promotion was begun
  */
 function proofOfDeath(
@@ -87,9 +87,9 @@ function isFollowingMember(facts: GroupFacts, master: { ip: string; port: number
 }
 
 /**
- * Servers that report the role of a master while the group has no confirmed master. Such a server is left if redis-ha
- * ended after REPLICAOF NO ONE, before the sentinels agreed. `failover` finishes that promotion. A master with another
- * replication ID does not count: it is an old master that came back.
+ * Servers that report the role of a master while the group has no confirmed master. This happens if redis-ha ended
+ * after REPLICAOF NO ONE, before the sentinels agreed. `failover` finishes that promotion. A master without the lost
+ * master's replication ID (`replid`) does not count: it is an old master that came back.
  */
 export function begunPromotions(facts: GroupFacts, replid: string): RedisMember[] {
   return redisUp(facts).filter(

@@ -15,8 +15,8 @@ export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterR
   const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
   if (!isReplaced) return record;
   const { volume: _, replid = "", ...rest } = record;
-  // A server that restarted from a snapshot of the later master no longer has the recorded replication ID, and would
-  // rank below older data. So keep that ID only if a server reports it as its previous ID (`replid2`).
+  // The ranking prefers servers with the recorded replication ID. A server that loaded a snapshot of the later master
+  // lacks that ID, and would rank below older data. So keep the ID only if a server reports it as its previous ID.
   const isContinued = redisUp(facts).some(({ redis }) => redis.replid2 === replid);
   return { ...rest, uid: "", replid: isContinued ? replid : "" };
 }
@@ -27,8 +27,8 @@ export function fileTime({ redis }: RedisMember): number {
 }
 
 /**
- * Whether `a` has a higher offset than `b` under the same replication ID. The former ID of `b` also matches, until `b`
- * receives data under its new ID (replication.c, slaveTryPartialResynchronization).
+ * Whether `a` has a higher offset than `b` under the same replication ID. `a` may also have the former ID of `b`, if
+ * `b` has received no data under its new ID yet (replication.c, slaveTryPartialResynchronization).
  */
 export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean {
   const sharesFormerId = a.replid === b.replid2 && b.offset < (b.secondOffset ?? 0);
@@ -49,7 +49,10 @@ export function missesItsFiles({ redis }: RedisMember): boolean {
 export const missingFiles = (pod: string): string =>
   `pod ${pod} has a data file with keys that its server did not load: see the log of its redis container, then restart the pod`;
 
-/** Sorts the servers, freshest data first (ADR 0013). The first grade that differs decides, then the name. */
+/**
+ * Sorts the servers, freshest data first (ADR 0013). `grade` lists the criteria in order; a higher value is better. The
+ * first criterion that differs decides. If none differs, the pod name decides.
+ */
 export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRecord | undefined): RedisMember[] {
   const hasLastData = (one: RedisMember): boolean =>
     record !== undefined && isLastMaster(one, record) && !isFromBefore(one, record);
@@ -61,7 +64,7 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
     one.redis.keys > 0 ? 1 : 0,
     // an unfinished promotion
     one.redis.role === "master" && ofHistory(one, record) ? 1 : 0,
-    // the last master, if offsets cannot be compared: an AOF restart begins a new replication ID
+    // the last master, if offsets cannot be compared: a restart from an append-only file begins a new replication ID
     record !== undefined && isLastMaster(one, record) && !comparable(one, record) ? 1 : 0,
     offsetInHistory(one, record),
     // the offset, if the server has the replication ID of the last master's snapshot: a killed master may restart with
@@ -89,9 +92,9 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
 }
 
 /**
- * Whether the server's offset shows how new its data is. True if the server has the recorded replication ID, or loaded
- * a snapshot: a snapshot with another ID is older than the last master's promotion. An append-only file stores no
- * replication ID, so its age is unknown.
+ * Whether the age of the server's data is known. True if the server has the recorded replication ID. Also true if it
+ * loaded a snapshot, because a snapshot with another ID is older than the last master's promotion. An append-only file
+ * stores no replication ID, so its age is unknown.
  */
 function comparable(one: RedisMember, record: MasterRecord): boolean {
   return ofHistory(one, record) || one.redis.report?.appendonly === false;

@@ -87,9 +87,9 @@ export const recover: Policy = (context): Step => {
 };
 
 /**
- * Makes sentinels that watch nothing yet watch the last master, so that a majority can vote for the next master. Votes
- * are needed only if another sentinel is silent, because that sentinel may hold an election with sentinels of deleted
- * pods.
+ * Makes unconfigured sentinels watch the last master, so that a majority can vote for the next master. Does so only if
+ * a sentinel is silent. That sentinel could elect a second master together with sentinels of deleted pods, and the
+ * votes for redis-ha prevent this.
  */
 function newVoters({ facts, found }: Context): Action[] {
   if (silentSentinels(facts).length === 0 || found.kind !== "named" || found.member === undefined) return [];
@@ -178,8 +178,9 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
 }
 
 /**
- * How many votes the promotion needs. A sentinel could also promote a replica that followed the last master and has not
- * restarted. So that replica needs a majority of votes, if a majority can vote. A restarted server needs no votes.
+ * How many votes the promotion needs. If the server followed the last master and has not restarted since, Sentinel
+ * could fail over at the same time. The promotion then needs a majority, if a majority can vote. Otherwise it needs
+ * none.
  */
 function votesFor(facts: GroupFacts, best: RedisMember, record: MasterRecord): number {
   const neverFollowed = best.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
@@ -214,8 +215,8 @@ const mayHoldKeys = ({ pod, redis }: MemberFact): boolean =>
 
 /**
  * Returns why a group without data must not start empty. undefined: it may, for example because the last master's pod
- * is back with its volume, or because no server saves data. Once the group is halted for missing data, new data files
- * do not end the halt, because empty servers also write data files when they shut down.
+ * is back with its volume, or because no server saves data. New data files do not end a halt for missing data, because
+ * empty servers also write data files when they shut down.
  */
 function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record }: Found): string | undefined {
   const silent = missing.find(mayHoldKeys);

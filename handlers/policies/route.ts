@@ -49,8 +49,8 @@ export const route: Policy = (context): Step => {
   const { pod } = found.member;
   const wrong = astray(service, facts.group, pod);
   const record = service.record;
-  // There is no record, and all Redis pods are being deleted: `release` has just given the Service back. Do not take it
-  // again.
+  // There is no record, and all Redis pods are being deleted: the policy `release` has just restored the Service's
+  // original selector. Do not change the selector again.
   if (record === undefined && facts.members.every((member) => member.pod.terminating || !member.pod.hasRedis)) return NOTHING;
   const routed = wrong === undefined;
   const recorded =

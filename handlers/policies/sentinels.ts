@@ -119,8 +119,8 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
     if (master === undefined) {
       actions.push({ kind: "monitor", member, master: found.address, settings: wanted, replace: false });
     } else if (!sameAddress(master.address, found.address)) {
-      // A sentinel accepts a hello only from a known peer and with a higher epoch. Otherwise it needs REMOVE and
-      // MONITOR.
+      // A sentinel accepts a hello (act/hello.ts) only from a known peer and with a higher epoch. If a hello cannot
+      // work, the sentinel needs REMOVE and MONITOR.
       const ignoresHello = master.sentinels.length === 0 || master.configEpoch >= found.epoch;
       // With `promotion: sentinel`, redis-ha sends no hello. Wait for the hellos of the peers, which come every 2 s,
       // and use MONITOR only if those have had no effect.
@@ -174,17 +174,17 @@ export function watchAll(facts: GroupFacts, master: Address): Action[] {
 }
 
 /**
- * Other names of this group, from before a change of `master-name` (ADR 0078). Under such a name the sentinels would hold
- * elections of their own, and make a second master.
+ * The names that this group had in Sentinel before a change of `master-name` (ADR 0078). If the sentinels kept watching
+ * such a name, they would hold separate elections for it and promote a second master.
  */
 function otherNames({ members }: GroupFacts, others: SentinelUp["others"] = []): string[] {
   return others.flatMap(({ name, ip }) => (members.some(({ pod }) => pod.ip === ip) ? name : []));
 }
 
 /**
- * Whether the guard (docs/guard.md) has extended down-after for a master that was busy a moment ago. Keep that value:
- * the master may answer redis-ha before it answers the sentinel. With the normal value, the sentinel would report it as
- * down.
+ * Whether the guard (docs/guard.md) has extended down-after for a master that was busy a moment ago. Keep that value,
+ * because the master may answer redis-ha before it answers the sentinel. With the usual down-after, the sentinel would
+ * report the master as down in between.
  */
 const isExtendedByGuard = ({ downAfterMs }: Monitored, answersForMs: number): boolean =>
   downAfterMs === GUARD.downAfterMs.busy && answersForMs < GUARD.restoreMs;
@@ -276,8 +276,8 @@ function sentinelsAgree({ facts, found }: Context): boolean {
   const knowAllReplicas = watching.every(({ master }) =>
     replicas.every(({ member }) => master.replicas.some((peer) => peer.ip === member.pod.ip && peer.port === member.pod.port)),
   );
-  // Do not wait for a sentinel that has never run: its pod may wait for a node for hours. Dead peers must go soon,
-  // because the sentinels send the group's password to any pod that gets the address of a dead peer.
+  // Do not wait for a sentinel that has never run: its pod may wait for a node for hours. Dead peers must be removed
+  // soon, because the sentinels send the group's password to any pod that gets the address of a dead peer.
   const present = sentinelMembers(facts).filter(({ pod }) => pod.started);
   return (
     knowAllReplicas && agreed.length === watching.length && watching.length >= Math.max(present.length, livingMajority(facts))

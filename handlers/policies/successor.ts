@@ -40,16 +40,17 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
     const data = fit.filter(({ redis }) => redis.keys > 0);
     return data.length > 0 ? data : fit;
   }
-  // A former master that never connected to its successor looks stale, but can have the newest data.
+  // A former master that never connected to its successor fails `isFit`, because its link was never up. But it can have
+  // the newest data.
   const isAhead = (one: RedisMember): boolean =>
     isEligible(one, "") && fit.length > 0 && fit.every((other) => isAheadOf(one, other));
   return up.filter((one) => fit.includes(one) || isAhead(one));
 }
 
 /**
- * Servers for which a failover waits: fit replicas that stopped answering around the master's loss, so their last
- * offset is unknown. The master before the `lost` one counts too, because after a hand-over it has all writes. A server
- * that refuses connections has ended, and does not count. Empty when the wait is over.
+ * Servers for which a failover waits: replicas that could be promoted, but stopped answering at about the time when the
+ * master was lost. The master before `lost` counts too, because after a hand-over it has all writes. A server that
+ * refuses connections has ended, and does not count. Empty when the wait is over.
  */
 export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);

@@ -71,9 +71,7 @@ function haltedOf(seen: Seen): string | undefined {
   return seen.facts?.masterService?.halted ?? (notice === undefined ? undefined : textOf(notice));
 }
 
-/**
- * The notices as notes. Adds the reason of the halt if no notice has it, because only the leader's policies report it.
- */
+/** Converts the notices to notes. Adds the reason of a halt if no notice has it: only the leader has such a notice. */
 function notesOf({ halted, plan }: Seen, why: string | undefined): Note[] {
   const notices = [...(halted === undefined ? [] : [halted]), ...(plan?.notices ?? [])];
   const notes = notices.map(({ reason, message }): Note => ({ reason, message, level: levelOf(reason) }));

@@ -2,7 +2,7 @@
 import type { Change } from "../../kube/store.ts";
 import type { Node } from "../../kube/types.ts";
 
-/** Returns a callback for the watch of nodes. It calls `changed` when a node is added, deleted, cordoned or uncordoned. */
+/** Returns a callback for the node watch. It calls `changed` if a node is added, deleted, cordoned or uncordoned. */
 export function onCordon(changed: (name: string) => void): (type: Change, node: Node) => void {
   const cordoned = new Set<string>();
   return (type, { metadata, spec }) => {

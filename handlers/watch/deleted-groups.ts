@@ -1,4 +1,4 @@
-/** Finds deleted groups, so that status, doctor and metrics no longer show them. */
+/** Finds deleted groups, so that the metrics and the commands `status` and `doctor` no longer show them. */
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -53,8 +53,8 @@ export class DeletedGroups {
   }
 
   /**
-   * Checks whether the workload is gone, by its ReplicaSets: a Deployment that is scaled to 0 keeps them. StatefulSets
-   * are not checked, because redis-ha has no right to read them. Never rejects.
+   * Checks whether the workload is gone. Reads its ReplicaSets, which still exist if a Deployment is only scaled to 0.
+   * StatefulSets are not checked, because redis-ha has no right to read them. Never rejects.
    */
   async #ask(namespace: string, known: Known): Promise<void> {
     const { replicaSets } = known;

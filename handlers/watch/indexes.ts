@@ -13,7 +13,7 @@ type Watched<T> = Pick<ObjectWatch<T>, "indexBy">;
 
 /**
  * Returns a function that finds the objects that may select pods of a group: those whose selector names this group or
- * no group. The index skips most objects, because redis-ha makes one for each group, with that group in its selector.
+ * no group. This skips most objects, because most were created by redis-ha and name another group in their selector.
  */
 function indexBySelector<T extends KubeObject>(
   watch: Watched<T>,

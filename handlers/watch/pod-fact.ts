@@ -82,7 +82,10 @@ function lastErrorOf(status: ContainerStatus | undefined): string {
 
 const NO_SHELL = "the image has no /bin/sh, which the boot scripts need. Use a variant of the image with a shell";
 
-/** If the interpreter of a script is missing, the container runtime reports the script itself as missing (execve(2)). */
+/**
+ * Whether the image has no shell. If a script's interpreter is missing, the container runtime reports the script itself
+ * as missing (execve(2)).
+ */
 function lacksShell({ status }: Pod): boolean {
   return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(({ state, lastState }) => {
     const message = (state?.terminated ?? lastState?.terminated)?.message ?? "";
@@ -91,7 +94,7 @@ function lacksShell({ status }: Pod): boolean {
   });
 }
 
-/** The claim of the volume that the Redis container mounts; the first one if there are several. */
+/** The PersistentVolumeClaim that the Redis container mounts; the first one if there are several. */
 function claimOf(pod: Pod, container: string | undefined): string | undefined {
   const mounts = new Set(pod.spec?.containers.find(({ name }) => name === container)?.volumeMounts?.map(({ name }) => name));
   return pod.spec?.volumes?.find((volume) => volume.persistentVolumeClaim !== undefined && mounts.has(volume.name))

@@ -13,8 +13,8 @@ import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 export function groupOf(pod: Pod): string | undefined {
   const { [LABEL.cluster]: cluster, [LABEL.instance]: instance } = pod.metadata?.labels ?? {};
   if (cluster === undefined || instance === undefined) return undefined;
-  // The webhook writes the same group into all containers, so require that. Otherwise a user could name two groups in a
-  // pod's variables, and move the pod between them by changing its label.
+  // The webhook writes the same group name into all containers, so require that all values are equal. Otherwise a user
+  // could name two groups in a pod's variables, and move the pod between them by changing its label.
   const named = variables(pod).filter(({ name }) => name === ENV.cluster);
   return named.length > 0 && named.every(({ value }) => value === cluster) ? cluster : undefined;
 }

@@ -66,7 +66,10 @@ function parse(text: string | undefined): unknown {
   }
 }
 
-/** A parsed selector needs ten times the memory of its annotation, and the memory budget counts only the annotation. */
+/**
+ * Limits a stored selector: parsed, it needs ten times the memory of its annotation, but the memory budget counts only
+ * the annotation.
+ */
 const MOST_LABELS = 64;
 
 function asSelector(value: unknown): Record<string, string> | undefined {

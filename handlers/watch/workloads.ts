@@ -23,7 +23,7 @@ const MOST = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: 253, sele
 /** Pods are listed in small pages, because each can be a megabyte large. The pause leaves time for other groups. */
 const PAGE = { size: 10, pauseMs: 100 } as const;
 
-/** A Pending plain pod counts as starting for this many ms after its creation. It may never get a node or an image. */
+/** A Pending plain pod counts as starting only for this many ms, because it may never get a node or an image. */
 const STARTS_WITHIN_MS = 30_000;
 
 /** The pods of a group's workloads that run without redis-ha. */
@@ -168,7 +168,7 @@ export class WorkloadRefs {
   }
 }
 
-/** The Deployment that controls a ReplicaSet. undefined: there is none, or no real Deployment can have this reference. */
+/** The Deployment that controls a ReplicaSet. undefined: there is none, or its name or UID is too long to be real. */
 function deploymentRefOf({ metadata }: ReplicaSet, namespace: string): ObjectRef | undefined {
   const owner = metadata?.ownerReferences?.find((one) => one.controller === true && one.kind === "Deployment");
   if (owner === undefined || owner.uid.length > MOST.uid || owner.name.length > MOST.name) return undefined;
