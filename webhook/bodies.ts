@@ -1,7 +1,7 @@
 /**
- * Reads request bodies as plain JSON within a memory limit. The Content-Length of a request decides when the webhook
- * reads its body. Until then, the webhook does not read from that connection. As a result, many concurrent large
- * reviews need little extra memory.
+ * Reads request bodies as plain JSON within a memory limit. Each request waits for its turn (turns.ts), which begins
+ * when there is memory for its Content-Length. Until then, the webhook does not read from that connection. So many
+ * concurrent large AdmissionReviews need little extra memory.
  */
 
 import { isUtf8 } from "node:buffer";
@@ -12,7 +12,9 @@ import { connectionLimit } from "./connections.ts";
 import { MOST_VALUES, OVERSIZED } from "./size-limits.ts";
 import { createTurns, type Turn } from "./turns.ts";
 
-/** The limit of controller-runtime. An object of at most 3 MiB is sent twice (object and oldObject). */
+/**
+ * The largest body in bytes, as in controller-runtime. A review has up to two objects of 3 MiB: object and oldObject.
+ */
 export const BODY_LIMIT = 7 * 1024 * 1024;
 /** A body with more bytes than this is large, and uses LARGE_ROOM. So usual pods never wait behind a large body. */
 const LARGE = 128 * 1024;
@@ -30,14 +32,17 @@ const USUAL_SHARE = USUAL_ROOM / 8;
  * an API server handles at most 600 requests at once. Node buffers up to `ahead` bytes of each body that waits.
  */
 const OPEN = { room: 60_000_000, ahead: 300_000 } as const;
-/** A response with more characters counts against `OPEN.room`. The response for a typical pod is shorter. */
+/** A response with more characters than this counts against `OPEN.room`. The response for a typical pod is shorter. */
 const LONG_ANSWER = 16 * 1024;
 /** How long a slow body may delay others, in ms. An API server sends the largest body in a small part of this time. */
 const PATIENCE_MS = 1000;
 
-/** The depth of `object` and `oldObject` in a review. */
+/** How deeply `object` and `oldObject` are nested in the JSON of a review. The review itself has depth 1. */
 const OBJECT_DEPTH = 3;
-/** `object` and `oldObject` each have the whole limit. Without `oldObject`, the checks of a running workload are skipped. */
+/**
+ * The most JSON values in each object of a review, and in the whole review. `all` has room for both `object` and
+ * `oldObject`, because the webhook skips the checks of a running workload if `oldObject` is dropped.
+ */
 const VALUES = { each: MOST_VALUES, all: 2.5 * MOST_VALUES } as const;
 const NOTHING = Buffer.alloc(0);
 
@@ -83,11 +88,12 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
     payload.once("end", () => {
       const turn = largeTurns.get(request);
       if (turn !== undefined) setImmediate(afterLarge, turn);
-      // Each invalid byte would become a character of three bytes in the answer.
+      // Treat invalid UTF-8 as an empty text, which is refused below. Decoding would turn each invalid byte into
+      // U+FFFD, which takes three bytes if the answer quotes it.
       const text = isUtf8(body.subarray(0, filled)) ? body.toString("utf8", 0, filled) : "";
       body = NOTHING;
       try {
-        // Each value needs a character, so a usual review is too short to exceed the limit.
+        // Each JSON value has at least one character, so a text this short cannot have too many values.
         if (text.length <= MOST_VALUES) return done(null, JSON.parse(text));
         const short = withoutLongValues(text, OBJECT_DEPTH, VALUES, JSON.stringify(OVERSIZED));
         if (short.values > VALUES.all) throw new Error("too many values");
@@ -106,8 +112,8 @@ const refusal = (statusCode: number, message: string): Error => Object.assign(ne
 
 /**
  * Frees the memory of a large review after its answer. Bodies and long strings are outside V8's heap, so V8 would
- * collect them only after a dozen large reviews. The collection (--expose-gc in the manifest) takes about 1 ms, and the
- * review itself 10 ms.
+ * collect them only after a dozen large reviews. The collection takes about 1 ms, while the review takes 10 ms. `gc`
+ * exists because the manifest starts Node with --expose-gc.
  */
 function afterLarge(turn: Turn): void {
   globalThis.gc?.({ type: "minor" });

@@ -1,6 +1,6 @@
 /**
- * Closes the port of the webhook without failing an admission: an API server can learn late that a pod ends, and
- * connects to the pod until then.
+ * Closes the port of the webhook without failing an admission. An API server can learn late that a webhook pod is
+ * terminating, and keeps connecting to that pod until then.
  */
 import type { Server } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -15,8 +15,8 @@ export interface Closing {
   /** Resolves when no caller has connected for `quietMs`, or at the latest after 5 × `quietMs`. */
   readonly untilQuiet: (quietMs: number) => Promise<void>;
   /**
-   * Closes the connections that never had a request. API servers keep some open, and Node waits for them: its
-   * closeIdleConnections() closes only connections that had a request.
+   * Closes the connections that never had a request. API servers keep some of these connections open. Node's
+   * closeIdleConnections() skips them, so they would delay the shutdown.
    */
   readonly closeUnused: () => void;
 }

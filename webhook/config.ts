@@ -1,4 +1,4 @@
-/** The settings of an installation for the injected parts: flags of the server, each also an environment variable. */
+/** The installation-wide settings of the injected containers. Each is a flag and also an environment variable. */
 import { Option } from "commander";
 import { TABLE } from "../model/annotation-table.ts";
 import { ANNOTATION, PREFIX } from "../model/names.ts";
@@ -22,8 +22,8 @@ export interface InjectConfig {
 export type PullPolicy = "Always" | "IfNotPresent" | "Never";
 
 /**
- * The default has requests, because a ResourceQuota may demand them. It has no CPU limit: a sentinel that is throttled
- * for 2 s enters TILT mode and does nothing for 30 s.
+ * The default resources have requests, because a ResourceQuota may demand them. They have no CPU limit: a sentinel that
+ * is throttled for 2 s enters TILT mode and does nothing for 30 s.
  */
 export const DEFAULT_SENTINEL_RESOURCES: JsonObject = { requests: { cpu: "20m", memory: "32Mi" }, limits: { memory: "128Mi" } };
 export const DEFAULT_BOOT_RESOURCES: JsonObject = { requests: { cpu: "10m", memory: "16Mi" }, limits: { memory: "64Mi" } };

@@ -1,7 +1,7 @@
 /**
  * Limits the open connections of the webhook. Each needs about 50 KiB for TLS, and any pod may connect. At the limit,
- * the webhook closes the oldest connection of the address with the most connections. So one pod cannot displace the API
- * servers.
+ * the webhook closes the oldest connection of the address with the most connections. So a pod that opens many
+ * connections loses its own, and the API servers keep theirs.
  */
 import type { Server, Socket } from "node:net";
 
@@ -21,8 +21,9 @@ interface Caller {
 }
 
 /**
- * Returns a function that counts a connection with a weight (default 1), and returns a callback to stop counting it.
- * While the total weight is above `most`, the oldest connection of the address with the highest weight is closed.
+ * Returns a function that counts a connection with a weight (default 1). Each call returns a callback that stops
+ * counting the connection. While the total weight is above `most`, the oldest connection of the address with the
+ * highest weight is closed.
  */
 export function connectionLimit(most: number): (socket: Socket, weight?: number) => () => void {
   const callers = new Map<string, Caller>();

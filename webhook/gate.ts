@@ -34,7 +34,9 @@ class Gate {
   #requestsLeft: number;
   #piecesLeft: number = PIECES.free;
   #bodyLeft = 0;
-  /** the last two characters of an incomplete head */
+  /**
+   * the last two characters of an incomplete head (request line and headers), because END_OF_HEAD can span two pieces
+   */
   #tail = "";
   /** the answer to the last request, until it is sent */
   #response: ServerResponse | undefined;
@@ -48,7 +50,7 @@ class Gate {
     const [parse] = socket.listeners("data");
     this.#parse = (bytes) => parse?.(bytes);
     socket.removeAllListeners("data").on("data", (bytes: Buffer) => this.#read(bytes));
-    // Count in `push`, because a paused socket collects pieces without an event.
+    // Count the pieces in `push`, because a paused socket buffers them without a `data` event.
     const push = socket.push.bind(socket);
     socket.push = (piece: Buffer | null) => {
       this.#piecesLeft = Math.min(PIECES.free, this.#piecesLeft - 1 + (piece?.length ?? 0) / PIECES.bytes);
@@ -83,7 +85,8 @@ class Gate {
       if (this.#bodyLeft > 0) rest = rest.subarray(this.#passBody(rest));
       else if (this.#requestsLeft <= 0) socket.destroy();
       else if (this.#response?.writableEnded === false) {
-        // Drop the pipelined requests. The answer to the first one closes the connection.
+        // The client sent another request before it got its answer (pipelining). Drop that request, and close the
+        // connection after the pending answer.
         this.#requestsLeft = 0;
         this.#response.shouldKeepAlive = false;
         return;
@@ -107,7 +110,8 @@ class Gate {
     this.#tail = end < 0 ? text.slice(1 - END_OF_HEAD.length) : "";
     const before = this.#requestsLeft;
     this.#parse(bytes.subarray(0, count));
-    // Node has refused the request itself, so the length of its body is not known here.
+    // The head is complete, but begin() was not called: Node has refused the request. The length of its body is
+    // unknown, so close the connection.
     if (end >= 0 && this.#requestsLeft === before) this.#socket.destroySoon();
     return count;
   }

@@ -1,4 +1,7 @@
-/** Starts the TLS handshakes of different addresses in turn, so that an API server does not wait behind a pod (ADR 0092). */
+/**
+ * Starts the TLS handshakes of different client addresses in turn. So a pod that opens many connections does not delay
+ * the API server (ADR 0092).
+ */
 import type { Socket } from "node:net";
 import type { Server } from "node:tls";
 

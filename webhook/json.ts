@@ -69,9 +69,9 @@ export function stringMap(value: unknown): Readonly<Record<string, string>> {
 }
 
 /**
- * Whether `existing` has every field of `wanted`. Objects may have more fields, because the API server adds defaults
- * between two calls of a webhook. Lists must have the same length. The check is only as deep as `wanted`, so deeply
- * nested hostile input costs nothing.
+ * Whether `existing` has every field of `wanted`, with the same value. Objects may have more fields, because the API
+ * server adds defaults between two calls of a webhook. Lists must have the same length. The check is only as deep as
+ * `wanted`, so deeply nested hostile input costs nothing.
  */
 export function covers(existing: Json | undefined, wanted: Json | undefined): boolean {
   if (wanted === undefined) return true;

@@ -16,8 +16,8 @@ const GROUP_VERSION_RESOURCE = {
 } as const;
 
 /**
- * A JSON Schema. It is strict about the fields that are used, and allows fields of later versions. It is plain data,
- * because an import of typebox's builder functions would load all of them.
+ * A JSON Schema that is strict about the fields in use, and allows fields of later versions. It is written as plain
+ * data, because importing one of typebox's builder functions would load all of them.
  */
 const ADMISSION_REVIEW = {
   type: "object",

@@ -57,15 +57,15 @@ export interface Webhook {
 }
 
 /**
- * Longer than the 90 s for which the API server keeps an idle connection. Otherwise the webhook could close a
- * connection just as a request arrives. Node also applies `headersTimeout` and `requestTimeout` to a connection that
- * waits for its first request, so they have the same value.
+ * How long an idle connection stays open. The API server closes its idle connections after 90 s. With a shorter time,
+ * the webhook could close a connection just as a request arrives. `headersTimeout` and `requestTimeout` get this value
+ * too, because Node also applies them while a connection waits for its first request.
  */
 const IDLE_MS = 100_000;
 /** Time limit in ms for the body of a request. The API server waits at most 5 s for an answer (timeoutSeconds). */
 const REQUEST_MS = 10_000;
 
-/** The most requests on one connection. Answers that a client does not read stay in memory. */
+/** The most requests on one connection. This limits the memory for answers that a client does not read. */
 const MOST_REQUESTS = 200;
 
 /** How many bytes of a waiting body each stream reads ahead. A usual review fits, so its stream is never paused. */
@@ -176,7 +176,7 @@ function handle({ config, logger, metrics, random, now }: WebhookOptions, reques
   return reply.type("application/json; charset=utf-8").send(answer(review.uid, admission));
 }
 
-/** All other kinds are counted as `other`, so that a caller cannot create new series of the metrics. */
+/** The values of the metrics' label `kind`. Other kinds count as `other`, so that a caller cannot create new series. */
 const KINDS = ["Pod", "Deployment", "StatefulSet", "Service"];
 
 /**

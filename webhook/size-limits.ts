@@ -1,4 +1,4 @@
-/** Finds objects that would take seconds to check. Pure. */
+/** Finds oversized objects, which would take the webhook seconds to check or would exhaust its memory. Pure. */
 import { asObject, asString, at, field, type Json, objects, stringMap } from "./json.ts";
 
 /**
@@ -7,9 +7,9 @@ import { asObject, asString, at, field, type Json, objects, stringMap } from "./
  */
 const MOST_KEYS = 2000;
 
-/** The most values to parse of one object. A usual pod has some hundred. */
+/** The most JSON values to parse in one object. A usual pod has a few hundred. */
 export const MOST_VALUES = 20_000;
-/** Stands in a review for an object that was not parsed, because it exceeds MOST_VALUES. */
+/** bodies.ts puts this string into a review in place of an object that has more than MOST_VALUES values. */
 export const OVERSIZED = "oversized";
 
 const MAPS: readonly (readonly string[])[] = [

@@ -24,10 +24,9 @@ interface Caller {
 }
 
 /**
- * Turns begin while the sum of their bytes is at most `room`. A turn larger than `share` counts as `share`. Callers
- * alternate, and the turns of one caller begin in order of arrival. After `patienceMs` the bytes of a slow turn no
- * longer count, so that it does not delay the others.
- * @param share the most bytes for one caller, so that idle connections of one pod do not delay the API server
+ * Turns begin while the sum of their bytes is at most `room`. Callers alternate, and the turns of one caller begin in
+ * order of arrival. After `patienceMs` the bytes of a slow turn no longer count, so that it does not delay the others.
+ * @param share the most bytes for one caller, so that no pod can take all of `room`. A larger turn counts as `share`
  */
 export function createTurns(room: number, patienceMs: number, share: number = room): Turns {
   const callers = new Map<string, Caller>();

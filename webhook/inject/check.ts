@@ -31,7 +31,10 @@ function checkHost(pod: JsonObject): string[] {
   return errors;
 }
 
-/** The sentinel or the guard could not start on a port that is in use, and the group would not be protected. */
+/**
+ * Finds containers that use the port of the sentinel or of the guard (docs/guard.md). That process could not start, and
+ * the group would not be protected.
+ */
 function checkPorts(pod: JsonObject, settings: GroupSettings, target: string | undefined): string[] {
   if (settings.sentinel !== "sidecar" && settings.role !== "sentinel") return [];
   const containers = [...objects(at(pod, "spec", "initContainers")), ...objects(at(pod, "spec", "containers"))];

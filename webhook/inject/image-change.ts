@@ -1,6 +1,6 @@
 /**
- * Warns of a change of the image after which the new pods cannot read the data of the running ones. The roll-out would
- * stop with the first new pod. The versions come only from the tags of the images.
+ * Warns if the new image of a workload cannot read the data of the running pods. The roll-out would stop at the first
+ * new pod. The versions come only from the tags of the images.
  */
 import { asString, at, field, type JsonObject, objects } from "../json.ts";
 
@@ -52,8 +52,9 @@ function canRead(reader: Version, writer: Version): boolean {
 const LAST_SHARED_FORMAT = 11;
 
 /**
- * RDB_VERSION in rdb.h. A tag without a minor version is the newest one: `redis:7` is 7.4. Formats after Redis 8.2 and
- * Valkey 9 are assumed to be newer, and to change with each major version.
+ * Returns the RDB format that this version writes (RDB_VERSION in rdb.h). A tag without a minor version means the
+ * newest minor version: `redis:7` is 7.4. After Redis 8.2 and Valkey 9 the numbers are guesses: they assume that each
+ * major version has a newer format.
  */
 function formatOf({ product, major, minor = Number.POSITIVE_INFINITY }: Version): number {
   if (product === "valkey") return major < 9 ? LAST_SHARED_FORMAT : 80 + (major - 9);

@@ -8,8 +8,8 @@ import type { PodView } from "./view.ts";
 
 /**
  * The boot container goes first: it needs no network, and the user's init containers may take long. The sentinel is
- * second, so that it already watches while the user's init containers run. It retries until a service mesh lets it
- * connect.
+ * second, so that it monitors the master while the user's init containers run. If the proxy of a service mesh starts
+ * later, the sentinel retries its connections until then.
  */
 export function injectInitContainers(view: PodView, patch: Patch): void {
   const path = ["spec", "initContainers"];
@@ -33,8 +33,8 @@ export function injectInitContainers(view: PodView, patch: Patch): void {
 }
 
 /**
- * Removes a sentinel that was copied with its template, if the pod now has `sentinel: none` or the role sentinel.
- * Otherwise the group would have an additional voter.
+ * Removes the sentinel sidecar from a pod that has `sentinel: none` or the role sentinel. Such a pod has a sidecar if
+ * its template is a copy of an injected pod. The sidecar would be an additional voter in the group.
  */
 function removeStaleSentinel(view: PodView, patch: Patch, inserted: number): void {
   const stale: { readonly index: number; readonly object: JsonObject } | undefined = named(

@@ -8,7 +8,7 @@ import { asString, at, field, type JsonObject, objects, strings } from "../json.
 
 /** Variables with which the usual images and charts set the password of the server. */
 const PASSWORD = /^(REDIS|VALKEY)(_PASSWORD(_FILE)?|CLI_AUTH)$/;
-/** The server's option, with the name of its variable if the value is `$(NAME)`, `${NAME}` or `$NAME`. */
+/** Matches `--requirepass`. Captures the name of the variable if the value is `$(NAME)`, `${NAME}` or `$NAME`. */
 const OPTION = /--requirepass\s(?:["']?\$[({]?(\w+))?/;
 
 /** Returns warnings that name the annotation or the Secret to use. `server` is the Redis container of `pod`. */
@@ -17,7 +17,8 @@ export function knownPassword(pod: JsonObject, server: JsonObject, { auth, role,
   const secret = auth.kind === "secret" ? `${auth.name}/${auth.key}` : `${secretName(cluster)}/${SECRET_KEY}`;
   const isChosen = at(pod, "metadata", "annotations", ANNOTATION.auth) !== undefined;
   const ofServer = isChosen ? [] : serverWarning(server);
-  // Clients in the pod usually use the server's password. Setting `auth` fixes them too, so they need no warning.
+  // Clients in the pod usually use the server's own password. The server's warning tells the user to keep that password
+  // with the annotation `auth`, so the clients need no warning.
   if (ofServer.length > 0) return ofServer;
   return objects(at(pod, "spec", "containers"))
     .filter(({ object }) => object !== server && isClient(object))

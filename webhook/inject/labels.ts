@@ -1,5 +1,6 @@
 /**
- * Sets the labels and annotations of an injected pod: its group, its identity, the chosen container, and the status.
+ * Sets the labels and annotations of an injected pod: its group, its instance label (a random value by which the master
+ * Service selects this one pod), the container that runs the server, and the status of the injection.
  */
 import { hash } from "node:crypto";
 import { ANNOTATION, INJECTED, LABEL, MARK } from "../../model/names.ts";
@@ -40,7 +41,8 @@ export function injectAnnotations(view: PodView, patch: Patch): void {
 
   if (!fresh) return;
   set(MARK.status, status(view));
-  // The sentinel's ID is derived from its slot. A slot copied from another pod would give two sentinels the same ID.
+  // The slot is a number that the handlers give to each sentinel, and from which the sentinel derives its ID. A slot
+  // copied from another pod would give two sentinels the same ID.
   if (annotations[MARK.sentinelSlot] !== undefined) patch.remove([...path, MARK.sentinelSlot]);
 }
 
@@ -63,7 +65,10 @@ function status(view: PodView): string {
   });
 }
 
-/** The same for all pods with the same settings and configuration. It shows which pods a change has not reached yet. */
+/**
+ * A hash of the pod's settings and the webhook's configuration. Pods with an older hash were injected before one of the
+ * two changed.
+ */
 function injectionHash({ settings, context }: PodView): string {
   // The list of forbidden annotations changes no pod.
   const { forbidden: _, ...config } = context.config;

@@ -5,13 +5,13 @@ import { DEFAULT_GRACE_S } from "./env.ts";
 import type { Patch } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
-/** A shorter grace period is hardly enough to pause, catch up and hand over. */
+/** In seconds. With a shorter grace period, a master may not have time to hand its role over to a replica. */
 const SHORT_GRACE_S = 10;
 
 /**
- * Adds the probes that the user has not set. Without TLS they only open a connection: a PING by `exec` would start a
- * process each time, need the password, and fail for LOADING and MASTERDOWN, which are normal states. The readiness
- * gate shows whether the data is in sync.
+ * Adds the probes that the user has not set. Without TLS the probes only open a connection. A PING by `exec` would
+ * start a process each time, and need the password. It would also fail for the replies LOADING and MASTERDOWN, which
+ * are normal. The readiness gate, not a probe, shows whether the data is in sync.
  */
 export function injectProbes({ target, settings }: PodView, patch: Patch, warnings: string[]): void {
   const { object, index } = target;
@@ -22,12 +22,12 @@ export function injectProbes({ target, settings }: PodView, patch: Patch, warnin
   }
   const tcpSocket = { port: settings.port };
   const wanted: Readonly<Record<string, Json>> = {
-    // The other probes start when the server listens, which it does before it loads its data. The limit is ten minutes,
+    // This probe succeeds when the server listens, which is before the server loads its data. It allows ten minutes,
     // because an image can have a slow entrypoint.
     startupProbe: { tcpSocket, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 },
     readinessProbe: { tcpSocket, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3 },
-    // This probe is slow on purpose. Sentinel replaces a stalled master much sooner, and restarting a server that forks
-    // or loads only costs time.
+    // This probe is slow on purpose. Sentinel replaces a stalled master much sooner than a restart would. A restart of
+    // a server that is forking or loading only costs time.
     livenessProbe: { tcpSocket, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
   };
   for (const [name, probe] of Object.entries(wanted)) {
@@ -39,9 +39,9 @@ export function injectProbes({ target, settings }: PodView, patch: Patch, warnin
 const COMMAND_TIMEOUT_S = 5;
 
 /**
- * Runs the user's own probe through the `alive` script, so that it restarts only a server that does not reply. Usual
- * probes, such as `redis-cli ping | grep PONG`, also fail while a replica copies data. Probes of some charts also fail
- * while another pod is down.
+ * Wraps the user's exec probe in the script docker/boot/alive, so that the probe fails only if the server does not
+ * reply. Usual probes, such as `redis-cli ping | grep PONG`, would also restart a replica that copies data. Probes of
+ * some charts also fail while another pod is down.
  */
 function restartOnlySilentServer(container: JsonObject, index: number, name: string, port: number, patch: Patch): void {
   const command = strings(at(container, name, "exec", "command")) ?? [];
@@ -56,9 +56,9 @@ function restartOnlySilentServer(container: JsonObject, index: number, name: str
 export const aliveProbe = (port: number): JsonObject => ({ exec: { command: [INJECTED.aliveCommand, String(port)] } });
 
 /**
- * With TLS the server logs a warning for each plain connection. So these probes start the image's command line tool,
- * and run less often (ADR 0034). There is no liveness probe: it would restart a server that stalls for a minute, and
- * the kubelet notices an ended process anyway.
+ * With TLS the server logs a warning for each plain connection. So these probes start redis-cli or valkey-cli, and run
+ * less often (ADR 0034). No liveness probe is added: it would restart a server that stalls for a minute, and the
+ * kubelet restarts an ended process anyway.
  */
 function injectTlsProbes(object: JsonObject, index: number, port: number, patch: Patch, warnings: string[]): void {
   const wanted: Readonly<Record<string, Json>> = {

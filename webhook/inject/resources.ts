@@ -1,6 +1,6 @@
 /**
  * Adapts the resources of the injected containers (`--boot-resources` and `--sentinel-resources`, webhook/config.ts) to
- * the pod. They are always set: a ResourceQuota may refuse a pod if one container has none.
+ * the pod. These containers always get resources, because a ResourceQuota may refuse a pod if a container has none.
  */
 import { asObject, at, field, type JsonObject, objects } from "../json.ts";
 import { thousandths } from "./quantity.ts";

@@ -1,7 +1,7 @@
 /**
- * Finds changes that a roll-out cannot bring into a running group: the new pods would not get the data, or could not
- * connect to the old pods. redis-ha could not reach the old pods either, because it uses the newest pod's settings.
- * Without running pods every change is allowed.
+ * Finds changes that a roll-out cannot apply to a running group: the new pods would not get the data, or could not
+ * connect to the old pods. redis-ha could not reach the old pods either, because it uses the newest pod's settings. If
+ * the workload was scaled to 0, every change is allowed.
  */
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { at, type JsonObject, stringMap } from "../json.ts";
@@ -43,7 +43,7 @@ export function checkRunning(old: JsonObject | undefined, next: JsonObject): str
 
 /**
  * Refuses a change to another group or to the role sentinel: the new pods would start empty, and the data would be lost
- * with the old pods. manifests/base/admission-policy.yaml handles leaving a group.
+ * when the old pods end. A workload that leaves redis-ha is checked by manifests/base/admission-policy.yaml.
  */
 function membership(before: Template, after: Template): string[] {
   const [from, to] = [clusterOf(before), clusterOf(after)];
@@ -64,8 +64,8 @@ function protocol(before: Template, after: Template): string[] {
 }
 
 /**
- * Refuses turning the password on or off, because replication fails if only one side has a password. Leaving the group
- * is allowed, since redis-ha copies the data then.
+ * Refuses turning the password on or off, because replication fails if only one side has a password. A workload that
+ * leaves redis-ha may do so, because the handlers then set up the replication to the new pod.
  */
 function password(before: Template, after: Template): string[] {
   if (!isSameGroup(before, after) || isOpen(before) === isOpen(after)) return [];

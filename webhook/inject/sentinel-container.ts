@@ -11,9 +11,9 @@ import { type PodView, startsWithOurs } from "./view.ts";
 import { injectMounts, sentinelMounts } from "./volumes.ts";
 
 /**
- * The sidecar starts before the server and ends after it, so the sentinel can vote while the server shuts down. It has
- * no startup probe: the server would be delayed while the sentinel waits for its slot (its stable identity). It has no
- * liveness probe: a sentinel without a quorum is healthy, and a restart would not help.
+ * The sidecar starts before the server and ends after it, so the sentinel can vote while the server shuts down. A
+ * startup probe would delay the server while the sentinel waits for the handlers to assign its ID. There is no liveness
+ * probe either: a sentinel without a quorum is healthy, and a restart would not help.
  */
 export function sentinelSidecar(view: PodView): JsonObject {
   const { pod, target, context } = view;
@@ -35,8 +35,8 @@ export function sentinelSidecar(view: PodView): JsonObject {
 }
 
 /**
- * For role sentinel: the user's container starts the script of redis-ha. Its resources, security context and image
- * stay.
+ * For a pod with the role sentinel: makes the user's container run docker/boot/sentinel. The container keeps its
+ * resources, security context and image.
  */
 export function injectSentinelRole(view: PodView, patch: Patch, warnings: string[]): void {
   const { object, index } = view.target;

@@ -28,7 +28,8 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
   // The annotation `replicas` replaces only the value 1. A person or an autoscaler has chosen any other number.
   const asked = given === 1 && wanted !== undefined ? wanted : given;
   const replicas = isDeployment && settings.role !== "sentinel" && mayRunPlainPod(old) ? Math.min(asked, 1) : asked;
-  // If each pod has its own PersistentVolumeClaim, a shared claim has another purpose, such as backups.
+  // With volumeClaimTemplates each pod has its own volume for the data. A shared claim then has another purpose, such
+  // as backups, so it is allowed.
   const [claim] = objects(field(spec, "volumeClaimTemplates")).length > 0 ? [] : sharedClaims(pod, settings);
   const warnings: string[] = [];
   const isRecreated = at(spec, "strategy", "type") === "Recreate";
@@ -57,9 +58,9 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
 }
 
 /**
- * Whether a Deployment of one pod may still run a Redis without redis-ha. Kubernetes scales the old ReplicaSet before a
- * rollout (deployment/sync.go, scale). So raising `replicas` would add empty masters of the old template behind the
- * same Service.
+ * Whether a Deployment of one pod may still run a Redis without redis-ha. Kubernetes applies a new `replicas` to the
+ * old ReplicaSet before the rollout (deployment/sync.go, scale). So a higher number would start more pods of the old
+ * template. Each would be an empty master behind the same Service.
  */
 function mayRunPlainPod(old: JsonObject | undefined): boolean {
   const count = (name: string): number => Number(at(old, "status", name) ?? 0);

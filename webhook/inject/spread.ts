@@ -40,9 +40,9 @@ export function injectSpread(view: PodView, patch: Patch, warnings: string[]): v
 }
 
 /**
- * Selects all servers of the group, or all its sentinels. For one Deployment only pods of the same template count, so
- * that old pods do not affect a roll-out. With several Deployments (role master and replica) the hashes differ, so all
- * pods count. A StatefulSet has no extra pods in a roll-out.
+ * Selects all servers of the group, or all its sentinels. If one Deployment runs them, only pods with the same template
+ * hash count, so that old pods do not affect a roll-out. The roles master and replica have separate Deployments with
+ * different hashes, so there all pods count. A StatefulSet needs no hash: its roll-out adds no pods.
  */
 function selectorOf({ settings, redis, labels }: PodView): JsonObject {
   const matchLabels = { [LABEL.cluster]: settings.cluster, [redis ? LABEL.redis : LABEL.sentinel]: "true" };
@@ -71,10 +71,16 @@ function zoneAffinity(selector: JsonObject): JsonObject {
   return { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: WEIGHT, podAffinityTerm }] };
 }
 
-/** Compares both ways, because a selector copied from a running pod has an extra template hash that must be removed. */
+/**
+ * Checks for extra fields too: a selector copied from a running pod has that pod's template hash, which must be
+ * removed.
+ */
 const same = (existing: Json | undefined, wanted: Json): boolean => covers(existing, wanted) && covers(wanted, existing);
 
-/** Whether redis-ha made the pod's spread settings: people do not use the label LABEL.cluster in them. */
+/**
+ * Whether redis-ha made the pod's spread settings: one constraint and one preferred anti-affinity term, which both
+ * select LABEL.cluster. Users are not expected to select that label.
+ */
 export function isOurSpread(pod: JsonObject): boolean {
   const constraints = objects(at(pod, ...CONSTRAINTS));
   const antiAffinity = asObject(at(pod, ...ANTI_AFFINITY));

@@ -27,8 +27,8 @@ const FOREIGN_SIDECARS = [
 ];
 
 /**
- * The container named by the annotation, else the only container besides known sidecars, else the only one with a
- * typical name or command; otherwise an error message.
+ * Returns the container that the annotation `container` names. Without the annotation, returns the only container
+ * besides known sidecars, or else the only container with a typical name or command. If that fails, returns an error.
  */
 export function chooseContainer(pod: JsonObject, settings: GroupSettings): Container | { readonly error: string } {
   const all = objects(at(pod, "spec", "containers"));

@@ -1,4 +1,4 @@
-/** A pod, read once for all parts of the injection. */
+/** The inputs that all steps of an injection share: the pod, its settings and the context of the request. */
 import { INJECTED, LABEL, MARK } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import type { InjectConfig } from "../config.ts";
@@ -35,8 +35,8 @@ export interface PodView {
 }
 
 /**
- * A pod injected within this time belongs to the same request. The API server ends a request after 34 s
- * (requestTimeoutUpperBound). The remaining time allows for clock skew between two webhook replicas.
+ * A pod whose status annotation is at most this old was injected earlier in the same request. The API server ends a
+ * request after 34 s (requestTimeoutUpperBound). The remaining time allows for clock skew between two webhook replicas.
  */
 const SAME_REQUEST_MS = 60_000;
 

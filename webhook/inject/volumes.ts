@@ -4,12 +4,15 @@ import { at, covers, field, type JsonObject, named, objects } from "../json.ts";
 import type { Patch, Path } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
-/** Without a sizeLimit: exceeding it would evict a server with data. */
+/**
+ * The volume for the boot scripts and their files. It has no sizeLimit, because the kubelet would evict a pod that
+ * exceeds the limit, and the pod's data could be lost.
+ */
 const SHARED: JsonObject = { name: INJECTED.volume, emptyDir: {} };
 
 /**
- * Passes the slot, from which the sentinel derives its ID. The handlers assign the slot while the pod runs. The kubelet
- * then updates a file, but would not update an environment variable.
+ * Passes the slot to the sentinel: the number from which the sentinel derives its ID. The handlers assign the slot
+ * while the pod runs. The kubelet then updates a file, but would not update an environment variable.
  */
 const POD_INFO: JsonObject = {
   name: INJECTED.podInfoVolume,
@@ -28,7 +31,10 @@ const certificates = (secretName: string): JsonObject => ({
   secret: { secretName, defaultMode: 0o444, items: Object.values(TLS_FILES).map((key) => ({ key, path: key })) },
 });
 
-/** Optional, so that a group also starts without the Secret. Its applications then cannot log in with these users. */
+/**
+ * The volume with the Redis users of the annotation `users-from`. The Secret is optional, so that a group also starts
+ * without it. Applications then cannot log in as these users.
+ */
 const users = (secretName: string): JsonObject => ({
   name: INJECTED.usersVolume,
   secret: { secretName, optional: true, defaultMode: 0o444, items: [{ key: USERS_FILE, path: USERS_FILE }] },

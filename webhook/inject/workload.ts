@@ -47,7 +47,8 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
     ...checkRunning(old, next),
   ];
   const oldErrors = new Set(old === undefined ? [] : errorsOf(old, context));
-  // Errors that the object already had do not prevent an update, for example a scaling. Kubernetes does the same.
+  // Errors that the object already had do not prevent an update, such as scaling. The validation of Kubernetes also
+  // tolerates existing errors.
   const newErrors = errors.filter((error) => !oldErrors.has(error));
   warnings.push(...pod.warnings, ...shape.warnings, ...checkImages(old, next));
   if (newErrors.length > 0) return { operations: [], warnings, errors, auditAnnotations: pod.auditAnnotations };
@@ -102,7 +103,10 @@ function toRemove(workload: JsonObject, old: JsonObject | undefined): string[] {
   );
 }
 
-/** The other annotations mean nothing without `cluster`, so the message says which ones to remove too. */
+/**
+ * Returns an error if the annotation `cluster` is removed while other settings of redis-ha remain. Those settings mean
+ * nothing without a group, so the message lists them for removal.
+ */
 function leftOver(workload: JsonObject, removed: readonly string[]): string[] {
   if (!removed.includes(ANNOTATION.cluster)) return [];
   const remaining = Object.keys(wishesOf(workload));
