@@ -1,6 +1,6 @@
 /**
- * Creates a CA and the certificates that it signs (ECDSA P-256). The library is loaded at first use, because most
- * starts find valid certificates in the Secret.
+ * Creates a CA and the certificates that it signs (ECDSA P-256). @peculiar/x509 is loaded only at first use, because a
+ * starting webhook usually finds valid certificates in its Secret.
  */
 
 import { createPrivateKey, KeyObject, randomBytes, type webcrypto } from "node:crypto";

@@ -1,7 +1,7 @@
 /**
  * Serves a certificate that a person or another program, such as cert-manager, keeps in a mounted directory (`tls.crt`,
- * `tls.key`, optionally `ca.crt`). The kubelet replaces the whole directory at once. A watch finds changes, and regular
- * checks find them where the watch does not work.
+ * `tls.key`, optionally `ca.crt`). The kubelet replaces the whole directory at once. fs.watch reports such a change.
+ * The directory is also polled, because fs.watch does not work on every file system.
  */
 import { watch } from "node:fs";
 import { readFile } from "node:fs/promises";

@@ -46,7 +46,7 @@ const MOST_KIB = 32;
 
 /**
  * @param data the data of the Secret, in base64 as the API returns it
- * @param names redis-ha accepts a certificate for any of them (masterNames)
+ * @param names the DNS names of the master Service (masterNames). The certificate must be valid for one of them
  * @param nowMs now, in ms since 1970
  */
 export function inspectGroupCertificate(
@@ -70,8 +70,8 @@ export function inspectGroupCertificate(
     return unusable([`has a CA whose key takes too long to check; use ${ALLOWED_KEYS}`]);
   const trusted = certificates(TLS_FILES.authority).filter((one) => !isCostly(one));
   if (leaf === undefined) return unusable([`has no certificate in ${TLS_FILES.certificate}`], signers);
-  // A self-signed certificate is its own authority, although it is usually no CA. cert-manager's SelfSigned issuer
-  // makes such a Secret.
+  // If ca.crt contains the server's certificate itself, trust that certificate even if it is not a CA. cert-manager's
+  // SelfSigned issuer makes such a Secret.
   const isItsOwn = trusted.some(({ fingerprint256 }) => fingerprint256 === leaf.fingerprint256);
   const authorities = isItsOwn && !leaf.ca ? [...signers, leaf] : signers;
   const refused = (why: string): InspectedCertificate => unusable([`is not usable: ${why}`], authorities);

@@ -37,9 +37,9 @@ export interface KeeperOptions {
   configurationName?: string;
   config?: Partial<CertConfig>;
   /**
-   * false: redis-ha has no right on the configuration, and a person writes the caBundle (namespaced installation). The
-   * CA is then valid ten times as long, and a deleted Secret is restored unchanged, because no API server would trust a
-   * new CA. Default true.
+   * false: redis-ha may not access the webhook configuration, and a person writes the caBundle (namespaced
+   * installation). No API server would then trust a new CA. So the CA is valid ten times as long, and a deleted Secret
+   * is restored unchanged. Default true.
    */
   publish?: boolean;
   /** Receives each new pair. If it throws, the old pair stays in use and the new one is tried again. */
@@ -69,8 +69,8 @@ export const dnsNames = (service: string, namespace: string): string[] => [
 
 const RETRY_MS = { first: 100, most: 5000 } as const;
 /**
- * After this many writes in a row, wait between writes. A renewal needs fewer writes, so either another program keeps
- * changing the objects or a clock is wrong.
+ * After this many writes in a row, wait between writes. A renewal needs fewer writes. More writes mean that another
+ * program keeps changing the objects, or that a clock is wrong.
  */
 const MANY_WRITES = 4;
 const MANY_CONFLICTS = 10;
@@ -181,8 +181,8 @@ export function keepCertificates(options: KeeperOptions): CertificateKeeper {
         retryMs = RETRY_MS.first;
         conflicts = 0;
       } catch (error) {
-        // After a conflict, read again at once: another process has written first. After any other error, wait longer
-        // and serve the present certificate.
+        // After a conflict, read again at once: another process has written first. After other errors or many
+        // conflicts, back off. The present certificate stays in use.
         if (isConflict(error) && conflicts < MANY_CONFLICTS) {
           conflicts += 1;
           pauseMs = Math.random() * 50;

@@ -19,8 +19,9 @@ const FORMS = [
 ] as const;
 
 /**
- * Reads the first private key of a PEM text. Checks its size and type before OpenSSL gets it, because OpenSSL computes
- * the public key while it reads: for a long DSA key that takes a minute.
+ * Reads the first private key of a PEM text, or returns why it is not usable ("costly": too slow to use). The size and
+ * type are checked before OpenSSL reads the key. OpenSSL would compute the public key, which takes a minute for a long
+ * DSA key.
  */
 export function readPrivateKey(pem: string): KeyObject | "missing" | "damaged" | "costly" {
   const der = Buffer.from(KEY_BLOCK.exec(pem)?.[2] ?? "", "base64");
@@ -48,7 +49,7 @@ function isSequence(der: Buffer): boolean {
 export function isCostly(source: KeyObject | X509Certificate): boolean {
   try {
     const key = source instanceof X509Certificate ? source.publicKey : createPublicKey(source);
-    // Check the size first: Node needs long to convert a long exponent for `asymmetricKeyDetails`.
+    // Check the size first: `asymmetricKeyDetails` is slow for a key with a very long exponent.
     if (key.export({ type: "spki", format: "der" }).length > MOST.publicBytes) return true;
     const { asymmetricKeyType: type, asymmetricKeyDetails = {} } = key;
     const { modulusLength = 0, publicExponent = 0n, namedCurve = "" } = asymmetricKeyDetails;
@@ -61,7 +62,8 @@ export function isCostly(source: KeyObject | X509Certificate): boolean {
 }
 
 /**
- * Whether the CRT parameters of an RSA key fit the key. With wrong parameters, OpenSSL signs with a much slower method.
+ * Whether the precomputed values of an RSA key (dp, dq and qi, for the Chinese remainder theorem) fit the key. With
+ * wrong values, OpenSSL signs with a much slower method.
  */
 function isConsistent(key: KeyObject): boolean {
   const jwk = key.export({ format: "jwk" });

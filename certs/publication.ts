@@ -16,16 +16,19 @@ export function createPublication(monotonicMs: () => number = () => performance.
   let since: Map<string, number> | undefined;
 
   return {
-    /** Call this each time the configuration is read. undefined: there is none, or a person writes its caBundle. */
+    /**
+     * Call this each time the webhook configuration is read. Pass undefined if the configuration does not exist, or if
+     * a person writes its caBundle.
+     */
     update(configuration: MutatingWebhookConfiguration | undefined, nowMs: number): Published {
       if (!configuration?.webhooks?.length) return { authorities: [], ageMs: () => Number.POSITIVE_INFINITY };
       const bundles = bundlesOf(configuration);
       // A CA counts as published only if every webhook trusts it.
       const [first = [], ...others] = bundles.map((bundle) => authoritiesOf(bundle, nowMs));
       const authorities = first.filter(({ pem }) => others.every((other) => other.some((one) => one.pem === pem)));
-      // The CAs of the first reading were published before this process started, so assume that every API server knows
-      // them. For a CA that appears later, the age starts now. That age delays the use of the CA's certificates
-      // (plan.ts: planServing).
+      // The CAs in the first configuration that this process reads count as published long ago: every API server is
+      // assumed to trust them. The age of a CA that appears later starts now. The certificates of that CA are served
+      // only when it is old enough (plan.ts: planServing).
       const before = since;
       const newSince = before ? monotonicMs() : Number.NEGATIVE_INFINITY;
       since = new Map(authorities.map(({ pem }) => [pem, before?.get(pem) ?? newSince]));

@@ -27,7 +27,7 @@ export interface KubeRequest {
   contentType?: string;
   /** To ask for another form of the answer, such as metadata only. Default: JSON of the whole objects. */
   accept?: string;
-  /** The longest answer in characters; a longer one rejects with the reason TooLarge. Default: no limit. */
+  /** The most characters in the answer. With more, the request rejects with the reason TooLarge. Default: no limit. */
   most?: number;
   /** Limit until the whole answer has arrived. Default: `timeoutMs` of ConnectOptions. */
   timeoutMs?: number;
@@ -81,8 +81,8 @@ export interface Kube {
   /** Opens this many connections in advance. Call it regularly to keep them open. Never throws. */
   warm(connections?: number): Promise<void>;
   /**
-   * Keeps two connections open until close(), so that an urgent patch needs no handshake, even while another request
-   * hangs.
+   * Keeps two connections open until close(), so that an urgent patch needs no TLS handshake. The second connection is
+   * for the case that a request hangs on the first.
    */
   keepWarm(): void;
   close(): void;
@@ -101,8 +101,9 @@ export interface ConnectOptions {
   timeoutMs?: number;
   userAgent?: string;
   /**
-   * For a process that serves all tenants. Leaves out the oversized lists and maps of objects (parse.ts). A patch does
-   * not read a large answer: `mergePatch` then gets the object again, and other patches return undefined.
+   * Protects a process that reads the objects of all namespaces. Oversized lists and maps in objects are emptied
+   * (parse.ts). A large answer to a patch is dropped: `mergePatch` then gets the object, and other patches return
+   * undefined.
    */
   limitValues?: boolean;
   /** Called after each request, but not for `stream` and `open`. `status` is 0 if there was no complete answer. */
@@ -124,7 +125,10 @@ export function connectKube(options: ConnectOptions = {}): Kube {
 
   const inPodQueue = fewAtOnce(POD_PATCHES);
 
-  /** The answer to a patch is the whole object, which a tenant can make several megabytes large. */
+  /**
+   * With `limitValues`, drops large answers to patches, and queues the patches of pods by namespace. The answer to a
+   * patch is the whole object, and a tenant can make that object several megabytes large.
+   */
   function send(raw: RawRequest): Promise<RawResponse> {
     if (options.limitValues !== true || raw.method !== "PATCH") return transport.send(raw);
     const patch = (): Promise<RawResponse> => transport.send({ ...raw, dropAfter: LARGE.characters });
@@ -132,7 +136,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     if (namespace === undefined) return patch();
     const queuedAt = performance.now();
     return inPodQueue(namespace, async () => {
-      // The patch may be outdated after a long wait. The caller plans it again.
+      // After a long wait in the queue the patch may be outdated. So fail, and let the caller plan it again.
       if (performance.now() - queuedAt < raw.timeoutMs) return await patch();
       throw new KubeError({ status: 0, reason: "Timeout", message: `PATCH ${raw.path}: not sent in ${raw.timeoutMs} ms` });
     });

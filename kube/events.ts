@@ -85,7 +85,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   const source = { component: options.component ?? "redis-ha", instance: options.instance ?? "redis-ha" };
   /** In the order of arrival. Equal Events are joined while they wait. */
   const queue = new Map<string, Waiting>();
-  /** The last written Events, the oldest first. `remember` drops old ones, since tenants can cause any number. */
+  /** The Events written recently, oldest first. `remember` limits their number, because tenants can cause very many. */
   const written = new Map<string, Written>();
   let working: Promise<void> | undefined;
 
@@ -120,7 +120,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     }
   }
 
-  /** Puts the Event back into the queue or drops it. Resolves when the next one may be tried. */
+  /** Puts the Event back into the queue, or drops it. Resolves when the next write may be tried. */
   async function failed(key: string, waiting: Waiting, error: unknown): Promise<void> {
     const again = AGAIN_MS[waiting.tries];
     // A retry must not push a newer Event out of a full queue.

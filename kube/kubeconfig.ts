@@ -54,7 +54,7 @@ export function kubeconfigFiles(env: NodeJS.ProcessEnv = process.env): string[] 
   return (named.length > 0 ? named : [join(homedir(), ".kube", "config")]).filter((file) => existsSync(file));
 }
 
-/** The access that the files describe. Throws a message for people if they are incomplete. */
+/** Returns the API server and the credentials of a context. Throws a message for the user if the files lack them. */
 export function kubeconfigAccess(files: readonly string[], contextName?: string): Access {
   if (files.length === 0) throw new Error("there is no kubeconfig: set KUBECONFIG or use --kubeconfig");
   const parsed = files.map((file) => ({ file, config: (parse(readFileSync(file, "utf8")) ?? {}) as KubeconfigFile }));

@@ -1,13 +1,19 @@
-/** Limits the memory for GET requests: hundreds of a tenant's groups may each request a megabyte at the same time. */
+/**
+ * Limits the memory for GET requests. A tenant can have hundreds of groups, and the handlers may read an object of a
+ * megabyte for each of these groups at the same time.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { KubeError, TOO_LARGE } from "./error.ts";
 
-/** An answer with more than `characters` is large. Between two large reads in one namespace there is a pause. */
+/** An answer longer than `characters` is large. After a large read, the next one in that namespace waits `pauseMs`. */
 export const LARGE = { characters: 128 * 1024, pauseMs: 100 } as const;
 
 type Read<T> = (limit: { readonly most?: number }) => Promise<T>;
 
-/** Returns a function that reads usual objects at once, and the large objects of a namespace one after the other. */
+/**
+ * Returns a function that first reads an object with a size limit. If the object is large, the function reads it again
+ * without the limit, one object at a time in each namespace.
+ */
 export function largeReadsInTurns(): <T>(path: string, read: Read<T>) => Promise<T> {
   const turns = new Map<string, Promise<void>>();
   const pause = (): Promise<void> => sleep(LARGE.pauseMs);

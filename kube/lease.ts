@@ -1,7 +1,7 @@
 /**
- * Elects the replica that may change Redis, by a coordination.k8s.io Lease. A Lease cannot stop a former holder from
- * acting, so actions must still be conditional and idempotent. The clocks of other machines are ignored: a Lease has
- * expired when *this process* has seen no change of it for its duration.
+ * Elects the replica of redis-ha that may change Redis, by a coordination.k8s.io Lease. A Lease cannot stop a former
+ * holder from acting, so actions must still be conditional and idempotent. The clocks of other machines are ignored: a
+ * Lease has expired when this process has seen no change of it for leaseDurationSeconds.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -24,13 +24,13 @@ export interface LeaderOptions {
    * Default: never.
    */
   succeeds?: (holder: string) => boolean;
-  /** How long a silent holder keeps the Lease. */
+  /** How long a holder keeps the Lease without renewing it. */
   leaseMs: number;
   /** How often the holder renews the Lease. */
   renewMs: number;
   /**
-   * The holder stops this long before `leaseMs` has passed since it sent its last renewal. The other processes count
-   * `leaseMs` from the moment when they see that renewal.
+   * A safety margin. Without a renewal, the holder stops acting `leaseMs - marginMs` after it sent its last renewal.
+   * The other processes wait for the full `leaseMs` after they saw that renewal.
    */
   marginMs: number;
   onGained: () => void;
@@ -164,7 +164,9 @@ export function electLeader(options: LeaderOptions): Leadership {
     gain(sentAt);
   }
 
-  /** Waits for this time, or until stop(). Without the Lease, a process waits at most until the Lease changes. */
+  /**
+   * Waits for `ms`, or until stop(). If this process does not hold the Lease, a change of the Lease also ends the wait.
+   */
   async function pause(ms: number): Promise<void> {
     wake = Promise.withResolvers();
     const timer = sleep(ms, undefined, { signal: stopping.signal }).catch(() => undefined);

@@ -2,7 +2,10 @@
 import { type Holding, MemoryRoom } from "../model/memory-room.ts";
 import { type KubeObject, keyOf } from "./types.ts";
 
-/** Upper estimates of V8's memory use, in bytes. Objects share their field names, so only the keys in MAPS count. */
+/**
+ * Upper estimates of V8's memory use, in bytes. V8 shares the field names of similar objects, so keys count only in the
+ * MAPS, where the user chooses the keys.
+ */
 const BYTES = { object: 64, value: 32, key: 64 } as const;
 const MAPS: ReadonlySet<string> = new Set(["labels", "annotations", "selector", "matchLabels"]);
 
@@ -16,7 +19,10 @@ export function sizeOf(value: unknown, isMap = false): number {
   return size;
 }
 
-/** The most groups of a namespace to remember as refused. Beyond that, ALL groups of the namespace count as refused. */
+/**
+ * A group is refused if one of its objects does not fit into the budget. At most this many refused groups are
+ * remembered for each namespace. Beyond that, the entry ALL marks every group of the namespace as refused.
+ */
 const MOST_REFUSED = 1000;
 const ALL = "*";
 
@@ -27,8 +33,8 @@ export interface MemoryAccount {
   release(key: string): void;
   /**
    * Call this before a list request. After the list is applied, call the returned function with the watch's objects.
-   * That function returns true if the watch should list again, because deleted objects took the memory that a refused
-   * object needed.
+   * That function frees the memory of deleted objects. It returns true if the watch should list again, because a
+   * refused object may fit now.
    */
   beginList(): (kept: ReadonlyMap<string, unknown>) => boolean;
 }
@@ -36,9 +42,9 @@ export interface MemoryAccount {
 /** What an object costs, in bytes. */
 export interface Cost {
   readonly bytes: number;
-  /** default: "", for all objects of the namespace */
+  /** the group that the object counts for; default: "", which all objects without a group in the namespace share */
   readonly group?: string;
-  /** the smallest reservation of its group; default 0 */
+  /** the bytes to reserve for the group, even if its objects need fewer; default 0 */
   readonly least?: number;
 }
 
@@ -46,7 +52,7 @@ export interface MemoryOptions {
   readonly bytes: number;
   /** default: the size of the object */
   readonly costOf?: (object: KubeObject, size: number) => Cost;
-  /** default: no group runs */
+  /** whether the handlers manage the group; such a group keeps its reservation and may exceed it; default: false */
   readonly isRunning?: (namespace: string, group: string) => boolean;
   /** called for each object that has no room */
   readonly onRefused?: (namespace: string, group: string) => void;
@@ -65,7 +71,8 @@ export class MemoryBudget {
   /** by `namespace/group` */
   readonly #held = new Map<string, Held>();
   /**
-   * for each account, by namespace and group: the number of the list during or after which an object was last refused
+   * For each account: the refused groups, by namespace and group. An account numbers its list requests. The value is
+   * the number of the latest list request at the time of the refusal.
    */
   readonly #refusals: Map<string, Map<string, number>>[] = [];
 
@@ -144,7 +151,7 @@ export class MemoryBudget {
   }
 }
 
-/** Forgets the refusals from before this list. Returns whether there were any. */
+/** Forgets the refusals that happened before the list request with this number. Returns whether there were any. */
 function forgetBefore(refused: Map<string, Map<string, number>>, list: number): boolean {
   let found = false;
   for (const [namespace, groups] of refused) {

@@ -8,10 +8,9 @@ import type { KubeList } from "./types.ts";
 const MOST = 2 * 1024 * 1024;
 
 /**
- * Reads a list page by page. A tenant can make each object a megabyte large, so the caller should keep little of a page
- * before it reads the next. If a page is too large, the next try asks for fewer objects. After each page that fits, the
- * page size doubles, up to `size`.
- * @param size the most objects in a page
+ * Reads a list page by page. A tenant can make each object a megabyte large, so the caller should trim each page before
+ * it reads the next. If a page is too large, the next try asks for fewer objects.
+ * @param size the most objects in a page. After each page that fits, the number doubles again, up to `size`
  */
 export async function* pagesOf<T>(kube: Kube, path: string, size: number, options: RequestOptions): AsyncGenerator<KubeList<T>> {
   let limit = size;

@@ -2,20 +2,23 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { scan, withoutLongValues } from "../model/long-values.ts";
 
-/** The most values to parse in one step. The webhook admits 20,000, and a pod gets more when it runs. */
+/**
+ * The most JSON values to parse in one step. The webhook admits objects with up to 20,000 values, and a running pod has
+ * more, for example in its status.
+ */
 const MOST_VALUES = 30_000;
 /** A text with fewer characters is parsed at once. */
 const SHORT_TEXT = 128 * 1024;
 
 /**
- * Parses one object. Fields such as `metadata.labels` or `spec.containers` are empty if they exceed the limit, as after
- * `trim`.
+ * Parses one object. Lists and maps such as `metadata.labels` or `spec.containers` are emptied if they have too many
+ * values together. trim.ts empties oversized fields in the same way.
  * @param depth the depth of the object in the text: 2 in an event of a watch
  */
 export function parseObject(text: string, depth = 1): unknown {
   if (text.length < SHORT_TEXT) return JSON.parse(text);
   const short = withoutLongValues(text, depth + 2, inAll(MOST_VALUES));
-  // The `data` of a Secret is one level higher.
+  // If too many values remain, also empty the top-level fields, such as the `data` of a Secret.
   return JSON.parse(
     short.values > 2 * MOST_VALUES ? withoutLongValues(short.text, depth + 1, inAll(2 * MOST_VALUES)).text : short.text,
   );

@@ -29,7 +29,7 @@ export function selects(selector: Selector | undefined, labels: Labels): boolean
   });
 }
 
-/** The most comparisons for one group in a round. A group of ten pods beside 1,000 usual selectors needs fewer. */
+/** The most label comparisons in one pass over a group. Ten pods and 1,000 usual selectors need fewer. */
 const MOST_COMPARISONS = 50_000;
 
 const termsOf = readOnce(({ matchLabels = {}, matchExpressions = [] }: Selector): number =>

@@ -14,8 +14,8 @@ export interface Store<T> {
   /** Applies one event of a watch. An added or modified object never replaces a newer version. */
   apply(type: Change, object: T): void;
   /**
-   * Takes an object from the answer to another request, if it is newer than the stored version. Ignores an object that
-   * is not stored, because the object may have been deleted.
+   * Stores an object that came from a request other than the watch, if it is newer than the stored version. Never adds
+   * an object, because an object that is not stored may have been deleted.
    */
   learn(object: T): void;
   /** Replaces all objects with a complete list. Call it only while the watch's stream is not running. */

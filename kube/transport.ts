@@ -87,8 +87,8 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
 
   function agentsFor(url: URL): { requests: HttpAgent; streams: HttpAgent } {
     if (agents) return agents;
-    // lifo: use the most recent connection first. While a request hangs on it, the next request uses another one.
-    // All free connections stay open until IDLE_MS: during many failovers each new one would cost a TLS handshake.
+    // With lifo, a request uses the free connection that was used last. All free connections stay open until IDLE_MS.
+    // Otherwise, during many failovers, each new connection would cost a TLS handshake.
     const options = { keepAlive: true, maxSockets: 256, maxFreeSockets: 256, scheduling: "lifo", timeout: IDLE_MS } as const;
     const streams = { keepAlive: false, maxSockets: Number.POSITIVE_INFINITY };
     agents =
@@ -134,8 +134,9 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
       });
       const sentAt = performance.now();
       const timer = setTimeout(() => {
-        // If one connection hangs for this long, the idle ones are probably dead too. Close them, so that the next
-        // request opens a new one. Keep those that have answered meanwhile: the API server may only be busy.
+        // If one connection hangs for this long, the idle connections are probably dead too. Close them, so that the
+        // next request opens a new connection. Keep the connections that got an answer after this request was sent: the
+        // API server may only be busy.
         for (const sockets of Object.values(pools.requests.freeSockets))
           for (const socket of sockets ?? []) if ((answeredAt.get(socket) ?? 0) < sentAt) socket.destroy();
         request.destroy(

@@ -56,7 +56,7 @@ export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
   /** By "namespace/name" (keyOf). This is the live map, not a copy. */
   items(): ReadonlyMap<string, T>;
   /**
-   * How many changes (added, changed or deleted objects) this watch has seen. While it stays the same, so do the items.
+   * How many changes (added, changed or deleted objects) this watch has seen. The items change only with this number.
    */
   readonly changes: number;
   /** Takes the server's answer to a write, so that the object is up to date before the watch shows it. */
@@ -73,7 +73,7 @@ const METADATA = {
   one: "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1",
 } as const;
 
-/** Objects in one answer. A tenant can make each of them a megabyte large. */
+/** The most objects in one page of a list. A tenant can make each object a megabyte large. */
 const PAGE = 100;
 const BACKOFF_MS = { first: 50, most: 2000 } as const;
 /** After a stream that lasted longer than this, the next one starts without a pause. */
@@ -118,14 +118,14 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     guarded(() => options.onSync?.([...store.items.values()]));
   }
 
-  /** Reads a list in pages, and trims each before it reads the next one. So a large list needs little memory. */
+  /** Reads a list in pages, and trims each page before reading the next. So a large list needs little memory. */
   async function pages(whileStreaming: boolean): Promise<KubeList<T>> {
     const items: T[] = [];
     let metadata: KubeList<T>["metadata"];
     const form = slim ? { accept: METADATA.list } : {};
     const options = { query: selectors, timeoutMs: 10_000, signal: stopping.signal, ...form };
     for await (const page of pagesOf<T>(kube, path, PAGE, options)) {
-      // Empty the page, because it stays in memory until the next one is parsed.
+      // splice() empties the page. Otherwise its untrimmed objects would stay in memory until the next page is parsed.
       items.push(...page.items.splice(0).flatMap((object) => keep(object, whileStreaming) ?? []));
       metadata = page.metadata;
     }

@@ -12,7 +12,7 @@ export type Logger = pino.Logger;
 export const LOG_LEVELS = ["trace", "debug", "info", "warn", "error", "silent"] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
-/** The values of these keys are never logged, at the top level and two levels below. */
+/** The values of these keys are never logged, at the top level of a log entry and up to two levels below it. */
 const SECRET_KEYS = ["password", "auth", "masterauth", "requirepass", "token", "authorization", "key", "caKey"];
 const SECRET_PATHS = [
   ...SECRET_KEYS.flatMap((key) => [key, `*.${key}`, `*.*.${key}`]),
@@ -43,7 +43,7 @@ export function createLog(
   if (options.stream) return { log: pino(settings, options.stream), flush: () => undefined };
   // Asynchronous, so that a slow reader of standard output cannot stop a failover.
   const out = pino.destination({ dest: 1, sync: false, maxLength: MOST_UNWRITTEN });
-  // The reader closed the pipe, so the error cannot be reported.
+  // Ignore write errors. They mean that the reader closed the pipe, so they cannot be logged.
   out.on("error", () => undefined);
   return {
     log: pino(settings, out),

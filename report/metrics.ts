@@ -22,7 +22,7 @@ export function createMetrics(options: { processMetrics?: boolean } = {}) {
   return { registry, ...groupMetrics(registry), ...programMetrics(registry) };
 }
 
-/** Removes the counters of a deleted group. Otherwise an alert on them would never end. */
+/** Removes the counters of a deleted group. Otherwise an alert on these counters would keep firing. */
 export function forgetGroup(metrics: Metrics, { namespace, cluster }: GroupId): void {
   const labels = { namespace, group: cluster };
   metrics.lostBytes.remove(labels);
