@@ -1,6 +1,6 @@
 /**
- * The admin port: plain HTTP for probes, Prometheus, the page and the command line. The pod network can reach it, so it
- * shows no secrets and changes nothing.
+ * The admin port: plain HTTP for probes, Prometheus, the status page and the command line tool. Any pod can reach this
+ * port, so it shows no secrets and changes nothing.
  */
 
 import type { IncomingHttpHeaders } from "node:http";
@@ -79,8 +79,8 @@ const PRIVATE_HOST = /^([^.]*|[\d.]+|\[.*\]|.*\.(localhost|svc|cluster\.local|(?
 
 /**
  * Whether a web page may have sent this request by DNS rebinding (ADR 0081). Requests through the API server's proxy
- * may have any host name. They are recognized by X-Forwarded-Uri together with a missing `Connection: keep-alive`. A
- * script in a browser cannot remove that Connection header.
+ * may have any host name. They have the header X-Forwarded-Uri, and lack `Connection: keep-alive`. A script in a
+ * browser cannot imitate them, because it cannot remove the Connection header.
  */
 export function mayBeRebound(hostname: string, headers: IncomingHttpHeaders): boolean {
   const isProxied = headers["x-forwarded-uri"] !== undefined && (headers.connection ?? "close") === "close";
@@ -89,13 +89,13 @@ export function mayBeRebound(hostname: string, headers: IncomingHttpHeaders): bo
 
 /** The most connections at a time. Probes, Prometheus and readers of the page need few. */
 const MOST_CONNECTIONS = 100;
-/** The most requests on one connection. Answers that a client does not read stay in memory. */
+/** The most requests on one connection. This limits the memory for answers that a client does not read. */
 const MOST_REQUESTS = 10;
 
 /**
  * Caches an answer, because any pod can send requests and an answer about hundreds of groups takes tens of ms. The
- * cache time grows with the time that `make` took, so `make` uses at most a tenth of the CPU time. In a small cluster
- * nearly every answer is new. All connections share one Buffer.
+ * cache lasts REUSE_FACTOR times as long as `make` took, so `make` uses at most a tenth of the CPU time. In a small
+ * cluster `make` is fast, so answers are hardly ever cached. All connections share one Buffer.
  */
 export function keepAnswer(make: () => Promise<string>): () => Promise<Buffer> {
   let answer: Promise<Buffer> | undefined;

@@ -71,15 +71,15 @@ function bash(name: string, all: readonly Entry[]): string {
   });
   return [
     `_${name.replaceAll("-", "_")}() {`,
-    // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the shell's
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: this is shell syntax
     '  local word="${COMP_WORDS[COMP_CWORD]}" words=""',
-    // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the shell's
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: this is shell syntax
     '  case "${COMP_WORDS[1]}" in',
     ...cases,
     "  esac",
     `  if [[ $COMP_CWORD == 1 ]]; then words="${all.map((one) => one.name).join(" ")}"; fi`,
     '  COMPREPLY=($(compgen -W "$words" -- "$word"))',
-    // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the shell's
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: this is shell syntax
     '  if [[ ${#COMPREPLY[@]} == 0 && $COMP_CWORD -gt 1 ]]; then COMPREPLY=($(compgen -f -- "$word")); fi',
     "}",
     `complete -F _${name.replaceAll("-", "_")} ${name}`,
@@ -96,7 +96,7 @@ const kubectl = (name: string, all: readonly Entry[]): string =>
     bash(name, all).replaceAll(`$(${name} `, `$(kubectl ${name} `),
     `COMP_WORDS=(${name} "$@") COMP_CWORD=$#`,
     `_${name.replaceAll("-", "_")}`,
-    // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the shell's
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: this is shell syntax
     "[[ ${#COMPREPLY[@]} == 0 ]] || printf '%s\\n' \"${COMPREPLY[@]}\"",
     "echo :0",
   ].join("\n");

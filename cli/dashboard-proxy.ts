@@ -13,8 +13,8 @@ type Target = Pick<AnyTarget, "kube" | "system">;
 
 export interface PodProxy {
   /**
-   * Requests one of the page's paths (with its query). `anew`: choose the replica again, the leader first.
-   * Rejects with a sentence for the user if no replica can be reached.
+   * Requests one of the page's paths (with its query). With `anew`, chooses the handlers pod again and prefers the
+   * leader, which holds the Lease. Rejects with a sentence for the user if no pod can be reached.
    */
   open(path: string, headers: Record<string, string>, signal: AbortSignal, anew: boolean): Promise<IncomingMessage>;
 }
@@ -49,7 +49,10 @@ async function handlerNames(target: Target): Promise<string[]> {
   return names.sort((a, b) => Number(b === leader) - Number(a === leader));
 }
 
-/** Undefined if there is no leader or the user may not read the Lease. Any replica can show the page. */
+/**
+ * The pod that holds the Lease. undefined if there is none or the user may not read the Lease. That is no error,
+ * because any handlers pod can show the page.
+ */
 async function leaderOf(target: Target): Promise<string | undefined> {
   const lease = await target.kube.get<Lease>(PATH.leases(target.system, LEASE)).catch(() => undefined);
   return podOfIdentity(lease?.spec?.holderIdentity || undefined);

@@ -51,7 +51,7 @@ async function answer(proxy: PodProxy, request: IncomingMessage, response: Serve
   const gone = new AbortController();
   response.on("close", () => gone.abort());
   const headers = Object.fromEntries(PASSED_ON.flatMap((name) => pair(name, request.headers[name])));
-  // A newly opened page or stream chooses the replica again, the leader first.
+  // For a newly opened page or stream, choose the handlers pod again, because another pod may hold the Lease by now.
   const upstream = await proxy.open(path, headers, gone.signal, path.startsWith(PAGE_PATH.stream) || path === PAGE_PATH.html);
   const back = Object.fromEntries(PASSED_BACK.flatMap((name) => pair(name, upstream.headers[name])));
   response.writeHead(upstream.statusCode ?? 502, { ...back, ...SECURITY_HEADERS });

@@ -35,7 +35,10 @@ export async function ownPods(target: Pick<Target, "kube" | "system">, labels: L
 export const handlerPods = async (target: Pick<Target, "kube" | "system">): Promise<Pod[]> =>
   await ownPods(target, HANDLERS_LABELS);
 
-/** Asks every replica. For each group the leader's status is used, else the newest one; the timelines are merged. */
+/**
+ * Asks every handlers pod. For each group, uses the status from the pod that holds the Lease, or else the newest
+ * status. The changes of master that the pods recorded are merged.
+ */
 export async function askHandlers(target: Target): Promise<Answer> {
   try {
     const pods = await handlerPods(target);

@@ -7,7 +7,8 @@ interface Listener {
 }
 
 /**
- * The default limit of Linux for waiting connections. Linux drops further ones, and clients retry after 1, 3 and 7 s.
+ * How many connections may wait to be accepted: the most that Linux allows by default (somaxconn). Linux drops further
+ * connections, and their clients retry only after 1, 3 and 7 s.
  */
 const BACKLOG = 4096;
 

@@ -24,7 +24,7 @@ const COLORED: Colors = { bold: paint(1), dim: paint(2), green: paint(32), yello
 export const colorsFor = (stream: { isTTY?: boolean } = stdout): Colors =>
   stream.isTTY === true && env.NO_COLOR === undefined && env.TERM !== "dumb" ? COLORED : PLAIN;
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: the colours are made of them
+// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with the control character ESC
 const ESCAPES = /\u001b\[\d+m/g;
 const width = (text: string): number => text.replaceAll(ESCAPES, "").length;
 
@@ -64,10 +64,10 @@ export function bytes(count: number): string {
 }
 
 /**
- * Every character that can change what a terminal shows, except line breaks and tabs. Each of the colours above is one
- * match, so that `visible` can keep it.
+ * Matches every character that can change what a terminal shows, except line breaks and tabs. An escape sequence of
+ * COLORED is matched as a whole, so that `visible` can keep it.
  */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: the colours are made of them
+// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with the control character ESC
 const CONTROLS = /\u001b\[(?:0|1|2|31|32|33)m|(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** The text as it may be written to a terminal. Names and messages from the cluster may contain escape sequences. */
@@ -87,7 +87,7 @@ export const harmless = (text: string): string =>
 /** Finds the texts that `harmless` may have to change. It must be fast: 1,000 groups have millions of texts. */
 const MAY_HARM = /[^ -~]| {3}/;
 
-/** The same value with harmless texts, also in keys. */
+/** Returns the value with `harmless` applied to all its strings, also to the keys of objects. */
 export const harmlessValue = <T>(value: T): T => (mayHarm(value) ? harmlessCopy(value) : value);
 
 function mayHarm(value: unknown): boolean {

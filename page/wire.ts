@@ -35,9 +35,9 @@ export interface Replica {
   readonly handlers: boolean;
 }
 
-/** The status without the time of the facts, which changes with every reading. */
+/** The status without `readAt`. That time changes whenever the group is read, and each change would cause a message. */
 type Aged<Status> = Omit<Status, "readAt"> & {
-  /** if the facts are out of date: when they were read */
+  /** only if the status is out of date: when the group was last read */
   readonly staleSince?: number;
 };
 

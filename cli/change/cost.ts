@@ -1,5 +1,6 @@
 /**
- * What a change of master cost (pause of writes, lost writes), as sentences, from the timeline of the handlers. Pure.
+ * Describes how long a change of master paused writes, and whether it lost writes. The source is the timeline: the
+ * steps of the change with their times, as the handlers recorded them. Pure.
  */
 
 import { REASON } from "../../model/reasons.ts";

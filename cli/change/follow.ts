@@ -22,14 +22,17 @@ export async function askStatus(target: Target, { namespace, cluster }: GroupNam
   throw new Problem(`the handlers report no group ${namespace}/${cluster}${known === "" ? "" : `; they report: ${known}`}`);
 }
 
-/** @throws Problem if the handlers have not read the group yet, or cannot work with it: then a request has no effect */
+/**
+ * Checks that a request for a change of master can have an effect.
+ * @throws Problem if the handlers have not read the group yet, or cannot manage it
+ */
 export function requireWorkable({ namespace, cluster, blocked, halted, readAt }: GroupStatus): void {
   const name = `${namespace}/${cluster}`;
   if (blocked) throw new Problem(`redis-ha cannot change the master of ${name} now. ${halted ?? ""}`, EXIT.refused);
   if (readAt === undefined) throw new Problem(`the handlers have not read ${name} yet; try again in a second`);
 }
 
-/** Writes a request onto the master Service, as `kubectl annotate` would. */
+/** Asks the handlers for a change: sets an annotation on the master Service, as `kubectl annotate` would. */
 export async function ask(target: Target, group: GroupName, service: string, key: string, value: string): Promise<void> {
   await target.kube.mergePatch(PATH.services(group.namespace, service), { metadata: { annotations: { [key]: value } } });
 }
@@ -64,7 +67,10 @@ const EVERY_MS = 250;
 const TIMELINE_MS = 8000;
 const REFUSALS: ReadonlySet<string> = new Set([REASON.RequestRefused, REASON.HandoverImpossible]);
 
-/** @throws Problem if the handlers refuse, or if it takes too long */
+/**
+ * Prints the Events of the master Service until the requested change is done, and returns the result.
+ * @throws Problem if the handlers refuse, or if the change takes longer than `withinMs`
+ */
 export async function follow(following: Following): Promise<Followed> {
   const { target, group, service, before, withinMs, say, reached } = following;
   const earlierChanges = new Set(before.changes.map(startOf));

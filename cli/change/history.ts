@@ -1,6 +1,6 @@
 /**
- * The changes of master of a group, newest first: the handlers' timelines, and the master records on the Service for
- * older changes. Pure.
+ * The changes of master of a group, newest first. Recent changes have a timeline, with the time of each step. For older
+ * changes only the master records remain: the entries on the master Service that say which pod became master. Pure.
  */
 import { changeOf, reasonOfChange } from "../../model/change-reason.ts";
 import type { MasterRecord } from "../../model/facts.ts";
@@ -19,7 +19,7 @@ export interface Change {
 
 /** @param records the current master record, then the former ones, newest first */
 export function changes(timelines: readonly Timeline[], records: readonly MasterRecord[]): Change[] {
-  // Skip claims: a claim records the choice of a first master that is not confirmed yet.
+  // Skip claims. A claim is the record of a first master that the handlers have chosen but not confirmed yet.
   const confirmed = records.filter((record) => !isClaim(record));
   const used = new Set<MasterRecord>();
   const fromTimelines = timelines.map((timeline): Change => {

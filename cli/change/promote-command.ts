@@ -1,4 +1,7 @@
-/** `redis-ha promote GROUP POD`: for a halted group. Shows first which data would be lost. */
+/**
+ * `redis-ha promote GROUP POD`: the user chooses the master of a halted group, which cannot choose one safely by
+ * itself. The command first shows which data would be lost.
+ */
 import { Command } from "commander";
 import { REQUEST } from "../../model/names.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
@@ -45,8 +48,8 @@ async function promote(target: Target, text: string, pod: string, flags: Flags):
     before,
     withinMs: flags.timeout * 1000,
     say: (line) => print(`  ${line}`),
-    // Check the confirmed master, not the master record: the record already names a former master that is promoted
-    // again.
+    // Check the confirmed master, not the master recorded on the Service. If `pod` was the last master, the record
+    // names it even before the promotion.
     reached: ({ master }) => (master === pod ? pod : undefined),
   });
   const { timeline } = await progress(`waiting until ${pod} is master`, following);

@@ -38,7 +38,7 @@ const row = ({ pod, keys, offset, replid, filesAt, lastMaster }: Candidate): str
   lastMaster ? "last master" : "",
 ];
 
-/** The data that can be lost: what only the freshest server, silent pods or the last master may have. */
+/** The data that can be lost: what only the freshest server, an unreachable pod or the last master may have. */
 function losses({ record, candidates, members }: GroupStatus, chosen: Candidate): string[] {
   const lines: string[] = [];
   const freshest = candidates[0];

@@ -1,4 +1,7 @@
-/** What a switchover would do, or why it is not possible. Pure. The handlers' policy has chosen the successors. */
+/**
+ * What a switchover would do, or why it is not possible. The handlers have already ranked the replicas that can take
+ * over (`successors` in the status). Pure.
+ */
 import type { GroupStatus } from "../../model/status.ts";
 
 export interface SwitchoverPlan {
@@ -16,9 +19,9 @@ export interface SwitchoverPlan {
 const ANY = "any";
 
 /**
- * Returns a sentence instead of a plan if the handlers would refuse. The status does not show `promotion: sentinel`, so
- * two refusals of that mode are not predicted: the request names a pod, or a replica that Sentinel may choose is not in
- * sync.
+ * Returns a sentence instead of a plan if the handlers would refuse. With the setting `promotion: sentinel` they also
+ * refuse if the request names a pod, or if a replica that Sentinel may choose is not in sync. This function cannot
+ * predict these two cases, because the status does not show that setting.
  */
 export function planSwitchover(status: GroupStatus, to: string | undefined): SwitchoverPlan | string {
   const { master: from, service, members, successors } = status;

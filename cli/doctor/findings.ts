@@ -1,4 +1,4 @@
-/** The types of doctor: facts, and findings with the problem, the object and the command that fixes it. */
+/** The types of `redis-ha doctor`: the facts that it reads, and its findings, each with a problem and a fix. */
 import type { Labels, Selector } from "../../kube/selector.ts";
 import type { CoreEvent, Deployment, MutatingWebhookConfiguration, Pod, Service } from "../../kube/types.ts";
 import type { DEPLOYMENT } from "../../model/names.ts";
@@ -22,7 +22,7 @@ export interface Finding {
 export interface RightSeen {
   readonly what: string;
   readonly allowed: boolean;
-  /** an administrator may want to limit it to chosen namespaces */
+  /** the right applies to many namespaces, and an administrator may want to limit it to chosen ones */
   readonly isWide?: boolean;
   /** a command that grants the right; absent if installing redis-ha again grants it */
   readonly mend?: string;

@@ -162,7 +162,8 @@ async function readyz({ kube, system }: Target, pods: readonly Pod[]): Promise<R
   const answers = await Promise.all(
     pods.map(async ({ metadata }): Promise<[string, string]> => {
       const name = metadata?.name ?? "";
-      // /readyz answers with plain text. So a SyntaxError from the JSON parser means that the pod is ready.
+      // kube.get() parses only a successful answer as JSON, and /readyz answers with plain text. So a SyntaxError means
+      // that the pod is ready.
       const says = await kube.get(proxyPath(system, name, "readyz")).then(
         () => "ok",
         (error: unknown) => (error instanceof SyntaxError ? "ok" : (error as Error).message),

@@ -41,8 +41,8 @@ const readGroups = readOnce((pods: Facts["pods"]): GroupPods[] => {
 });
 
 /**
- * The workload as kubectl takes it, such as `deployment cache`. The Deployment's name comes from its ReplicaSet's name;
- * `deployment NAME` if the pod has no such owner.
+ * The pod's workload as arguments for kubectl, such as `deployment cache`. A Deployment's name is derived from the name
+ * of its ReplicaSet. Returns the placeholder `deployment NAME` if the owner is neither a Deployment nor a StatefulSet.
  */
 export function workloadOf(pod: Pod | undefined): string {
   const owner = pod?.metadata?.ownerReferences?.find(({ controller }) => controller === true);

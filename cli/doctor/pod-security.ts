@@ -16,7 +16,7 @@ export async function readNamespaceLabels(kube: Kube, namespace: string | undefi
   return new Map(all.map(({ metadata }) => [metadata?.name ?? "", metadata?.labels ?? {}]));
 }
 
-/** One finding for each namespace that has a group and lacks the label. Pure. */
+/** One finding for each namespace that has a group, but no label that enforces a Pod Security standard. Pure. */
 export const podSecurity: Check = (facts) =>
   [...new Set(groupsOf(facts).map(({ namespace }) => namespace))].flatMap((namespace) => {
     const labels = facts.namespaceLabels?.get(namespace);

@@ -44,15 +44,16 @@ async function wideRights(target: Target): Promise<RightSeen[]> {
     ["create", "rbac.authorization.k8s.io", "rolebindings"],
   ];
   const [all, withGroups] = await ask(target, rights, undefined);
-  // A user who may not read the role gets the warning.
+  // An installation that is limited to named Secrets has no wide rights. If the user may not read the role that shows
+  // this limit, assume that there is no limit.
   if (!all?.allowed && (await hasOnlyNamedSecrets(target.kube).catch(() => false))) return [];
   const where = all?.allowed ? "all namespaces" : "each namespace that gets a group";
   return all?.allowed || withGroups?.allowed ? [{ what: `read Secrets in ${where}`, allowed: true, isWide: true }] : [];
 }
 
 /**
- * Adds the command that binds the role in this namespace, if none of its rights is granted there. If only some are
- * missing, the role itself is incomplete, and the command would not help.
+ * If the handlers have none of the rights of the ClusterRole redis-ha-groups in this namespace, adds the command that
+ * binds the role there. If only some rights are missing, the role itself is incomplete, and the command would not help.
  */
 function withMend(seen: readonly RightSeen[], namespace: string, system: string): readonly RightSeen[] {
   if (seen.some(({ allowed }) => allowed)) return seen;

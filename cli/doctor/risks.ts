@@ -18,8 +18,8 @@ export const risks: Check = (facts) => {
 };
 
 /**
- * Sentinel identifies Redis servers by address only. If an address is reused, only different passwords keep two groups
- * apart.
+ * Finds groups that share a password. Sentinel identifies Redis servers by address only. If a pod gets the former
+ * address of another group's pod, only different passwords keep the two groups apart.
  */
 function sharedPasswords(groups: readonly GroupPods[]): Finding[] {
   const namesBySecret = new Map<string, string[]>();
@@ -97,7 +97,9 @@ function shape({ name, redis, sentinels }: GroupPods): Finding[] {
   return found;
 }
 
-/** Finds pods that share a PersistentVolumeClaim. The webhook refuses that, but is not called for `kubectl scale`. */
+/**
+ * Finds pods that share a PersistentVolumeClaim. The webhook refuses such workloads, but `kubectl scale` bypasses it.
+ */
 function sharedClaim({ name, redis }: GroupPods): Finding[] {
   const hasOwnFolder = ({ spec }: Pod): boolean =>
     spec?.containers.some(({ volumeMounts = [] }) => volumeMounts.some(({ subPathExpr }) => subPathExpr !== undefined)) === true;

@@ -6,7 +6,7 @@ export interface DiffLine {
 }
 
 const AROUND = 2;
-/** The comparison needs memory for the square of this number. */
+/** The longest text to compare, in lines. The memory for the comparison grows with the square of this number. */
 const MOST_LINES = 5000;
 
 /** Uses the longest common subsequence, which is fast enough for texts of some hundred lines. */

@@ -26,7 +26,10 @@ export interface Shape {
 }
 
 const WORKLOADS = ["Deployment", "StatefulSet"];
-/** The webhook changes only the pods of these kinds, not the object. The command line treats them like WORKLOADS. */
+/**
+ * For these kinds the webhook changes only the pods, not the workload itself. The commands of the command line tool
+ * treat them like WORKLOADS.
+ */
 const OTHER_WORKLOADS = ["ReplicaSet", "DaemonSet", "Job"];
 
 /** `-` is standard input. */

@@ -24,7 +24,7 @@ export interface Explanation {
   readonly after: JsonObject;
 }
 
-/** An object of a file: what the webhook will change when its pods are created. */
+/** Explains what the webhook will change in the pods of an object from a file. */
 export function explainObject(object: JsonObject, what: string, shape: Shape, context: InjectContext): Explanation {
   const own = shape.kind === "Workload" ? injectWorkload(object, context) : undefined;
   const template = asObject(at(patched(object, own?.operations ?? []), ...shape.podPath)) ?? {};
@@ -43,7 +43,7 @@ export function explainObject(object: JsonObject, what: string, shape: Shape, co
   };
 }
 
-/** A running pod: the injected parts are found by removing them and comparing. */
+/** Explains what the webhook has changed in a running pod, by comparing the pod with a copy without injected parts. */
 export function explainPod(pod: JsonObject): Explanation {
   const name = `Pod ${String(at(pod, "metadata", "name"))}`;
   const status = stringMap(at(pod, "metadata", "annotations"))[MARK.status];

@@ -1,4 +1,6 @@
-/** What is injected, by part, and why. Each operation of the webhook's patch belongs to one part. Pure. */
+/**
+ * Sorts the operations of the webhook's patch into parts, such as probes or volumes, and says why each is needed. Pure.
+ */
 import { IN_SYNC_GATE, INJECTED, MARK } from "../../model/names.ts";
 import type { Operation } from "../../webhook/inject/patch.ts";
 import { asObject, asString, field } from "../../webhook/json.ts";
@@ -34,7 +36,7 @@ export const WHY: Readonly<Record<Part, string>> = {
   other: "other changes",
 };
 
-/** Variables of redis-ha that do not have its prefix. */
+/** The injected variables whose names do not begin with REDIS_HA_. */
 const CLI_PASSWORDS = ["REDISCLI_AUTH", "VALKEYCLI_AUTH"];
 export const isOurVariable = (name: string): boolean => name.startsWith("REDIS_HA_") || CLI_PASSWORDS.includes(name);
 

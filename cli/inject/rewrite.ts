@@ -27,7 +27,10 @@ export interface InjectWish {
   readonly full: boolean;
 }
 
-/** @throws Error if a setting does not exist, with the most similar key, or if it has no value */
+/**
+ * Returns the annotations for `--cluster` and `--set KEY=VALUE`.
+ * @throws Error if a setting has no value or does not exist. The message suggests the most similar setting
+ */
 export function annotationsOf(cluster: string | undefined, settings: readonly string[]): Record<string, string> {
   const known = Object.values(ANNOTATION).map((key) => key.slice(key.indexOf("/") + 1));
   const pairs = settings.map((text): [string, string] => {

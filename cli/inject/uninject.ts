@@ -113,7 +113,9 @@ function isUsersPassword(item: JsonObject): boolean {
   return !name.startsWith("REDIS_HA_") && !String(field(item, "value") ?? "").includes(`$(${ENV.password})`);
 }
 
-/** The default probes of webhook/inject. Their numbers distinguish them from the user's own probes. */
+/**
+ * The TCP probes that webhook/inject adds. Their periods and thresholds distinguish them from the user's own probes.
+ */
 const PROBES = (port: number): Readonly<Record<string, readonly JsonObject[]>> => ({
   startupProbe: [{ tcpSocket: { port }, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 }],
   readinessProbe: [

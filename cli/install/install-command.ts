@@ -81,7 +81,10 @@ async function removeIfPresent(target: Target, object: KubeObject): Promise<void
   if (await exists(target, object)) await target.kube.remove(pathOf(object));
 }
 
-/** Whether redis-ha is installed without its cluster-wide binding. An upgrade must not widen its rights. */
+/**
+ * Whether redis-ha is installed for chosen namespaces only: its ClusterRole exists without the ClusterRoleBinding. An
+ * upgrade must not widen these rights.
+ */
 async function isLimited(target: Target): Promise<boolean> {
   return (
     (await exists(target, { ...CLUSTER_WIDE_BINDING, kind: "ClusterRole" })) && !(await exists(target, CLUSTER_WIDE_BINDING))

@@ -24,7 +24,10 @@ export const CLUSTER_WIDE_BINDING = {
   metadata: { name: "redis-ha-groups" },
 } as const;
 
-/** The role that the handlers bind to read Secrets. Without rules it grants nothing, also in existing bindings (ADR 0095). */
+/**
+ * The role that the handlers bind to themselves, to read Secrets. `--only-named-secrets` removes its rules, so that
+ * existing bindings grant nothing either (ADR 0095).
+ */
 export const SECRETS_ROLE = {
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "ClusterRole",

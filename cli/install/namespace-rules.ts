@@ -1,6 +1,7 @@
 /**
- * Rules for the namespaces in which the API server calls the webhook (ADR 0094). Each rule has a policy that refuses
- * groups in the other namespaces. `npm run manifests` makes the kustomize components and the chart from this file.
+ * Rules that limit the namespaces in which the API server calls the webhook (ADR 0094). For each rule, a
+ * ValidatingAdmissionPolicy refuses groups in the other namespaces. `npm run manifests` makes the kustomize components
+ * and the chart from this file.
  */
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
 import { HANDLERS_ACCOUNT, LABEL, OWN_LABELS, POD_SECURITY, SYSTEM_NAMESPACE } from "../../model/names.ts";
@@ -28,8 +29,8 @@ export const POD_SECURITY_RULE: NamespaceRule = {
 };
 
 /**
- * A namespace is chosen if the handlers have their rights there. So one RoleBinding enables the handlers and the
- * webhook.
+ * The rule of `--only-namespaces`. A namespace counts as chosen if the handlers may patch the status of its pods. So
+ * one RoleBinding enables both the handlers and the webhook in a namespace.
  */
 export const CHOSEN_RULE: NamespaceRule = {
   name: "chosen-namespaces",
@@ -89,7 +90,8 @@ const SETS_WATCHED_LABEL = [
  * @param configuration the webhooks without any rule
  */
 export function refusalOf(configuration: MutatingWebhookConfiguration, rule: NamespaceRule): KubeObject[] {
-  // Leave out the webhook for Services: if a selector is changed without it, the handlers restore the selector.
+  // Leave out the webhook for Services, the only one whose failurePolicy is not Fail. Its requests need no refusal: if
+  // a selector is changed without that webhook, the handlers restore the selector.
   const webhooks = (configuration.webhooks ?? []).filter(({ failurePolicy }) => failurePolicy === "Fail");
   const name = `redis-ha-${rule.name}`;
   const otherNamespaces = rule.label === undefined ? undefined : { ...rule.label, operator: "NotIn" };

@@ -29,7 +29,10 @@ const inGroup =
   (object: Pod | Service): boolean =>
     object.metadata?.namespace === namespace && object.metadata.labels?.[LABEL.cluster] === cluster;
 
-/** The master Service selects the instance label of one pod. Its name can be anything, because a user can supply it. */
+/**
+ * Finds the master Service by its selector, which has the instance label of one pod. The name of the Service does not
+ * identify it, because a user can supply a Service with any name.
+ */
 export const masterServiceOf = ({ services }: Objects, group: GroupName): Service | undefined =>
   services.filter(inGroup(group)).find(({ spec }) => spec?.selector?.[LABEL.instance] !== undefined);
 

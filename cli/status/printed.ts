@@ -23,7 +23,10 @@ export interface PrintedPod {
   readonly keys: number | undefined;
   /** `ok`, `tilt`, `names POD`, `idle`, `refused` …; "" if the pod has no sentinel */
   readonly sentinel: string;
-  /** the readiness gate that redis-ha sets; from Kubernetes alone: the pod's condition Ready */
+  /**
+   * the readiness gate that redis-ha sets. From Kubernetes alone: the gate, or the condition Ready if the gate is not
+   * set; false if the containers are not ready
+   */
   readonly ready: boolean | undefined;
   /** terminating, cordoned node, orphan, not injected …; "" if nothing is special */
   readonly note: string;
@@ -44,13 +47,13 @@ export interface PrintedGroup {
   readonly sourceProblem: string | undefined;
   readonly state: GroupState;
   readonly halted: string | undefined;
-  /** current problems, in the order of the policies */
+  /** current problems, in the order in which the handlers found them */
   readonly notices: readonly Pick<Note, "reason" | "message">[];
   /** the confirmed master; from Kubernetes alone: the pod that the master Service selects; undefined: none */
   readonly master: string | undefined;
   /** the running server with the freshest data; undefined while there is a master, or if it is not known */
   readonly freshest: string | undefined;
-  /** `attached`: their link to the master is up; from Kubernetes alone: their pods are Ready */
+  /** `attached`: the replicas whose link to the master is up; from Kubernetes alone: those whose pods are `ready` */
   readonly replicas: { readonly attached: number; readonly all: number };
   /** from the master record on the Service; undefined without a master */
   readonly masterSince: string | undefined;

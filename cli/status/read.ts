@@ -21,8 +21,8 @@ export async function readStatus(target: Target): Promise<PrintedGroup[]> {
 }
 
 /**
- * The status from the handlers. If they have not read the group, it comes from the Kubernetes objects, with the
- * handlers' reason. Pure.
+ * Returns the handlers' status of a group. If the handlers have not read the group yet, returns the status from the
+ * Kubernetes objects, together with the handlers' notices or their reason for halting the group. Pure.
  */
 export function printedGroup(status: GroupStatus, objects: Objects, now: number): PrintedGroup {
   const { namespace, cluster, readAt, halted, notes } = status;

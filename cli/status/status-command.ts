@@ -55,8 +55,8 @@ const nothing = ({ namespace }: Target): string =>
     : `there is no group in namespace ${namespace}; redis-ha status -A shows all groups`;
 
 /**
- * On a terminal the output is redrawn; into a pipe only changes are written. Errors are shown in the same way, and do
- * not end the command.
+ * Redraws the status on a terminal. Into a pipe, writes the status only when it has changed. An error is shown in place
+ * of the status, and does not end the command.
  */
 async function watch(target: Target, group: string | undefined, flags: Flags): Promise<void> {
   let before = "";

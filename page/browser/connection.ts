@@ -1,6 +1,6 @@
 /**
- * The stream of server-sent events. The browser does not reconnect after an error page and does not notice a silent
- * connection, so this class does both.
+ * The stream of server-sent events. EventSource does not reconnect after an HTTP error, and does not notice a silent
+ * connection. So the class Stream reconnects in both cases.
  */
 import { type Connection, isLive } from "../model/stale-banner.ts";
 import { type GroupMessage, MESSAGE, type NewsItem, type Overview, type Tick } from "../wire.ts";

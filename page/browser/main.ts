@@ -1,4 +1,7 @@
-/** The page: keeps the latest messages, and redraws when they change and once a second for the times. */
+/**
+ * The status page. It keeps the latest messages from the server, and redraws when they change. It also redraws once a
+ * second, to update relative times. In this file, "replica" means the pod of redis-ha that serves the page.
+ */
 
 import { pictureOf } from "../model/picture.ts";
 import { type Banner, bannerOf, isLive, replicaText, staleBanner } from "../model/stale-banner.ts";
@@ -27,7 +30,7 @@ let overview: Overview | undefined;
 /** undefined: no message yet; null: this replica has no such group */
 let group: GroupDetail | null | undefined;
 let news: readonly NewsItem[] = [];
-/** start time of the replica's process: a new process numbers its news from 1 again */
+/** start time of the replica's process; it reveals a restart, after which `seq` of the news begins at 1 again */
 let startedAt = 0;
 /** the replica's clock minus the browser's, in ms */
 let ahead = 0;

@@ -1,6 +1,6 @@
 /**
- * The picture of a group: pods in HTML, the Service's arrow and the replication links in SVG. The arrow moves smoothly,
- * or jumps with reduced motion.
+ * The picture of a group: pods in HTML, the Service's arrow and the replication links in SVG. The arrow moves smoothly
+ * to a new master, or jumps if the user prefers reduced motion.
  */
 import type { Card, Link, Picture } from "../model/picture.ts";
 import type { GroupDetail } from "../wire.ts";

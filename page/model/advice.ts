@@ -69,8 +69,9 @@ function halted(group: GroupDetail): Advice {
 }
 
 /**
- * The advice for a missing Secret, with the restore command from `message`. Pass only a message that this process made.
- * Other processes read the message from the master Service, where a tenant could insert a command.
+ * The advice for a missing Secret, with the restore command from `message`. Pass only a message that the serving
+ * process of redis-ha made itself. A process can also read the message from the master Service, where a tenant could
+ * insert a command.
  */
 function secretMissing(message: string): Advice {
   // Take the text after the last `put it back with`: the text before it contains names that a tenant chose.

@@ -16,7 +16,10 @@ export interface Loss {
 }
 
 const NONE = "None";
-/** The master record and the notice of a loss may be stamped by different clocks, which can differ by this many ms. */
+/**
+ * The time of the change on the master Service and the time of a WritesLost notice can come from different clocks. The
+ * clocks may differ by this many ms.
+ */
 const CLOCKS_MS = 2000;
 
 /** @param record the current master record */

@@ -12,7 +12,7 @@ export interface Card {
   readonly role: "master" | "replica" | "waiting" | "down" | "sentinel";
   readonly roleText: string;
   readonly tone: Tone;
-  /** its data, or why there is none */
+  /** short texts about the server's data, such as the number of keys, or about why the server has no data */
   readonly facts: readonly string[];
   /** how far the replica is behind */
   readonly lag: string | undefined;
@@ -23,7 +23,7 @@ export interface Card {
 
 export interface Link {
   readonly to: string;
-  /** vertical middles of master and replica */
+  /** the y coordinates of the middle of the master's card (`from`) and of the replica's card (`at`) */
   readonly from: number;
   readonly at: number;
   /** how far the line extends to the right of the pods */

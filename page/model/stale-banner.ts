@@ -1,4 +1,7 @@
-/** Whether the page shows the present state: from the connection and the age of the facts. Pure. */
+/**
+ * Decides whether the page is up to date, from the state of the connection and from when a group was last read. In this
+ * file, "replica" means the pod of redis-ha that serves the page. Pure.
+ */
 import type { GroupRow, Replica } from "../wire.ts";
 import { TICK_MS } from "../wire.ts";
 import { clock } from "./text.ts";
@@ -10,7 +13,10 @@ export interface Connection {
   readonly heardAt: number | undefined;
 }
 
-/** After this silence (three ticks, in ms) the connection counts as lost, whatever the browser reports. */
+/**
+ * The server sends a message at least every TICK_MS. After this silence in ms, the connection counts as lost, whatever
+ * the browser reports.
+ */
 export const SILENT_MS = 3 * TICK_MS;
 
 export interface Banner {
@@ -45,7 +51,7 @@ export function bannerOf(connection: Connection, replica: Replica | undefined, n
   return undefined;
 }
 
-/** The warning for one group whose facts are old although the replica answers. */
+/** The warning for a group that the replica has not read recently, although the replica still answers. */
 export function staleBanner({ staleSince }: GroupRow): Banner | undefined {
   if (staleSince === undefined) return undefined;
   return {

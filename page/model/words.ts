@@ -25,7 +25,7 @@ export const STATE: Readonly<Record<GroupState, StateWord>> = {
   ok: { word: "Healthy", tone: "ok", shape: "check", urgency: 6 },
 };
 
-/** Replaces the state if the facts are too old. */
+/** Shown instead of the state if redis-ha has not read the group recently. */
 export const STALE: StateWord = { word: "Stale", tone: "mute", shape: "question", urgency: 2.5 };
 
 /** The current state of a group in a word. */

@@ -4,7 +4,7 @@
  */
 import type { Asset } from "../build.ts";
 
-/** No other module of the program imports page/build.ts, because the bundle has no esbuild. */
+/** Only this module may load page/build.ts at run time: that file needs esbuild, which is not in the bundle. */
 export async function pageAssets(): Promise<readonly Asset[]> {
   const { buildPage } = await import("../build.ts");
   return await buildPage();

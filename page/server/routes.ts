@@ -27,8 +27,8 @@ export const CONTENT_SECURITY_POLICY = [
 ].join("; ");
 
 /**
- * For every answer with the page's files or data. Without Access-Control-Allow-Origin, scripts of other sites cannot
- * read it.
+ * The headers of every answer with the page's files or data. Access-Control-Allow-Origin is left out on purpose, so
+ * scripts of other sites cannot read the answers.
  */
 export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   "content-security-policy": CONTENT_SECURITY_POLICY,
@@ -58,7 +58,7 @@ export function servePage(app: FastifyInstance, source: PageSource): void {
   });
   app.addHook("onClose", async () => streams.close());
   let prepared: Promise<ReadonlyMap<string, Prepared>> | undefined;
-  // Prepared at the first request, so a replica without readers does no work.
+  // Compress the files only at the first request, because in most pods nobody opens the page.
   const files = (): Promise<ReadonlyMap<string, Prepared>> => {
     prepared ??= prepare();
     return prepared;

@@ -1,7 +1,7 @@
 /**
- * Sends server-sent events to the readers of the page. While there are readers, it compares the groups' states ten
- * times a second and sends the changes. To protect the handlers, it disconnects slow readers and limits the number of
- * readers.
+ * Sends server-sent events to the readers of the page (the connected browsers). While there are readers, this module
+ * compares the groups' states ten times a second and sends the changes. It shares a process with the handlers, so it
+ * disconnects slow readers and limits the number of readers.
  */
 import type { GroupView } from "../../handlers/group.ts";
 import type { GroupId } from "../../model/facts.ts";
@@ -53,7 +53,10 @@ interface Reader {
   tickAt: number;
 }
 
-/** Characters that hide or reorder text, such as bidirectional controls. With them a shown command can differ from its copy. */
+/**
+ * Characters that hide or reorder text, such as bidirectional controls. They are replaced, because otherwise the
+ * command that a user copies could differ from the command on the screen.
+ */
 const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 const message = (name: string, data: string): string => `event: ${name}\ndata: ${data.replaceAll(INVISIBLE, "?")}\n\n`;
@@ -65,7 +68,7 @@ export function createStreams(source: PageSource, now: () => number = Date.now):
 
   const reportedErrors = new Set<string>();
   let overview = "";
-  /** when the overview may be computed again; the next call of look() comes up to LOOK_MS later */
+  /** when the overview may be computed again. LOOK_MS is subtracted, because look() runs up to that much later */
   let overviewDueAt = Number.NEGATIVE_INFINITY;
 
   /** @param only send to this new reader alone. Otherwise each new reader would cause work for all readers. */
@@ -83,7 +86,10 @@ export function createStreams(source: PageSource, now: () => number = Date.now):
     reportedErrors.add(text);
   }
 
-  /** Shows a group without its facts if they cause an error, so that one bad group does not hide the others. */
+  /**
+   * If a group's facts (what was read from Kubernetes, Redis and Sentinel) cause an error, shows the group without
+   * them. So one bad group does not hide the others.
+   */
   function shown<T>(view: GroupView, show: (view: GroupView) => T): T {
     try {
       return show(view);

@@ -4,7 +4,8 @@ import { groupSummary, type Seen } from "../../handlers/status/group-summary.ts"
 import type { GroupDetail, GroupRow } from "../wire.ts";
 
 /**
- * Facts older than this (in ms) are out of date, unless the handlers delay the group because many groups are queued.
+ * A status is out of date if the handlers last read the group more than this many ms ago. If the group had to wait
+ * behind other groups, the time counts from the end of that wait.
  */
 export const STALE_MS = 5000;
 

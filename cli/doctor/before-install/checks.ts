@@ -16,7 +16,7 @@ type Check = (facts: ClusterFacts, plan: InstallPlan) => Finding[] | string;
 
 const version: Check = ({ kubernetes }) => (isTooOld(kubernetes) ? [oldKubernetes(kubernetes)] : `Kubernetes ${kubernetes}`);
 
-/** A kubelet can be three minor versions older than the API server. */
+/** Checks the kubelets separately, because a kubelet can be three minor versions older than the API server. */
 const kubelets: Check = ({ nodes = [] }) => {
   if (nodes.length === 0) return [];
   const old = nodes.filter(({ kubelet }) => isTooOld(kubelet));
