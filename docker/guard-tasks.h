@@ -8,7 +8,7 @@
 /* The size of each buffer for text, in bytes. */
 enum { TEXT = 1024 };
 
-/* One run of the script at a time for each task. */
+/* A subcommand of the script. Each task has at most one process at a time. */
 struct task {
   char *name;
   pid_t pid;
@@ -42,7 +42,10 @@ static bool start(struct task *task, long interval, char *argument) {
   return task->pid != 0;
 }
 
-/* Reaps ended tasks, and also their orphans, such as those of busybox's `timeout`. Redis would leave zombies. */
+/*
+ * Reaps ended tasks and their orphans, such as those of busybox's `timeout`. The guard is a subreaper (main), because
+ * Redis would otherwise inherit the orphans and leave them as zombies.
+ */
 static void collect_children(void) {
   for (int pid, status; (pid = waitpid(-1, &status, WNOHANG)) > 0;)
     for (struct task *task = tasks; task < tasks + TASKS; task++) {

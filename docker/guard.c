@@ -24,10 +24,13 @@
 #include "guard-tasks.h"
 
 enum { TICK_MS = 100 };
-/* All in ticks. */
+/* Time limits, all in ticks. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
 enum { REFRESH_LEAST = 10, REFRESH_MOST = 300 };
-/* The bits of a heartbeat. IS_ARMED: the sender pauses the writes of its Redis server if its pod is cut off. */
+/*
+ * The bits of a heartbeat. IS_ARMED: the sender pauses the writes of its Redis server if its pod is cut off. IS_STOPPED
+ * and IS_BUSY: the state of that server (check_server). PORT_BITS: the result of port_bits.
+ */
 enum { IS_ARMED = 1, IS_STOPPED = 2, IS_BUSY = 4, PORT_BITS = 0xf8 };
 enum { MOST_PEERS = 16 };
 _Static_assert((MOST_PEERS + 1) * (INET6_ADDRSTRLEN + sizeof "=stopped ") < TEXT, "the longest report must fit");
@@ -36,8 +39,8 @@ struct peer {
   char ip[INET6_ADDRSTRLEN];
   int socket;        /* -1: none */
   bool is_connected; /* a heartbeat has arrived on this socket */
-  int bits;          /* of its last heartbeat */
-  int queued;        /* the heartbeats that it has not acknowledged */
+  int bits;          /* the last heartbeat from the peer */
+  int queued;        /* how many heartbeats the peer has not acknowledged */
   int waited;        /* 1 + the ticks without any acknowledgement. A slow network only increases `queued` */
   int ports;         /* the result of port_bits */
   long heard_at;     /* the tick of the last heartbeat, or of the last attempt to connect */
@@ -87,7 +90,10 @@ static struct peer *find_peer(const char *ip) {
   return NULL;
 }
 
-/* Reads `NEEDED IP…` from the task `peers`. Runs the task often after a change, and seldom once the guard is armed. */
+/*
+ * Updates `needed` and `peers` from the output `NEEDED IP…` of the task `peers`. Runs the task often after a change,
+ * and seldom once the guard is armed.
+ */
 static void refresh_peers(int server, bool is_armed) {
   struct task *task = &tasks[PEERS];
   /*
@@ -132,8 +138,8 @@ static void accept_peers(int listener, bool is_armed) {
     if (peer != NULL && (peer->socket < 0 || strcmp(ip, own_ip) < 0)) replace_socket(peer, fd);
     else close(fd);
     /*
-     * An unknown address may be a new pod, so refresh the peers soon. Limit that while the guard is not armed: in a
-     * service mesh every connection comes from an unknown address.
+     * An unknown address may be a new pod, so refresh the peers soon. While the guard is not armed, do so at most once
+     * in REFRESH_MOST ticks: in a service mesh, every connection comes from an unknown address.
      */
     if (peer == NULL && (is_armed || tick - changed_at > REFRESH_MOST)) changed_at = tick;
   }
@@ -180,8 +186,8 @@ static int check_server(int stat_file) {
 static int pause_if_isolated(int server) {
   struct task *task = &tasks[PAUSE];
   /*
-   * After a network failure, the peers still rely on the last heartbeat with IS_ARMED. So keep the value that `needed`
-   * had at that heartbeat for CLOSE more ticks.
+   * After a network failure, the peers expect this guard to pause writes, because its last heartbeat had IS_ARMED. So
+   * `promised` keeps the value that `needed` had at that heartbeat, for CLOSE more ticks.
    */
   static int promised;
   static long promised_until;
@@ -209,13 +215,13 @@ static int pause_if_isolated(int server) {
   return is_armed ? IS_ARMED : 0;
 }
 
-/* Returns the word for the task `report`. NULL: there is nothing to report. */
+/* Returns the state of a peer for the task `report`: busy, lost, stopped or late. NULL: there is nothing to report. */
 static const char *state_of(const struct peer *peer) {
   long quiet = 1 + tick - peer->heard_at; /* counts from 1, like `waited` */
   long silent = quiet < peer->waited ? quiet : peer->waited;
   /*
-   * Rely on the peer's pause only if its heartbeats and its acknowledgements ended at about the same time. If the
-   * heartbeats ended much earlier, the peer's guard may not be running.
+   * Assume that the peer pauses its writes only if its heartbeats and its acknowledgements ended at about the same
+   * time. If the heartbeats ended much earlier, the peer's guard may not be running.
    */
   bool pauses = (peer->bits & IS_ARMED) && quiet - silent <= LATE;
   /* Check this first: a busy server cannot run CLIENT PAUSE, so it must not be reported as lost. */
@@ -232,7 +238,7 @@ static void report_states(int server) {
   static bool has_succeeded;
   static long reported_since;
   char text[TEXT] = "";
-  /* Report a busy server to this pod's sentinel too. Otherwise it would end a long script with SCRIPT KILL. */
+  /* Report this pod's own server too if it is busy. Otherwise the sentinel would end a long script with SCRIPT KILL. */
   int length = server == IS_BUSY ? snprintf(text, TEXT, "%s=busy ", own_ip) : 0;
   for (int i = 0; i < peer_count; i++) {
     const char *state = state_of(&peers[i]);
@@ -242,7 +248,10 @@ static void report_states(int server) {
   bool has_changed = strcmp(text, reported) != 0, is_empty = text[0] == '\0';
   if (is_empty && has_succeeded && !has_changed) return;
   if (has_changed) reported_since = tick;
-  /* Repeat soon: after a failover, down-after must be restored before the short value applies to the new master. */
+  /*
+   * Repeat soon. After a failover the task must restore Sentinel's usual down-after. Otherwise the short value for the
+   * lost master would apply to the new master.
+   */
   long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_LEAST;
   if (!start(task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;
   strcpy(reported, text);

@@ -2,7 +2,7 @@
  * The init container redis-ha-boot: copies the boot scripts into the volume that the pod's containers share.
  * One static program, so that the image holds nothing else: no shell, no libraries.
  *
- *   install [TO [FROM]]     TO /redis-ha, FROM /boot; the scripts go to TO/bin
+ *   install [TO [FROM]]     copies FROM (default /boot) to TO/bin (default TO: /redis-ha)
  *
  * Each file is written under another name and then renamed, so that a running script does not change.
  */
@@ -77,7 +77,10 @@ static int copy_folder(const char *from, const char *to) {
     }
   }
   closedir(folder);
-  /* The server may run as this user. With CONFIG SET dir, a client could then replace a script that a probe runs. */
+  /*
+   * Make the folder read-only even for its owner. The Redis server may run as the same user, and a client could then
+   * use CONFIG SET dir to replace a script that a probe runs.
+   */
   make_folder(to, 0555);
   return files;
 }
@@ -89,7 +92,7 @@ int main(int count, char **words) {
   umask(0);
   join(path, home, "bin");
   int files = copy_folder(from, path);
-  /* The redis and the sentinel write here, and they can run as any user. */
+  /* The Redis server and the sentinel write to these folders, and they can run as any user. */
   join(path, home, "redis");
   make_folder(path, 0777);
   join(path, home, "sentinel");

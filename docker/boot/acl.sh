@@ -78,8 +78,9 @@ check_default_user() {
     tries=$((tries + 1))
     blink
   done
-  # After LOGIN comes the reply to the group's password, and after STRANGER the reply to a wrong one. The server accepts
-  # a wrong password only if the user `default` needs no password.
+  # The words LOGIN and STRANGER mark places in the output. The reply to the group's password follows LOGIN, and the
+  # reply to a wrong password follows STRANGER. The server accepts a wrong password only if the user `default` needs
+  # none.
   answer=$(
     {
       echo "auth $checker x"

@@ -224,12 +224,13 @@ our_lines() {
   line "include $(quote "$first")"
 }
 
-# first_lines IP PORT: prints the lines that start the server as a replica. They go into an included file.
-# In every failover, Sentinel sends CONFIG REWRITE, which removes `replicaof` from the new master's main file.
-# The include remains, so the server starts as a replica even after DEBUG RESTART.
+# first_lines IP PORT: prints the lines that start the server as a replica. They go into an included file, because
+# Sentinel sends CONFIG REWRITE in a failover, which removes `replicaof` from the new master's main file. CONFIG REWRITE
+# keeps the `include` line, so the server starts as a replica even after DEBUG RESTART.
 first_lines() {
   echo "replica-serve-stale-data no"
-  # Sentinel cannot compare data, so it must not promote this server before the server has followed a master.
+  # Sentinel does not check whether a replica has the group's data. Priority 0 prevents a promotion until this server
+  # has followed a master (watch.sh: settle).
   [ -z "$priority" ] || echo "replica-priority 0"
   line "replicaof $1 $2"
 }

@@ -97,8 +97,8 @@ file_times() {
 }
 
 # snapshot_began SECONDS: prints the start time of the snapshot $rdb, in ms. SECONDS is the time that the file records.
-# That time can come from another node's clock, so the file's modification time caps the result. The result has ms
-# precision if this server created the file and the file system records creation times.
+# That time can come from another node's clock, so the result is never later than the file's modification time. The
+# result has ms precision if this server created the file and the file system records creation times.
 snapshot_began() {
   changed=$(file_times "$rdb")
   changed=${changed%:*}
@@ -148,8 +148,8 @@ END
   data:nothing) newest=aof ;;
   nothing:*) newest=rdb ;;
   *)
-    # Both files have data. Writes that arrived while the snapshot was being saved are only in the AOF. So compare the
-    # AOF with the start of the snapshot. With `appendonly yes` the snapshot must be more than 1 s newer.
+    # Both files have data. Writes that arrived while the snapshot was being saved are only in the AOF. So choose the
+    # snapshot only if it began after the AOF's last change. With `appendonly yes` it must have begun over 1 s later.
     setting appendonly no
     if [ "$(yes_or_no "$value")" = yes ]; then later_ms=1000; else later_ms=0; fi
     if [ $((aof_changed + later_ms)) -lt "$(snapshot_began "${held% *}")" ]; then newest=rdb; else newest=aof; fi
@@ -178,7 +178,7 @@ choose_data() {
   esac
 }
 
-# snapshot_to_aof: makes the snapshot the base of the append-only file, as a rewrite of that file would.
+# snapshot_to_aof: makes the snapshot the base of the append-only file, as BGREWRITEAOF would.
 snapshot_to_aof() {
   if [ "$major" -lt 7 ]; then
     { cp "$rdb" "$dir/temp-redis-ha.aof" && mv -f "$dir/temp-redis-ha.aof" "$dir/$aof"; } || die "refused: cannot copy $rdb to $dir/$aof as user $(id -u): is the disk full?"

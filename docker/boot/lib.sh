@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2034 # used by those who read this file
+# shellcheck disable=SC2034 # used by the scripts that source this file
 # Names and functions that the boot scripts share. POSIX sh (dash, busybox ash) with only the tools of the official
 # redis and valkey images. The names mirror model/names.ts; test/boot/names.test.ts compares them.
 
@@ -16,7 +16,8 @@ HA_POD_IP=${REDIS_HA_POD_IP:-}
 # to run several pods on one machine.
 HA_LOCAL=${REDIS_HA_LOCAL:-127.0.0.1}
 HA_BIND=${REDIS_HA_BIND:-* -::*}
-# A redis without a master follows this placeholder address, where no data is served (PLACEHOLDER in model/names.ts).
+# A server without a master replicates from this placeholder address, where no data is served (PLACEHOLDER in
+# model/names.ts).
 HA_PLACEHOLDER_HOST=${REDIS_HA_PLACEHOLDER_HOST:-127.0.0.1}
 HA_PLACEHOLDER_PORT=6378
 # The connections that a large group needs besides its clients: two for each sentinel, one for each replica, and a few
@@ -82,7 +83,7 @@ HA_CLI=$(find_cli) || HA_CLI=
 
 # TLS options of the command line tool. The tool checks the certificate chain but no host names, so it can connect to an
 # IP address. It presents the pod's certificate if a server asks for one. Each container has its own file of trusted CAs
-# (tls.sh: trust) in the folder that HA_PART names.
+# (tls.sh: trust). HA_PART names the container's folder: `sentinel`, or by default `redis`.
 HA_CLI_TLS=
 use_tls() {
   authority=$HA_HOME/${HA_PART:-redis}/ca.crt
@@ -181,7 +182,7 @@ ask_sentinels() {
   }
 }
 
-# The guard sets these values of down-after for a while (guard-task).
+# The guard (docs/guard.md) temporarily sets Sentinel's down-after-milliseconds to these values (guard-task: report).
 HA_LOST_DOWN_AFTER_MS=501
 HA_BUSY_DOWN_AFTER_MS=30001
 

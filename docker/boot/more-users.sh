@@ -7,9 +7,9 @@ check_more_users() {
     die "refused: the annotation redis-ha.io/users-from needs redis-cli or valkey-cli in the image; add one of them to the image, or remove the annotation"
 }
 
-# apply_users: gives the server the users of the file, after its start and after each change. Users that are no longer
-# in the file are deleted. Without the file nothing changes, because the Secret may have been deleted by mistake. Sets
-# `pending` to yes if the server does not answer yet, so that the watcher tries again soon.
+# apply_users: gives the server the users of the file, after the server's start and after each change of the file. Users
+# that are no longer in the file are deleted. Without the file nothing changes, because the Secret may have been deleted
+# by mistake. Sets `pending` to yes if the server does not answer yet, so that watch.sh tries again soon.
 apply_users() {
   pending=no
   [ -n "$HA_USERS" ] && [ -r "$HA_USERS/users.acl" ] || return 0
@@ -66,7 +66,8 @@ set_user() {
   case $reply in
   OK) ;;
   *'ACL SETUSER'*)
-    # The error quotes the refused word. That word may be a password that lacks its `>`, so log only real rules.
+    # The error quotes the refused word, which may be a password that lacks its `>`. So log the error only if the word
+    # begins like a rule.
     case ${reply#*modifier \'} in
     [-+~\&%@\(]*) ;;
     *) reply="a word is no rule; a password needs '>' before it" ;;

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Runs instead of redis-server or valkey-server: makes the configuration, starts the watcher (watch.sh), and then
 # executes the real server. The server never starts as a master, whatever the configuration, the arguments, the data or
-# the sentinels say (law 1 in the ADRs).
+# the sentinels say. A restarted server may have lost data, and its replicas would copy that loss.
 # shellcheck source=lib.sh
 . "${REDIS_HA_HOME:-/redis-ha}/bin/lib.sh"
 # shellcheck source=config.sh

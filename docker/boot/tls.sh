@@ -31,7 +31,8 @@ check_tls() {
   [ -n "$HA_CLI" ] || log "error: the image has neither redis-cli nor valkey-cli: a renewed certificate is used only after a restart"
 }
 
-# True for 30 minutes after a change of the CA. In that time all pods get the new files and all sentinels restart.
+# True for 30 minutes after a change of the CA. That is enough for all pods to get the new files, and for all sentinels
+# to restart.
 former_is_fresh() { [ -n "$(find "$HA_OWN/ca.former" -mmin -30 2>/dev/null)" ]; }
 
 # Writes $HA_OWN/ca.crt: the CA of the Secret and, for a while after a change, the former CA. Else pods with the new

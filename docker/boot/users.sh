@@ -15,7 +15,8 @@ user_lines() {
   line "user $HA_SYSTEM_USER on #$(hash_of "$HA_SYSTEM_PASSWORD") ~* &* +@all"
 }
 
-# replication_lines: the user of the replicas, and the login of this server as a replica. A sentinel has no replicas.
+# replication_lines: defines the user with which replicas log in, and makes this server log in to its master as that
+# user. These lines are not in user_lines, because a sentinel must not get them.
 replication_lines() {
   replica_password=$(hash_of "replica $HA_SYSTEM_PASSWORD")
   line "user $HA_REPLICA_USER on #$(hash_of "$replica_password") -@all +ping +replconf +psync +sync"

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154 # server, stale, priority, aof_ends, master_ip, master_port and pending come from elsewhere
-# The watcher runs beside a Redis server. While the server waits for a master, the watcher keeps the server's log short.
-# If no handlers run, the watcher attaches the server to a master. It never makes the server a master.
+# The watcher runs beside a Redis server. While the server waits for a master, the watcher keeps the server from logging
+# failed connections. If redis-ha-handlers does not attach the server to a master, the watcher does. It never makes the
+# server a master. It also applies changed users and certificates.
 
 # A server without a master replicates from a placeholder server. This function starts the placeholder and stops it with
 # SIGSTOP. The kernel accepts the connection but no reply comes, so the replica waits for repl-timeout instead of
@@ -99,8 +100,8 @@ attach() {
   fact=
 }
 
-# True if every replica that is up has data, or if no server of the group has data. Else a failover could promote an
-# empty server over one with data.
+# failover_is_safe SENTINEL: true if replicas are up and each of them has data. Also true if all replicas are up, and
+# neither they nor this server have data. In any other case a failover could promote an empty server over one with data.
 failover_is_safe() {
   with=0 without=0 absent=0
   while read -r ip port _ flags; do
@@ -119,9 +120,9 @@ END
   fi
 }
 
-# This pod restarted, and the sentinels still name it as the master. Sentinel alone would need 30 s, or would never fail
-# over. So after down-after this function asks one sentinel for a failover. This is a fallback: running handlers repair
-# the group much sooner.
+# Called when this server has restarted as a replica, and the sentinels still name it as the master. Sentinel alone
+# would fail over after 30 s, or never. So after down-after-milliseconds this function asks one sentinel for a failover.
+# This is a fallback: running handlers repair the group much sooner.
 ask_failover() {
   hold "own"
   [ $((held * 1000)) -ge "${REDIS_HA_DOWN_AFTER_MS:-5000}" ] || return 0
