@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ROOT } from "../scripts/bundle.ts";
 
-/** Returns a temporary folder with the sources of a commit, and its `dist`, which is built with today's packages. */
+/** Returns a temporary folder with the sources of a commit. Its `dist` is built with this checkout's node_modules. */
 export function buildCommit(commit: string): string {
   const folder = mkdtempSync(join(tmpdir(), "redis-ha-earlier-"));
   process.once("exit", () => rmSync(folder, { recursive: true }));

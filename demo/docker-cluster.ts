@@ -12,7 +12,9 @@ import type { DemoCluster, Way } from "./ways.ts";
 
 type Tool = "kind" | "minikube";
 
-/** The name of the context, and the arguments of each command. `start` also accepts a cluster that exists. */
+/**
+ * Returns the name of the context, and the tool's arguments for each command. `start` also works if the cluster exists.
+ */
 async function commandsOf(
   tool: Tool,
   name: string,

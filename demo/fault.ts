@@ -1,4 +1,7 @@
-/** Causes one fault while clients write, and puts the client's view and the handlers' timeline on one time axis. */
+/**
+ * Causes one fault while clients write. Puts the clients' view and the steps that the handlers recorded (their
+ * timeline) on one time axis.
+ */
 import type { Timeline } from "../handlers/act/keep-timeline.ts";
 import type { Window } from "../test/client/writers.ts";
 import type { Expected, Group } from "../test/e2e/lib/group.ts";

@@ -5,7 +5,10 @@ import { messageOf } from "../test/e2e/lib/wait.ts";
 import { line } from "./output.ts";
 import type { DemoCluster, Way } from "./ways.ts";
 
-/** The way is usable if `context` is given. It removes only `namespace`, never the cluster. */
+/**
+ * Returns the `Way` (ways.ts) that uses the user's own cluster. It is usable only if `context` is given. At the end the
+ * demo removes only `namespace`, never the cluster.
+ */
 export function namedCluster(context: string | undefined, namespace: string): Way {
   return {
     name: "context",

@@ -1,4 +1,7 @@
-/** `npm run demo:record` runs the demo, and writes its standard output as the README's picture. The cluster keeps running. */
+/**
+ * `npm run demo:record` runs the demo, and writes its standard output as the README's picture. The cluster keeps
+ * running.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";

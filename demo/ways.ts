@@ -23,7 +23,9 @@ export interface Way {
   check(): Promise<Offer>;
 }
 
-/** Starts a cluster in the first usable way, and prints the reason for each way that it checks. Throws if none is usable. */
+/**
+ * Starts a cluster in the first usable way. Prints why each checked way is used or skipped. Throws if no way is usable.
+ */
 export async function startFirst(ways: readonly Way[], print: (text: string) => void): Promise<DemoCluster> {
   for (const { name, check } of ways) {
     const { why, start } = await check();

@@ -1,6 +1,7 @@
 /**
  * Makes the templates of the Helm chart from the kustomize base and two overlays, so that kustomize and Helm install
- * the same objects. `npm run manifests` writes them, and fails if a place that gets a value is missing.
+ * the same objects. This file replaces certain texts of the base with Helm expressions. `npm run manifests` writes the
+ * templates, and fails if the base no longer has one of these texts.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -97,7 +98,7 @@ subjects:
 {{- end }}
 `;
 
-/** The condition under which the chart has each rule for namespaces. */
+/** The Helm conditions that switch on CHOSEN_RULE and POD_SECURITY_RULE. */
 const IF_CHOSEN = '{{- if or .Values.onlyNamespaces (eq (toString .Values.allNamespaces) "false") }}';
 const IF_POD_SECURITY = "{{- if .Values.requirePodSecurity }}";
 

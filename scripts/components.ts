@@ -10,7 +10,7 @@ import { installObjects } from "./manifests.ts";
 export const COMPONENTS = join(import.meta.dirname, "..", "manifests", "components");
 const HEAD = "# Made by `npm run manifests` from cli/install/namespace-rules.ts.\n";
 
-/** The text of the policy and the binding of a rule. */
+/** Returns the YAML of the admission policy that enforces a namespace rule, and of the policy's binding. */
 export const refusalYaml = (rule: NamespaceRule): string => asYaml(refusalOf(webhookConfiguration(installObjects()), rule));
 
 /** The JSON patch that adds a rule to each webhook. */

@@ -7,14 +7,14 @@ import { type BundledPackage, idOf } from "./packages.ts";
 const TEXTS = /^(licen[cs]e|copying|copyright|notice)/i;
 const LINE = "=".repeat(80);
 
-/** Returns the text of the file. */
+/** Returns the licence of redis-ha, followed by the licences of `packages`. */
 export function licenseFile(packages: readonly BundledPackage[]): string {
   const own = readFileSync(join(ROOT, "LICENSE"), "utf8");
   const chapters = packages.map((bundled) => [idOf(bundled), licenseOf(bundled)]);
   return [["redis-ha", own], ...chapters].map(([title, text]) => `${LINE}\n${title}\n${LINE}\n\n${text?.trim()}\n`).join("\n");
 }
 
-/** The licence files of a package. Without one, what its package.json says. */
+/** Returns the text of a package's licence files, or else the licence name in its package.json. Throws without both. */
 export function licenseOf({ folder, license, homepage }: BundledPackage): string {
   const path = join(ROOT, folder);
   const files = readdirSync(path).filter((name) => TEXTS.test(name));

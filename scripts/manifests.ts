@@ -76,8 +76,8 @@ export function installText(images?: Images): string {
 }
 
 /**
- * The bundle contains the text of manifests/install.yaml: this plugin puts the text in place of cli/install/text.ts,
- * which reads the file.
+ * An esbuild plugin that embeds the text of manifests/install.yaml in the bundle. The plugin replaces the module
+ * cli/install/text.ts, which would read that file at run time.
  */
 export const manifestsInBundle = (images?: Images): Plugin => ({
   name: "manifests",

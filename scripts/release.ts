@@ -10,7 +10,7 @@ export const LICENSES = "LICENSES.txt";
 export const SBOM = "redis-ha.cdx.json";
 export const PROGRAM_FILES = [PROGRAM, LICENSES, SBOM];
 
-/** Writes these files into a folder, and returns the packages that the program contains. */
+/** Writes PROGRAM_FILES into a folder, and returns the packages that the program contains. */
 export async function release(folder: string = DIST): Promise<BundledPackage[]> {
   const packages = packagesIn(await buildProgram(folder));
   await writeFile(join(folder, LICENSES), licenseFile(packages));

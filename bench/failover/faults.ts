@@ -22,13 +22,13 @@ export interface Fault {
   /** Ends the fault, for example with SIGCONT after SIGSTOP. */
   undo?(victim: Victim): Promise<void>;
   /**
-   * the master's process ends. In a stack with `masterMayReturn`, the restarted server may become the master again.
-   * Then the run does not wait for another master
+   * the fault ends the master's process. If the tested solution has `masterMayReturn` (stack.ts), the restarted server
+   * may become the master again, so the run does not wait for another master
    */
   readonly ends?: boolean;
   /** not part of the benchmark unless requested */
   readonly extra?: boolean;
-  /** in every stack, any pod may be the master afterwards, also the former master */
+  /** with every tested solution, any pod may be the master afterwards, also the former master */
   readonly anyMaster?: boolean;
 }
 

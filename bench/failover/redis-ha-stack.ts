@@ -29,7 +29,7 @@ interface Manifest {
 export interface Variant {
   /** the data directory is a disk of 48 MiB */
   readonly smallDisk?: boolean;
-  /** `durability: replicated` */
+  /** the group has the annotation `durability: replicated` (docs/durability.md) */
   readonly durable?: boolean;
   /** the servers accept DEBUG; needs Redis 7 or newer */
   readonly debug?: boolean;
@@ -71,7 +71,7 @@ export class RedisHaStack implements Stack {
     this.group = new Group(k8s, client, namespace);
   }
 
-  /** Applies the manifest; `whole` shows when the group is complete. */
+  /** Applies the manifest. Does not wait for the pods: call `whole` to check that the group is complete. */
   async deploy(image: string, variant: Variant = {}): Promise<void> {
     await this.k8s.kubectl(["-n", this.namespace, "apply", "-f", "-"], { input: manifestOf(image, variant) });
   }
@@ -117,7 +117,10 @@ export class RedisHaStack implements Stack {
     return Math.max(...epochs);
   }
 
-  /** Waits for the timeline. The handlers store it at least 0.5 s after the clients can write again. */
+  /**
+   * Waits for the timeline, the handlers' record of the steps of a change of master. The handlers store it at least 0.5
+   * s after the clients can write again. Returns undefined if there is none after STEPS_MS.
+   */
   async steps(since: string): Promise<Timeline | undefined> {
     return await waitUntil("the timeline", STEPS_MS, async () => {
       const all = await timelines(this.k8s, this.namespace, this.group.cluster);

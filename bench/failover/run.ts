@@ -1,4 +1,7 @@
-/** One fault under traffic: the gap and the lost writes for each client, and the steps of the failover. */
+/**
+ * Runs one fault under traffic. Measures the steps of the failover, and for each client the lost writes and the gap
+ * (the longest time without an acknowledged write). A group is "whole" if it is complete and takes writes.
+ */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import type { Window } from "../../test/e2e/lib/client-pod.ts";
 import { say, waitUntil } from "../../test/e2e/lib/wait.ts";

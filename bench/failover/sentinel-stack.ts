@@ -45,7 +45,7 @@ export class SentinelStack implements Stack {
     ];
   }
 
-  /** Applies the manifest, with haproxy on the given node; `whole` shows when everything is complete. */
+  /** Applies the manifest, with haproxy on `node`. Does not wait for the pods: call `whole` to check that they work. */
   async deploy(image: string, node: string): Promise<void> {
     const text = readFileSync(MANIFEST, "utf8")
       .replaceAll("PASSWORD_VALUE", this.#password)

@@ -1,6 +1,6 @@
 /**
- * The cluster of the benchmark: redis-ha is installed, the last node is reserved for the clients, and each stack has a
- * namespace.
+ * The cluster of the benchmark. redis-ha is installed, and the last node is reserved for the clients. Each tested group
+ * with its clients (a `Stack`) has its own namespace.
  */
 import { heal, nodeNames } from "../../test/cluster/cluster.ts";
 import { ClientPod } from "../../test/e2e/lib/client-pod.ts";

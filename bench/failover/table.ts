@@ -14,7 +14,7 @@ const NAMES: Readonly<Record<Solution, string>> = {
   haproxy: "haproxy in front",
 };
 
-/** Replaces the text between the markers. */
+/** Replaces the text between the markers BEGIN and END in `file` with the tables. */
 export function writeTable(file: string, results: Results): void {
   replaceBetween(file, [BEGIN, END], tables(results));
 }

@@ -1,4 +1,4 @@
-/** The definition of a fault of the matrix. */
+/** The definition of a fault of the fault matrix (docs/faults.md). */
 import type { ClientPod } from "../../test/e2e/lib/client-pod.ts";
 import type { RedisHaStack } from "../failover/redis-ha-stack.ts";
 
@@ -16,9 +16,9 @@ export interface Scene {
 }
 
 /**
- * Which writes a fault may lose. death: writes that a dying master had not sent. isolated: writes of a master without
- * replicas, until min-replicas-max-lag stops them. mute: writes of a master whose outgoing packets are lost while it
- * still gets the replicas' acknowledgements, until it is demoted.
+ * Which writes a fault may lose. death: writes that a dying master had not sent.
+ * isolated: writes of a master without replicas, until min-replicas-max-lag stops them.
+ * mute: writes of a master that can receive from its replicas but cannot send to them, until it is demoted.
  */
 export type Allowed = "none" | "death" | "isolated" | "mute";
 
@@ -31,7 +31,7 @@ export interface MatrixFault {
   readonly smallDisk?: boolean;
   /** each run has a different target; the run notes it, and the table lists it */
   readonly varies?: boolean;
-  /** Causes the fault and undoes it; returns when only its consequences are left. */
+  /** Causes the fault and undoes it. Does not have to wait until the group has recovered. */
   act(scene: Scene): Promise<void>;
 }
 

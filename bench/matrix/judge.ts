@@ -1,4 +1,4 @@
-/** Checks the three invariants for one run. Pure. */
+/** Checks the invariants INV1 to INV3 of docs/faults.md for one run. Pure. */
 import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
 import { COUNTED_LATE_MS, maxLagDefaultS } from "../../model/settings.ts";
 import type { Allowed } from "./fault.ts";
@@ -41,8 +41,8 @@ const DEMOTED_MS = 700;
 /** How long a master takes writes if it receives packets, but the packets that it sends are lost, in ms. */
 export const MUTE_MS = DOWN_AFTER_DEFAULT_MS + DEMOTED_MS;
 /**
- * FENCE_MS for a group with `durability: replicated`: the measured value that docs/durability.md promises (ADR 0030).
- * It is less than the sum of the timers.
+ * Replaces FENCE_MS for a group with `durability: replicated`. docs/durability.md promises this value, which was
+ * measured (ADR 0030) and not computed from the timers.
  */
 export const FENCE_REPLICATED_MS = 2500;
 /**
@@ -67,8 +67,8 @@ export function judge(measured: Measured, allowed: Allowed, durable = false): Ve
 }
 
 /**
- * Whether the Service never had more than one address, and the probers saw a writable Redis. Without the second check,
- * broken probers would pass.
+ * Whether the Service never had more than one address, and the probers (prober.ts) saw a writable Redis. Without the
+ * second check, a run with broken probers would pass.
  */
 export function hadOneAddress({ addresses, writable }: Pick<Measured, "addresses" | "writable">): boolean {
   return addresses === 1 && Object.values(writable).some((spans) => spans.length > 0);

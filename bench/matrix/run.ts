@@ -53,8 +53,8 @@ export interface RunOptions {
 const WRITERS = { writers: 8, pauseMs: 2 };
 
 /**
- * Runs one fault on a whole group. Throws if the traffic is not calm before the fault, if the fault fails, or if no
- * write is acknowledged at the end.
+ * Runs one fault on a whole (fully healthy) group. Throws if the writers have errors or delays before the fault, if the
+ * fault cannot be caused, or if no write is acknowledged at the end.
  */
 export async function runFault({ stack, client, name, fault, run, durable, logs: path }: RunOptions): Promise<MatrixSample> {
   const where = await stack.group.throughService();
@@ -69,7 +69,7 @@ export async function runFault({ stack, client, name, fault, run, durable, logs:
   const [load = 0] = loadavg();
   const observer = new Observer(stack);
   const logs = new Logs(stack.cluster, [stack.namespace, SYSTEM]);
-  // The probers need a moment to check every pod.
+  // The observer needs a moment until it checks every pod.
   await sleep(1500);
   await client.window(true);
   const faultAt = Date.now();

@@ -24,8 +24,8 @@ export interface Bed {
 }
 
 /**
- * Starts the API server and the servers of these groups. redis-ha does not run afterwards.
- * @param store a folder that keeps the objects for later runs with as many groups
+ * Starts the API server and the simulated servers of these groups. The caller must start redis-ha.
+ * @param store a folder that keeps the objects for later runs with the same number of groups
  */
 export async function startBed(cluster: string, names: readonly string[], store: string | undefined): Promise<Bed> {
   const real = await realReplies();
@@ -46,7 +46,7 @@ export async function startBed(cluster: string, names: readonly string[], store:
   return { layout, servers };
 }
 
-/** The controller of the EndpointSlices needs a while for thousands of Services. */
+/** Waits until the control plane is idle. The EndpointSlice controller needs a while for thousands of Services. */
 async function untilIdle({ controlPlane }: Layout): Promise<void> {
   await waitFor({ what: "an idle control plane", timeoutMs: 120_000 }, async () => {
     const used = countPrograms(controlPlane);

@@ -21,7 +21,9 @@ interface Original {
   readonly text: string;
 }
 
-/** Copies the group with the first name to all other names. Returns the plans of the copies. */
+/**
+ * Copies the objects of the group `from` once for each of `names`. Returns the name, password and pods of each copy.
+ */
 export async function copyGroup(api: Api, plan: GroupPlan, [from = "", ...names]: readonly string[]): Promise<GroupPlan[]> {
   const originals = await objectsOf(api, from);
   const plans: GroupPlan[] = [];

@@ -34,7 +34,7 @@ export async function measureIdle(
 /** Each Secret is read at least once in this time. */
 const SECRETS_MS = 300_000;
 
-/** Waits until 5 minutes after `from` (in ms since 1970), and counts the requests that are too rare for `measureIdle`. */
+/** Waits until 5 minutes after `from` (ms since 1970), and counts the requests that are too rare for `measureIdle`. */
 export async function measureRareRequests(results: Results, layout: Layout, from: number): Promise<void> {
   await sleep(Math.max(0, from + SECRETS_MS - Date.now()));
   const rare = requestsOf(layout, from, from + SECRETS_MS).filter((what) => /^list |secrets$/.test(what));

@@ -35,7 +35,10 @@ export async function createGroups(api: Client, names: readonly string[]): Promi
   return await Promise.all(names.map((name, number) => createGroup(api, name, number)));
 }
 
-/** Creates the two pods by which the command line finds the handlers. Both addresses lead to the first replica. */
+/**
+ * Creates the two pod objects by which the command line finds the handlers. Both addresses are local, so requests to
+ * either pod reach the process that has the default admin port.
+ */
 export async function createHandlerPods(api: Client): Promise<void> {
   await api.create(`/api/v1/namespaces/${SYSTEM_NAMESPACE}/serviceaccounts`, { metadata: { name: "default" } });
   for (const number of [1, 2]) {

@@ -1,6 +1,6 @@
 /**
- * Long replies of a real server. The simulator's models answer only what redis-ha uses, but reading the rest costs CPU
- * time too.
+ * Long replies of a real server. The simulator's models return only the fields that redis-ha uses. The benchmark adds
+ * the other fields, because redis-ha needs CPU time to read them too.
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -20,7 +20,7 @@ export interface RealReplies {
 const PORT = 26_377;
 const HOST = "127.0.0.1";
 
-/** Starts a Redis for a moment, and returns its replies. The first call on a machine downloads it. */
+/** Starts a Redis for a moment, and returns its replies. The first call on a machine downloads the Redis binary. */
 export async function realReplies(): Promise<RealReplies> {
   const { server } = await serverBinary("redis 8.0");
   const folder = await mkdtemp(join(tmpdir(), "redis-ha-scale-"));

@@ -28,7 +28,7 @@ export class Results {
     this.#file = file;
   }
 
-  /** @param what ends with the unit */
+  /** Prints and stores a result. @param what the result's name, which ends with its unit */
   add(what: string, figure: Figure): void {
     this.#figures[what] = figure;
     say(`${what} = ${textOf(figure)}`);

@@ -26,7 +26,7 @@ const SENTINEL_FIELDS = [
   ...["master-link-down-time", "0", "master-link-status", "ok", "replica-announced", "1", "slave-repl-offset", "81234"],
 ];
 
-/** Each group has its own clock. */
+/** The groups by name. Each has its own `World`, and so its own simulated clock. */
 const groups = new Map<string, { readonly group: ModelGroup; readonly world: World }>();
 /**
  * The simulated clocks that are running, each with the time at which it stops. Groups with a stopped clock only answer

@@ -66,7 +66,7 @@ export async function measureGrowth(count: number, takeWork: () => Promise<Work>
   await world.run(world.now + MEASURED_MS);
   const { calls, rounds } = await takeWork();
 
-  /** Applies the fault to some groups that had none yet. */
+  /** Applies the fault to FAILOVERS groups that have had no fault yet. Returns the median failover time in ms. */
   const failover = async (fault: (group: ModelGroup) => void): Promise<number> => {
     const from = world.now;
     const tookMs = new Map<string, number>();

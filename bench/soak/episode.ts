@@ -1,6 +1,6 @@
 /**
- * One part of the soak test: some faults, then a break until all groups are whole. Then every acknowledged write is
- * checked.
+ * One episode of the soak test: some faults, then a break until all groups are whole (fully healthy). At the end every
+ * acknowledged write is checked.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { LABEL } from "../../model/names.ts";
@@ -158,8 +158,8 @@ class FaultRunner {
   }
 
   /**
-   * Whether the fault may end a Redis now: no network fault runs, the last deadly fault was long enough ago, and all
-   * replicas are in sync.
+   * Whether the fault may end a Redis now: no network fault runs, no fault has ended a Redis within DEADLY_APART_MS,
+   * and all replicas are in sync.
    */
   async #mayEnd({ scope }: SoakFault, { group }: Scene): Promise<boolean> {
     if ([...this.#running.values()].includes("network")) return false;

@@ -19,9 +19,9 @@ export interface Scene {
 }
 
 /**
- * The most that asynchronous replication may lose by a fault. none: nothing. death: writes that a dying master had not
- * sent. isolated: writes of a master without replicas until min-replicas-max-lag. late: nothing by itself, but a master
- * that dies meanwhile has more unsent writes.
+ * Which writes a fault may lose. death: writes that a dying master had not sent.
+ * isolated: writes of a master without replicas, until min-replicas-max-lag stops them.
+ * late: no writes, but replication falls behind, so a master that dies meanwhile loses more.
  */
 export type Cost = "none" | "death" | "isolated" | "late";
 

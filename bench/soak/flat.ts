@@ -13,13 +13,13 @@ export interface Sample {
 
 export interface Flat {
   readonly minutes: number;
-  /** after the warm-up: the lowest value of the first and of the last bucket, in MiB */
+  /** the lowest memory in the first and in the last bucket (see BUCKET_MS) after the warm-up, in MiB */
   readonly rssFrom: number;
   readonly rssTo: number;
   readonly rssMost: number;
   /** growth according to a line through the lowest values of the buckets, in MiB per hour */
   readonly rssPerHour: number;
-  /** in calm moments: the median of the first and of the last third */
+  /** open sockets while there was no fault: the median of the first and of the last third of these measurements */
   readonly socketsFrom: number;
   readonly socketsTo: number;
   readonly memoryFlat: boolean;

@@ -48,14 +48,14 @@ export function manifestsOf({ example }: Kind, image: string): string {
     if (kind === "Service" || spec.template === undefined) continue;
     const { metadata, spec: pod } = spec.template;
     for (const container of pod.containers) container.image = image;
-    // A node runs at most one Redis and one sentinel, because a node can fail as a whole. So a roll-out must delete a
-    // pod before it creates the next one (maxSurge 0).
+    // A node runs at most one Redis and one sentinel, because a node can fail as a whole. An additional pod would then
+    // find no node, so a roll-out must delete a pod before it creates the next pod (maxSurge 0).
     const labelSelector = metadata.annotations[ANNOTATION.role] === "sentinel" ? spec.selector : REDIS;
     const term = { labelSelector, topologyKey: "kubernetes.io/hostname" };
     pod.affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
     if (kind === "Deployment") spec.strategy = { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } };
   }
-  // As JSON, because an unquoted yes is a boolean in Kubernetes' YAML.
+  // Return JSON, because Kubernetes would read an unquoted yes in YAML as a boolean.
   return JSON.stringify({ apiVersion: "v1", kind: "List", items: documents });
 }
 
@@ -83,7 +83,8 @@ export class SoakGroup extends RedisHaStack {
 
   override async deploy(image: string): Promise<void> {
     const input = manifestsOf(this.kind, image);
-    // The webhook fails closed, and on a busy machine its pods can be unready for a moment.
+    // Retry: on a busy machine the webhook's pods can be unready for a moment, and the API server then refuses the
+    // objects.
     await waitUntil(`the objects of ${this.kind.name}`, 60_000, async () => {
       await this.k8s.kubectl(["-n", this.namespace, "apply", "-f", "-"], { input });
     });

@@ -1,6 +1,6 @@
 /**
- * Sends admissions over kept-alive TLS connections. The client does as little work as possible, so that it does not
- * distort the measurement.
+ * Sends admission requests over kept-alive TLS connections. The client does as little work as possible, so that it does
+ * not distort the measurement.
  */
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -90,7 +90,9 @@ export interface Run {
 export interface Drive {
   readonly connections: number;
   readonly forMs: number;
-  /** requests per second, independent of the delays, as long as connections are free. Default: as fast as possible. */
+  /**
+   * requests per second. Slow answers lower the rate only if all connections are in use. Default: as fast as possible
+   */
   readonly rate?: number;
 }
 
@@ -100,8 +102,8 @@ const headOf = (body: Buffer): Buffer =>
   );
 
 /**
- * Sends one review again and again. With a rate, the delay counts from the time of sending, or from the planned time if
- * no connection was free then.
+ * Sends one AdmissionReview again and again, and returns the latencies. A latency counts from the time of sending. With
+ * a `rate`, it counts from the planned time if no connection was free at that time.
  */
 export async function drive(target: Target, body: Buffer, { connections, forMs, rate }: Drive): Promise<Run> {
   const pool = await Promise.all(Array.from({ length: connections }, async () => await Connection.open(target)));

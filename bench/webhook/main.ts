@@ -174,7 +174,7 @@ function countOf(runs: readonly Run[]): number {
   return runs.reduce((sum, { latenciesMs }) => sum + latenciesMs.length, 0);
 }
 
-/** The least CPU time of any webhook in JavaScript, in µs: to decode the bytes and to parse the JSON. */
+/** Returns the CPU time to decode the body and parse its JSON, in µs. No webhook in JavaScript can need less. */
 function parseUs(body: Buffer): number {
   const rounds = Math.max(20, Math.min(5000, Math.round(20_000_000 / body.length)));
   const timesUs: number[] = [];

@@ -1,4 +1,6 @@
-/** Reviews of annotated pods as API servers send them, from small ones to nearly the largest that etcd stores. */
+/**
+ * AdmissionReviews of annotated pods as API servers send them, from small pods to nearly the largest that etcd stores.
+ */
 import { review } from "../../test/unit/webhook/review.ts";
 import type { JsonObject } from "../../webhook/json.ts";
 
@@ -36,7 +38,7 @@ export function reviews(): Review[] {
   });
 }
 
-/** An annotated pod of a ReplicaSet with this environment and, if not empty, this note. */
+/** Returns an annotated pod of a ReplicaSet with these variables. If `note` is not empty, it becomes an annotation. */
 function podWith(env: readonly JsonObject[], note: string): JsonObject {
   const owner = {
     apiVersion: "apps/v1",

@@ -17,15 +17,18 @@ const POSTJECT = {
   integrity: "sha512-b9Eb8h2eVqNE8edvKdwqkrY6O7kAwmI8kcnBv1NScolYJbo59XUF0noFq+lxbC1yN20bmC0WBEbDC5H/7ASb0A==",
 };
 
-/** The names are from Node's documentation, "Single executable applications". */
+/**
+ * A script that adds the program to Node. The names in it are from Node's documentation, "Single executable
+ * applications".
+ */
 const INJECT = `require(process.argv[1]).inject("redis-ha", "NODE_SEA_BLOB", fs.readFileSync("blob"), {
   sentinelFuse: "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2",
   machoSegmentName: "NODE_SEA",
 })`;
 
 /**
- * `node` is the folder of the target system's Node. `builder` is a Node of the same version that runs on this machine.
- * The blob of the executable must be prepared by the same version that runs it.
+ * Returns the folder of the target system's Node (`node`), and a Node of the same version that runs on this machine
+ * (`builder`). The builder packs the program into a blob, which only the same version of Node can run.
  */
 async function nodesFor({ os, arch }: System): Promise<{ node: string; builder: string }> {
   if (os === "linux") return { node: await nodePackage(arch), builder: execPath };

@@ -13,7 +13,9 @@ import type { Image } from "./oci.ts";
 const USER = "65532:65532";
 const PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** The libraries that Node loads: their package, their folder in it, and the package that has the licence. */
+/**
+ * The libraries that Node loads. `name` is the Debian package, and `licence` is the package that has its licence text.
+ */
 const LIBRARIES = [
   {
     name: "libc6",

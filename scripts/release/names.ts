@@ -8,7 +8,10 @@ export const PLATFORM = {
 export type Architecture = keyof typeof PLATFORM;
 export const ARCHITECTURES = Object.keys(PLATFORM) as Architecture[];
 
-/** In the order of pushing. The chart is last, so it never names an image that the registry does not have. */
+/**
+ * The repository of each part, in the order of pushing. The chart is last, so it never names an image that the registry
+ * does not have.
+ */
 export const REPOSITORY = { boot: "redis-ha-boot", server: "redis-ha", chart: "charts/redis-ha" } as const;
 export type Part = keyof typeof REPOSITORY;
 export const PARTS = Object.keys(REPOSITORY) as Part[];

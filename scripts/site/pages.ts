@@ -20,7 +20,8 @@ const RELATIVE_LINK = /\[([^[\]]+)\]\((?!\w+:)([^)#\s]+)(#[^)\s]*)?\)/g;
 export const sitePath = (path: string): string => path.replace(/README\.md$/, "index.md");
 
 /**
- * Returns a page with links that work on the site. A link to another file leads to `sources`, or becomes plain text.
+ * Returns a page with links that work on the site. A link to a file that is not on the site leads to `sources`, or
+ * becomes plain text if `sources` is not set.
  * @throws Error if a link has no target
  */
 export function sitePage(path: string, markdown: string, { onSite, exists, sources }: Files): string {

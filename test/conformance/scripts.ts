@@ -82,8 +82,8 @@ export const loading: Script = async (servers) => {
   const replica = await servers.connection("r2");
   await replica.send(`REPLICAOF ${servers.ip("r1")} ${REDIS_PORT}`);
   seen["a replica, so that the file names the history"] = await until(servers, "up", () => info(replica, "master_link_status"));
-  // These values cannot be compressed, so the file is large. While a server loads the file, it handles commands only
-  // after each KiB.
+  // A loading server answers commands only after each KiB of its file. These values cannot be compressed, so the file
+  // is large enough for many answers.
   const value = (key: number): string => createHash("sha512").update(String(key)).digest("hex");
   for (let key = 0; key < keys; key += 1) await before.send(`SET key:${key} ${value(key)}`);
   const [history, offset] = [await info(before, "master_replid"), await info(before, "master_repl_offset")];
@@ -183,7 +183,8 @@ export const sentinel: Script = async (servers) => {
   seen["the others come back"] = await until(servers, "2", () => watched(s2, "num-other-sentinels"));
   seen["so does the replica"] = await until(servers, "1", () => watched(s2, "num-slaves"), 15_000);
 
-  // After its votes for other candidates, s3 starts no failover of its own for 2 × failover-timeout (6 s).
+  // After its votes for other candidates, s3 starts no failover of its own for 2 × failover-timeout (6 s). Wait for the
+  // end of that time.
   await until(servers, "up", () => freshly(servers, "r1", "master_link_status"));
   await servers.wait(7000);
   const listeners = await Promise.all(

@@ -1,4 +1,7 @@
-/** Arbitrary facts and memories for the property tests: of any group, and of a group after a total outage. */
+/**
+ * Arbitrary inputs of the policies, for the property tests: the facts of one round, and the memory that a group's loop
+ * keeps between rounds. The facts describe any group, or a group after a total outage.
+ */
 import fc from "fast-check";
 import type {
   Address,

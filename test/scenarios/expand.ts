@@ -1,6 +1,6 @@
 /**
- * Expands the compact language of the scenario files to full facts. One line for each redis and each sentinel; omitted
- * values are those of a healthy group. README.md in this folder describes the language.
+ * Expands the compact language of the scenario files to the facts that the policies read. A scenario has one line for
+ * each Redis and each sentinel. Omitted values are those of a healthy group. README.md describes the language.
  */
 import type { GroupFacts, MemberFact, PodFact } from "../../model/facts.ts";
 import { type GroupSettings, minReplicasFor, parseSettings } from "../../model/settings.ts";
@@ -10,7 +10,7 @@ import { sentinelOf } from "./sentinel-facts.ts";
 import { type Service, serviceOf } from "./service-facts.ts";
 import { ipOf, type Lines, ms, START, Words } from "./words.ts";
 
-/** The Redis pods of the same workload that were not injected, such as `POD: master 1000` */
+/** The Redis pods of the same workload that the webhook has not injected, each with a line such as `master 1000`. */
 export interface Outside {
   readonly [pod: string]: string;
 }

@@ -1,4 +1,6 @@
-/** Expands the line of a pod to its facts. */
+/**
+ * A scenario can describe each pod in one line, such as `terminating priority=0`. This file turns that line into facts.
+ */
 import type { PodFact } from "../../model/facts.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { ipOf, type Lines, ms, START, Words } from "./words.ts";
@@ -29,7 +31,7 @@ export function podOf(
     createdAt: START - 3_600_000 + (words.time("created") ?? 0),
     revision: words.text("revision") ?? "1",
     terminating: words.has("terminating"),
-    // A short grace period by default, because most scenarios do not test the wait for kube-proxy.
+    // With a short grace period, a hand-over does not wait for kube-proxy. Most scenarios do not test that wait.
     graceMs: ms(words.text("grace") ?? "5s"),
     ended: words.has("ended"),
     orphan: words.has("orphan"),

@@ -262,7 +262,7 @@ describe("no facts lead to a plan that", () => {
     always((plan, given) => {
       const found = findMaster(given);
       const sentinels = livingSentinels(given);
-      // A sentinel that monitors no master counts, even in TILT mode.
+      // A sentinel in TILT mode counts as answering only if it monitors no master.
       const answering = given.members.filter(
         ({ sentinel }) => sentinel?.state === "up" && (!sentinel.tilt || sentinel.master === undefined),
       );

@@ -7,8 +7,9 @@ import { ipOf, Words } from "./words.ts";
 const peer = (pod: PodFact, port: number, runId: string): PeerSeen => ({ runId, ip: pod.ip ?? "", port, flags: [] });
 
 /**
- * `a 7` (monitors a with config-epoch 7), `idle` (monitors no master), `-` (no address yet) or a state such as
- * `refused`. README.md lists the words that may follow, such as `tilt` and `dead-peers=10.0.0.9,10.0.0.8`.
+ * Returns the facts for a line: `a 7` (monitors pod a with config-epoch 7), `idle` (monitors no master), or a state
+ * such as `refused`. Returns undefined for `-` (no address yet). README.md lists the words that may follow, such as
+ * `tilt` and `dead-peers=10.0.0.9,10.0.0.8`.
  */
 export function sentinelOf(pod: PodFact, line: string | null | undefined, group: Group): SentinelFact | undefined {
   if (line == null || line.trim() === "-") return undefined;

@@ -5,13 +5,16 @@ import { ipOf, START, split, Words } from "./words.ts";
 
 export interface Service {
   readonly selects?: string;
-  /** labels that another program added to the selector, as `component=master`; `none`: it removed the selector */
+  /** labels that another program added to the selector, such as `component=master`; `none`: the selector was removed */
   readonly merged?: string;
   /** the field manager of the last change of the selector */
   readonly writer?: string;
   readonly publishNotReady?: boolean;
   readonly type?: string;
-  /** `POD epoch N [claimed] [uid=…] [ip=…] [volume=…] [replid=…] [since=…]` */
+  /**
+   * the master record (the annotation that names the master), as `POD epoch N [claimed] [uid=…] [ip=…] [volume=…]
+   * [replid=…] [since=…]`
+   */
   readonly record?: string | null;
   /** the earlier records, newest first, in the same format */
   readonly history?: readonly string[];

@@ -1,4 +1,7 @@
-/** The upkeep policies (handlers/policies/order.ts) never stop a round, and their order does not change the result. */
+/**
+ * The upkeep policies maintain a group (`UPKEEP` in handlers/policies/order.ts). They never stop a round, and their
+ * order does not change the result.
+ */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { findMaster } from "../../handlers/policies/find-master.ts";

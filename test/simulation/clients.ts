@@ -1,6 +1,6 @@
 /**
- * A client of the group: writes unique keys through the master Service, one after the other, with a timeout of 1 s and
- * a new connection after any error.
+ * A client of the group. It writes unique keys through the master Service, one after the other, with a timeout of 1 s.
+ * After any error it opens a new connection.
  */
 import { REDIS_PORT } from "../../model/names.ts";
 import type { NodeProxy } from "./cluster/controllers.ts";

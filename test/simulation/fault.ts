@@ -3,7 +3,7 @@
 /** The target of a fault: a role, or the index of a pod. It is resolved when the fault begins. */
 export type Target = "master" | "replica" | "other replica" | "0" | "1" | "2";
 export type Who = "leader" | "follower";
-/** What can be on the same side of a partition as the pods. */
+/** The other participants that a "split" can put on the same side of the partition as the chosen pods. */
 export type Apart = Who | "api" | "client";
 
 export type Fault = { readonly at: number } & (
@@ -55,7 +55,7 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "freeze sentinels at"; readonly command: string; readonly but: number; readonly ms: number }
   | {
       readonly kind: "split";
-      /** the pods of one side; handlers, the API server and a client can be there too */
+      /** the pods on one side of the partition; `with` adds handlers, the API server or a client to that side */
       readonly side: readonly Target[];
       readonly with: readonly Apart[];
       readonly ms: number;

@@ -94,7 +94,7 @@ export class Faults {
     return pods[Number(target)] ?? pods[0];
   }
 
-  /** The pod with the sentinel beside this redis, or one of the separate sentinel pods. */
+  /** Returns the target's pod if it has a sentinel. Otherwise returns one of the separate sentinel pods. */
   #sentinelPod(target: Target): SimPod | undefined {
     const pod = this.#pod(target);
     return pod?.part.sentinel === true ? pod : this.#group.sentinelPods[TARGETS.indexOf(target) % 3];

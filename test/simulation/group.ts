@@ -49,7 +49,7 @@ export class SimGroup {
   readonly servers: RedisServer[] = [];
   /** called for every server that starts, for faults that wait for a command */
   onServer: (server: RedisServer) => void = () => undefined;
-  /** events for laws.ts */
+  /** laws.ts sets these two callbacks: for a sentinel's vote, and for the end of a Redis in a deleted pod */
   onVote: (sentinel: string, candidate: string) => void = () => undefined;
   onEnding: (server: RedisServer) => void = () => undefined;
   #password = PASSWORD;
@@ -208,7 +208,7 @@ export class SimGroup {
    */
   markDeletedByForce(server: RedisServer, { part }: SimPod): void {
     // redis-ha finds a plain Redis only through its pod object, so no hand-over is possible now. The kind "frozen"
-    // makes the check of the data accept the loss of this server's writes.
+    // makes verdict.ts accept the loss of this server's writes.
     this.ledger.trouble(server, part.plain === true ? "frozen" : "slow");
   }
 

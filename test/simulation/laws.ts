@@ -11,13 +11,14 @@ import { ARMED_AFTER_MS, type Plan } from "./plan.ts";
 import type { RedisServer } from "./servers/redis.ts";
 
 export interface Breach {
-  /** LEASE, VOTES, HELD, PAUSE, ROUTED, FENCED or KEPT */
+  /** the law's name in docs/simulation.md: LEASE, VOTES, HELD, PAUSE, ROUTED, FENCED or KEPT */
   readonly law: string;
   readonly why: string;
 }
 
 /**
- * How long a vote counts for a promotion, in ms. A handler that stalls for longer after the votes has lost its Lease.
+ * How long a sentinel's vote counts for a promotion, in ms. A handler that stalls for longer after the votes has lost
+ * its Lease, and must not promote.
  */
 const VOTED_LATELY_MS = 8000;
 /**
@@ -54,9 +55,12 @@ export class Laws {
   readonly #planned: boolean;
   /** true: the plan has only planned work and changes of the selector, so the handlers always run */
   readonly #attended: boolean;
-  /** true: the only faults are busy servers, in total for less than half of down-after (with armed guards: BUSY_MS) */
+  /**
+   * true: the only faults are busy servers, and the sum of their `busyMs` is less than half of down-after. With armed
+   * guards, the limit is half of BUSY_MS
+   */
   readonly #onlyBusy: boolean;
-  /** true: the only fault is a cut of the network, which begins after the guards are armed */
+  /** true: the only fault is a cut of the network, which begins after the guards are armed (ready to pause a master) */
   readonly #onlyCut: boolean;
   #promotions = 0;
   /** since when the selector of the master Service has another program's label without a repair */
@@ -115,7 +119,11 @@ export class Laws {
     if (!holder.startsWith(`${handler}-`)) this.#broken("LEASE", `${handler} sends ${text} while ${holder} holds the Lease`);
   }
 
-  /** Called when a server becomes a master, before the handlers announce it to the sentinels. */
+  /**
+   * Called when a server becomes a master, before the handlers announce the new master to the sentinels.
+   * @param by the name of the client that promoted the server
+   * @param deafMs how long the server's replication link had been down
+   */
   promoted(server: RedisServer, by: string, deafMs: number): void {
     if (this.#onlyBusy) this.#broken("KEPT", `${server.name} was promoted although the master was only busy`);
     this.#promotions += 1;
@@ -123,12 +131,14 @@ export class Laws {
     if (this.#onlyCut && this.#promotions > 1)
       this.#broken("KEPT", `${server.name} was promoted although the new master had no fault`);
     this.#fenced();
-    // A stale replica is no candidate for a failover. Only the policy `recover` can promote it, and needs no votes.
+    // A replica whose link was down for long is no candidate for a failover. Only the policy `recover` can promote such
+    // a replica, and that policy needs no votes.
     if (by !== "redis-ha" || deafMs > FAILOVER.staleReplicaMs || server.following.syncing) return;
     const { sentinelPods, world, sentinels, record, pods } = this.#group;
     // The workload is leaving the group, and a plain Redis takes over. That promotion needs no votes.
     if (pods.some(({ redis, part }) => redis === server && part.plain === true)) return;
-    // The new master has another replication ID than the last master, so only the policy `recover` can have chosen it.
+    // The promoted server did not have the last master's replication ID. So only the policy `recover` can have chosen
+    // it, and that policy needs no votes.
     if (record?.replid !== undefined && record.replid !== server.replid2) return;
     const watching = sentinelPods.filter(({ sentinel }) => sentinel?.proc.alive === true && sentinel.master !== undefined);
     const needed = Math.floor(sentinels / 2) + 1;
@@ -172,7 +182,7 @@ export class Laws {
     const { running, master } = this.#group;
     const server = running.find(({ site }) => site.ip === ip);
     if (server?.paused !== true || !server.isMaster || master?.redis === server || master?.redis?.isMaster !== true) return;
-    // The server was demoted, and was promoted again during the same pause.
+    // No breach: the server was demoted, and was promoted again during the same pause.
     if (this.#pauseAtPromotion.get(server) === server.pausedUntil) return;
     this.#broken("PAUSE", `${handler} lifts the pause of ${server.name}, which is still a master beside ${master.name}`);
   }
@@ -186,7 +196,7 @@ export class Laws {
     world.schedule(LIFTED_MS, () => {
       const server = this.#group.running.find(({ site }) => site.ip === ip);
       if (server === undefined || !server.paused || server.proc.frozen || this.#pauses.get(ip) !== pauses) return;
-      // The pause had ended, and preStop has paused the server again.
+      // No breach: the handler's pause has ended, and preStop has paused the server again.
       if ((this.#pausedSince.get(server) ?? at) > at + LOOK_MS) return;
       this.#broken("PAUSE", `${handler} gave a hand-over up, and ${server.name} is still paused`);
     });

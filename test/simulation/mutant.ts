@@ -16,7 +16,7 @@ export const KINDS = {
   "merged selector": hasFault("merge selector"),
   "busy server": hasFault("busy redis"),
   "seven pods": ({ shape }) => shape.replicas === 7,
-  // The three Deployments of `apart` place their pods independently.
+  // With `apart` the group has three Deployments. They place their pods independently, so pods can share a node.
   "shared node": ({ shape }) => shape.nodes !== undefined || shape.apart === true,
   "slow disk": ({ shape }) => shape.diskMs !== undefined,
   "second group": ({ shape }) => shape.neighbour === true,

@@ -7,7 +7,7 @@ import { MUTANTS_OF_KINDS } from "./mutants-of-kinds.ts";
 import type { Change } from "./world/hooks.ts";
 
 const TRANSFER = "handlers/act/transfer.ts";
-/** Removes both pauses of a hand-over. */
+/** Removes both CLIENT PAUSE commands of a hand-over. */
 const NO_PAUSE: readonly Change[] = [
   change(TRANSFER, "await old.link.call(sentinels.length === 0 ? PAUSE : firstPause(context))", 'await old.link.call(["PING"])'),
   change(TRANSFER, "succeeds(old.link.call(PAUSE))", 'succeeds(old.link.call(["PING"]))'),

@@ -46,9 +46,9 @@ export class Partitions {
   }
 
   /**
-   * Like `troublesOn`, for `hosts` that can reach only `reached`. A master on `hosts` stays writable if it reaches
-   * enough replicas for min-replicas-to-write. The other side can still elect a master if the sentinels have their own
-   * pods, or if a new pod started on `hosts` during the partition (ADR 0069).
+   * Like `troublesOn`, for `hosts` that can reach only `reached`. The mark is "parted" if a master there reaches enough
+   * replicas to stay writable, otherwise "cut off". Even with "parted", the other side can elect a master: if the
+   * sentinels have their own pods, or if a new pod started on `hosts` during the partition (ADR 0069).
    */
   severed(hosts: readonly Host[], reached = hosts): () => void {
     const { ledger, shape } = this.#group;
@@ -72,8 +72,8 @@ export class Partitions {
   }
 
   /**
-   * Marks each node that loses most sentinels through the new cut and the earlier cuts together, but through neither
-   * alone.
+   * Marks each node that loses its connection to most sentinels only through the new cut and the earlier cuts together.
+   * Returns the functions that end the marks.
    */
   #severedByBoth(pairs: readonly Pair[]): (() => void)[] {
     const { network, nodes } = this.#group;
@@ -89,7 +89,8 @@ export class Partitions {
     const end = from === "handlers" || from === "api" ? this.#partlySevered(host, others) : this.severed([host]);
     // If `host` runs several members of the group, the other nodes can be the minority.
     const ends = [end, ...others.map((other) => this.#partlySevered(other, [host]))];
-    // A failover does not wait for a replica that the handlers could not reach before (ADR 0052).
+    // A failover does not wait for a replica that the handlers could not reach before (ADR 0052). So a promotion may
+    // miss the data on `host`.
     if (from === "handlers" && host !== this.#group.leader?.host) ends.push(this.troublesOn([host], "slow"));
     const pairs = others
       .filter((other) => other !== host)

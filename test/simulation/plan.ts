@@ -64,7 +64,7 @@ const TARGETS: readonly Target[] = ["master", "master", "master", "replica", "ot
 /** Arbitrary faults begin within this time after the group has become healthy, in ms. */
 const WINDOW_MS = 20_000;
 
-/** This long after the group has become healthy, all guards are armed, in ms. */
+/** The time from a healthy group until all guards are armed, in ms. Only an armed guard can pause a cut-off master. */
 export const ARMED_AFTER_MS = 6000;
 
 /**
@@ -139,7 +139,7 @@ function drawJoining(seed: number, random: Random): Plan {
   return { seed, shape, faults, ...(early.length === 0 ? {} : { early }) };
 }
 
-/** One run in seven has faults during the first start. */
+/** Returns the faults during the group's first start. Only one run in seven has such faults. */
 function drawEarly(random: Random): Fault[] {
   if (!random.chance(1 / 7)) return [];
   return Array.from({ length: random.integer(1, 2) }, () => {

@@ -12,7 +12,7 @@ import { World } from "./world/world.ts";
 
 export interface Verdict {
   readonly plan: Plan;
-  /** "" if all invariants held; else the short name of the broken one */
+  /** the short name of the broken invariant or law, such as INV2; "": none was broken */
   readonly broken: string;
   readonly why: string;
   readonly hash: string;
@@ -37,7 +37,8 @@ const LOOK_MS = 250;
 const FENCE_WINDOW_MS = 15_000;
 
 /**
- * Checks the invariant INV1 (docs/simulation.md) throughout a run, and measures how long the group has been healthy.
+ * Checks the invariant INV1 (docs/simulation.md) throughout a run: the master Service has at most one endpoint, and two
+ * servers are not writable for long. Also measures how long the group has been healthy.
  */
 class Watch {
   broken: string | undefined;

@@ -1,4 +1,7 @@
-/** Situations that test one law each. They combine faults that would rarely coincide by chance. */
+/**
+ * A situation is a combination of faults that would rarely coincide by chance. Each tests one safety rule of the
+ * handlers (a "law" in docs/simulation.md).
+ */
 import type { Apart, Fault, Target } from "./fault.ts";
 import type { Random } from "./world/random.ts";
 

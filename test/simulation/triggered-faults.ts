@@ -61,7 +61,7 @@ export class TriggeredFaults {
       this.#checkTriggers(connection, command);
       return this.#faultOf(connection, command, server.isMaster);
     };
-    // The pod's sentinel may start later than its redis, so look again soon.
+    // The pod's sentinel may start later than its Redis, so set the sentinels' `onCommand` after a delay.
     this.#group.world.schedule(200, () => this.#listenToSentinels());
   }
 

@@ -1,7 +1,7 @@
 /**
- * `npm run simulate:mutants -- [--seeds N] [--others N] [--jobs N] [--only WORDS]` runs seeds until each mutant is
- * detected, and prints the tables of docs/simulation.md. --only selects mutants by a part of their names. A mutant that
- * needs a kind of fault must also pass the first --others seeds without that kind.
+ * `npm run simulate:mutants -- [--seeds N] [--others N] [--jobs N] [--only WORDS]` runs seeds until each mutant
+ * (mutant.ts) is detected, and prints the tables of docs/simulation.md. --only selects mutants by a part of their
+ * names. If a mutant `needs` a kind of plan, the first --others seeds of other kinds must not detect it.
  */
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";

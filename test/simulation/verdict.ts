@@ -66,7 +66,8 @@ const ELECTION_MS = 15_000;
 const SLOW_AFTER_MS = 3500;
 
 /**
- * The handlers must have noticed a loading server this long after its start, in ms, and must then wait for its data.
+ * The time from a server's start until the handlers must have noticed that it is loading, in ms. From then on, a
+ * promotion must wait for the server's data.
  */
 const LOADING_SEEN_MS = 2500;
 
@@ -158,9 +159,9 @@ export class Ledger {
   }
 
   /**
-   * Whether `promotion` makes the last master's pod the master again, from its AOF. The AOF may lack the newest writes
-   * (docs/promise.md, "all pods with volumes are killed at once"). Another promoted pod counts as the last master only
-   * if it took a write: the outage may have interrupted its election.
+   * Whether `promotion` makes the last master's pod the master again, from its append-only file. That file may lack the
+   * newest writes (docs/promise.md, "all pods with volumes are killed at once"). Another promoted pod counts as the
+   * last master only if it took a write, because the outage may have interrupted its election.
    */
   #lastMastersDisk(promotion: RecordedPromotion, at: number): boolean {
     const earlier = this.#promotions.slice(0, this.#promotions.indexOf(promotion));
@@ -169,9 +170,9 @@ export class Ledger {
   }
 
   /**
-   * Whether `promoted` should have had the write from time `at` that `holder` has. A `holder` that restarted since may
-   * be the server that acknowledged the write and died. Such a `holder` counts only if `promoted` restarted too, and if
-   * the clocks of both nodes agree, because redis-ha compares the files of restarted servers by time.
+   * Whether redis-ha could have seen that `holder` has a write from time `at` that `promoted` lacks. That is so if
+   * `holder` has been running since before the write. Otherwise redis-ha compares the times of files. Then `promoted`
+   * must have restarted too, both clocks must agree, and the file of `promoted` must not have got its writes late.
    */
   #comparable(holder: RedisServer, promoted: RedisServer, at: number): boolean {
     const started = (server: RedisServer): number => this.#startedAt.get(server) ?? 0;
@@ -216,14 +217,20 @@ export class Ledger {
     return away ? FENCE_MS.sentinel : FENCE_MS.handlers;
   }
 
-  /** min-replicas-to-write stays 0 until the group has three servers. After an adoption they can start seconds later. */
+  /**
+   * Extends the time in which a new master counts as waiting for its replicas. min-replicas-to-write stays 0 until the
+   * group has three servers, and after an adoption the replicas can start seconds after the promotion.
+   */
   #noteFirstCopies(server: RedisServer, alone: boolean): void {
     if (!this.#withoutCopies.has(server)) return;
     if (alone && server.followers.online < 2) this.#withoutCopiesAt.push({ server, at: this.#now() });
     else this.#withoutCopies.delete(server);
   }
 
-  /** Whether the server was cut off shortly after its promotion or its first copies, and needed no replicas for writes. */
+  /**
+   * Whether the server needed no replicas for this write, and was cut off at most FIRST_COPY_MS after its promotion or
+   * after a write for which it still had fewer than two replicas.
+   */
   #isFirstCopy({ server, alone }: AcceptedWrite, cutAt: number): boolean {
     return (
       alone && this.#withoutCopiesAt.some((one) => one.server === server && one.at <= cutAt && cutAt - one.at < FIRST_COPY_MS)
@@ -264,7 +271,7 @@ export class Ledger {
     );
   }
 
-  /** The avoidable losses as text, and the number of all lost writes. */
+  /** Returns the number of all lost writes (`lost`), and a description of each avoidable loss (`wrong`). */
   judge(acknowledged: ReadonlyMap<string, number>, final: Entry): { lost: number; wrong: string[] } {
     const present = writesOf(final);
     const line = new Set<Entry>();

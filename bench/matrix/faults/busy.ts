@@ -1,4 +1,7 @@
-/** A master that is busy, but not lost. A run fails if the master is replaced, or if its guard pauses writes. */
+/**
+ * Faults that make a master busy, but not lost. A run fails if the master is replaced, or if the guard beside the
+ * master (docs/guard.md) pauses writes.
+ */
 import { loadavg } from "node:os";
 import { limitWrites } from "../../../test/cluster/containers.ts";
 import { guardLines, LONG_SCRIPT, untilArmed } from "../../../test/e2e/lib/guard.ts";
@@ -40,7 +43,7 @@ function busy(what: string, act: (scene: Scene) => Promise<unknown>): MatrixFaul
       await untilArmed(stack.group);
       const before = await state();
       await act(scene);
-      // A failover that has just begun needs a moment.
+      // Wait, so that a failover that has just begun can finish and is noticed.
       await seconds(5);
       const after = await state();
       if (after !== before) throw new Error(`a needless failover or pause. Before: ${before}. After: ${after}`);
@@ -48,7 +51,10 @@ function busy(what: string, act: (scene: Scene) => Promise<unknown>): MatrixFaul
   };
 }
 
-/** The loops run in the Redis containers. There they compete with the servers and guards, whatever the cgroups' weights. */
+/**
+ * Loads the CPU with endless loops. They run in the Redis containers, so that they compete with the servers and guards.
+ * In a separate cgroup, the CPU weights could protect the servers from the load.
+ */
 function loaded(minutes: number): MatrixFault {
   return busy(`${LOOPS} endless loops in each Redis container for ${minutes} min`, async ({ stack, note }) => {
     const script = `for _ in $(seq ${LOOPS}); do timeout ${minutes}m sh -c 'while :; do :; done' >/dev/null 2>&1 & done`;

@@ -21,7 +21,10 @@ export async function untilAnotherMaster({ stack, pod }: Scene): Promise<void> {
   });
 }
 
-/** A fault of bench/failover. It is undone when the Service selects another master; with `anyMaster`, at once. */
+/**
+ * Returns a fault of bench/failover as a fault of the matrix. The fault is undone when the Service selects another
+ * master. A fault with `anyMaster` is undone at once.
+ */
 export function ofBenchmark(name: string, allowed: Allowed): MatrixFault {
   const fault = FAULTS[name];
   if (fault === undefined) throw new Error(`the benchmark has no fault ${name}`);

@@ -1,4 +1,7 @@
-/** Models how the boot scripts (docker/boot/lib.sh) ask sentinels and servers, and how they read the answers. */
+/**
+ * Models how the boot scripts ask sentinels and servers, and how they read the answers. Names such as `best_answer` in
+ * the comments are functions of docker/boot/lib.sh.
+ */
 import { flatFields, infoFields } from "../../../handlers/observe/replies.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
 import { ask } from "../servers/server.ts";
@@ -54,8 +57,8 @@ export async function askSentinels(asker: Asker, addresses: readonly string[]): 
 }
 
 /**
- * Returns the new master's address if this sentinel leads a failover. During a failover, SENTINEL MASTER already
- * reports the new epoch, but still the old address.
+ * Returns the current master's address if this sentinel leads a failover, otherwise undefined. After the promotion,
+ * SENTINEL MASTER already reports the new epoch, but still the old address.
  */
 async function promoted(asker: Asker, from: string, fields: ReadonlyMap<string, string>): Promise<string | undefined> {
   if (fields.get("flags")?.includes("failover_in_progress") !== true) return undefined;
@@ -84,7 +87,9 @@ export async function call(
   return ask(asker.network, asker.proc, { ip, port, password: asker.password }, commands, withinMs);
 }
 
-/** role_of: ["master"], ["slave", ip, port, state], or nothing */
+/**
+ * role_of: returns ["master", …] or ["slave", ip, port, state]. Returns an empty list if the server does not answer.
+ */
 export async function roleOf(asker: Asker, ip: string): Promise<readonly string[]> {
   const replies = await call(asker, ip, REDIS_PORT, [["ROLE"]]);
   const role = replies?.[0];

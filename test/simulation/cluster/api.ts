@@ -76,7 +76,7 @@ export class ApiServer {
     this.host = host;
   }
 
-  // For the simulated controllers and kubelets: immediate, without failures.
+  // The simulated controllers and kubelets use the following methods, which have no delay and no failures.
 
   get<T extends Thing = Thing>(plural: string, namespace: string, name: string): T | undefined {
     return this.#things.get(plural)?.get(`${namespace}/${name}`) as T | undefined;
@@ -160,7 +160,7 @@ export class ApiServer {
     this.#hung.push(run);
   }
 
-  // Requests of clients.
+  // Clients such as the handlers send their requests to `handle`, which throws the API server's errors.
 
   handle(call: Call): unknown {
     const { plural, namespace, name, sub } = parts(call.path);
@@ -227,7 +227,8 @@ export class ApiServer {
   }
 
   /**
-   * RFC 6902. A test for null succeeds on a missing field, and a failed test returns 422, as in the real API server.
+   * Applies a JSON Patch (RFC 6902). As in the real API server, a test for null succeeds on a missing field, and a
+   * failed test returns 422.
    */
   #jsonPatch(plural: string, namespace: string, name: string, operations: readonly Operation[]): Thing {
     const known = this.#one(plural, namespace, name);
@@ -244,7 +245,7 @@ export class ApiServer {
     return this.put(plural, patched);
   }
 
-  /** RFC 7386. The conditions of a status are merged by type, as in a strategic merge. */
+  /** Applies a JSON Merge Patch (RFC 7386). The conditions of a status are merged by type, as in a strategic merge. */
   #patch(plural: string, namespace: string, name: string, body: Json): Thing {
     const known = this.#one(plural, namespace, name);
     this.#check(known, body.metadata as Json | undefined);

@@ -34,8 +34,8 @@ export const usualDownAfter = (pod: Pod, ms: number): number =>
 const isPlaceholder = (ip: string): boolean => ip === PLACEHOLDER.host;
 
 /**
- * server.sh: returns the address from which a starting server replicates. A server never starts as a master (law 1). If
- * no master confirms its role, the result is a placeholder address, at which nothing answers.
+ * server.sh: returns the address from which a starting server replicates. A server never starts as a master (law 1 of
+ * docs/principles.md). If no master confirms its role, the result is a placeholder address, at which nothing answers.
  */
 export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number }> {
   const best = bestAnswer(await askSentinels(pod, pod.sentinels()));
@@ -141,7 +141,7 @@ export class Watcher {
     return lacking > 0 && absent === 0 && !(await hasKeys(pod, pod.ip));
   }
 
-  /** failover_is_on: asks one sentinel after the other */
+  /** failover_is_on: whether any sentinel reports a failover in progress. Asks one sentinel after the other. */
   async #failoverIsOn(): Promise<boolean> {
     for (const address of this.#pod.sentinels()) {
       const [word] = await askSentinels(this.#pod, [address]);
@@ -172,7 +172,10 @@ export class Watcher {
 
 const SLOT_WAIT_MS = 15_000;
 
-/** docker/boot/sentinel: the file of a new sentinel, with the state of its peers. */
+/**
+ * docker/boot/sentinel: returns the configuration file of a new sentinel, with the master and the epochs of its peers.
+ * @param slot returns the pod's slot, a number from the handlers that determines the sentinel's ID
+ */
 export async function makeSentinelFile(
   pod: Pod,
   slot: () => string | undefined,

@@ -75,7 +75,7 @@ export class EndpointController {
 /** kube-proxy syncs at most once a second (minSyncPeriod). A sync applies all changes of all Services. */
 const SYNC_MS = 1000;
 
-/** Where new connections from one node to a Service go. */
+/** The kube-proxy of one node. It decides which pod gets a new connection to a Service. */
 export class NodeProxy {
   readonly host: Host;
   readonly #world: World;

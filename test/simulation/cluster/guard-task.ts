@@ -1,4 +1,4 @@
-/** A model of docker/boot/guard-task. The functions have the names of its tasks. */
+/** A model of docker/boot/guard-task, the script that the guard (guard.ts) runs. Each function is one of its tasks. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { infoFields } from "../../../handlers/observe/replies.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
@@ -13,8 +13,9 @@ export type State = "lost" | "busy" | "stopped" | "late";
 const minReplicasOf = (server: RedisServer): number => Number(server.parameters.get("min-replicas-to-write") ?? 0);
 
 /**
- * Reads the state of the servers directly: every pod calls this function often, and simulated commands are slow.
- * Returns undefined if the Redis or the sentinel would not answer.
+ * Returns the addresses of the other sentinels, and how many of them the guard must reach (0: the guard does not pause
+ * writes). Returns undefined if the Redis or the sentinel would not answer. Reads the servers' state directly, because
+ * every pod calls this function often, and simulated commands are slow.
  */
 export function peers(server: RedisServer, sentinel: SentinelServer | undefined): { needed: number; ips: string[] } | undefined {
   if (sentinel?.proc.alive !== true || sentinel.proc.frozen || server.proc.frozen) return undefined;
@@ -42,7 +43,7 @@ export async function pause(pod: Pod, server: RedisServer): Promise<void> {
   }
 }
 
-/** Returns whether the sentinel answered. */
+/** Sets down-after of the pod's sentinel according to the master's entry in `states`. Returns false if that failed. */
 export async function report(pod: Pod, states: ReadonlyMap<string, State>): Promise<boolean> {
   const [word] = await askSentinels(pod, [pod.ip]);
   if (word === undefined) return false;

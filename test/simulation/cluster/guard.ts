@@ -1,6 +1,7 @@
 /**
- * A model of docker/guard.c. The methods have the names of its functions. Only cuts of the network stop a heartbeat in
- * this model; delays and lost packets do not. test/e2e/guard.test.ts runs the real guard.
+ * A model of the guard, the program beside each Redis that tells a lost master from a busy master (docs/guard.md). The
+ * methods have the names of the functions in docker/guard.c. In this model only cuts of the network stop a heartbeat;
+ * delays and lost packets do not. test/e2e/guard.test.ts runs the real guard.
  */
 import { GUARD } from "../../../model/timing.ts";
 import type { RedisServer } from "../servers/redis.ts";
@@ -24,7 +25,7 @@ interface Connection {
 }
 
 const REFRESH_MS = { least: 1000, most: 30_000 };
-/** The time that a script needs to start. */
+/** The time that the script of a task (guard-task.ts) needs to start. */
 const START_MS = 10;
 
 const guards = new WeakMap<Site, Guard>();

@@ -63,7 +63,7 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
     });
   }
 
-  /** A watch. It begins exactly where the list ended, as the resourceVersion ensures. */
+  /** Runs a watch. The watch reports all changes after the resourceVersion of the preceding list request. */
   function stream({ path, onLine, signal, silentMs, onOpen }: LineStream): Promise<void> {
     return new Promise((resolve, reject) => {
       const [plain = "", query = ""] = path.split("?");

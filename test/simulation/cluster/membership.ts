@@ -23,7 +23,7 @@ export interface MembershipOptions {
   readonly service: string;
   /** number of pods of the whole group */
   readonly replicas: number;
-  /** whether the webhook answers; without it the API server refuses the change */
+  /** whether the webhook answers. If it does not, the API server refuses to change the Deployment's annotation */
   readonly admitted: () => boolean;
 }
 

@@ -43,7 +43,7 @@ export class Neighbour {
     return this.#workload.living;
   }
 
-  /** What is not healthy yet; undefined if everything is. */
+  /** Returns what is not healthy yet in this group, or undefined if the group is healthy. */
   unwell(proxies: readonly NodeProxy[]): string | undefined {
     const servers = this.pods.flatMap(({ redis }) => (redis?.proc.alive === true ? [redis] : []));
     if (servers.length !== REPLICAS) return `the neighbour has ${servers.length} servers`;

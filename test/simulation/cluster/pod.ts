@@ -28,7 +28,7 @@ export interface PodWorld {
   password(): string;
   newAddress(): string;
   leaveAddress(ip: string): void;
-  /** called for every redis process that starts; for the check of the data */
+  /** called for every Redis process that starts, so that verdict.ts can record its writes */
   started(server: RedisServer, pod: SimPod): void;
   /** called when a sentinel votes for a candidate */
   voted(sentinel: string, candidate: string): void;
@@ -100,8 +100,8 @@ export class SimPod {
   }
 
   /**
-   * Writes the kubelet's part of the status, as soon as it can reach the API server. An older status never replaces a
-   * newer one (status_manager.go, needsUpdate).
+   * Writes the kubelet's part of the pod's status as soon as the node can reach the API server. An older status never
+   * replaces a newer status (needsUpdate in the kubelet's status_manager.go).
    */
   #report(change: (status: Json) => Json, version = ++this.#statusVersion.made): void {
     const { world, network, api } = this.#shared;
@@ -287,7 +287,10 @@ export class SimPod {
     });
   }
 
-  /** A sentinel whose pod got another slot takes the identity of that slot. It keeps its state and its votes. */
+  /**
+   * A sentinel's ID is derived from its pod's slot, a number that the handlers assign. If the slot has changed, returns
+   * the file with the new ID. The sentinel keeps its state and its votes.
+   */
   #renamed(file: SentinelFile | undefined): SentinelFile | undefined {
     const slot = this.object?.metadata.annotations?.[MARK.sentinelSlot];
     if (file === undefined || slot === undefined || identity(slot) === file.myId) return file;

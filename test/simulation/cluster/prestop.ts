@@ -106,8 +106,8 @@ async function followMovedRole(pod: Pod): Promise<boolean> {
 }
 
 /**
- * Makes this server a replica of `ip`. Returns whether its ROLE confirms that. Does not lift the pause, because the
- * server ends soon.
+ * Pauses writes and makes this server a replica of `ip`. Returns whether ROLE confirms the change. Does not lift the
+ * pause, because the server ends soon.
  */
 async function demote(pod: Pod, ip: string): Promise<boolean> {
   const own = (...command: string[]) => call(pod, pod.ip, REDIS_PORT, [command]);

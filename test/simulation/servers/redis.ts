@@ -57,7 +57,7 @@ export class RedisServer extends Server {
   pausedUntil = 0;
   readonly following: Following;
   readonly followers: Followers;
-  /** called when a client's write is accepted; for the check of the data */
+  /** called when a client's write is accepted, so that verdict.ts can record the write */
   onWrite: (write: string, entry: Entry) => void = () => undefined;
   /** called when the client `by` promotes this replica; `deafMs`: how long its replication link had been down */
   onPromotion: (entry: Entry, by: string, deafMs: number) => void = () => undefined;
@@ -136,7 +136,9 @@ export class RedisServer extends Server {
     if (this.disk.kind === "rdb" && !this.loading) this.#write();
   }
 
-  /** After a full copy, the received file is the snapshot, and the append-only file is written again. */
+  /**
+   * Stores the data after a full sync: the received file becomes the snapshot, or the append-only file is rewritten.
+   */
   keepCopy(): void {
     if (this.disk.kind !== "none") this.#write();
   }
@@ -159,7 +161,7 @@ export class RedisServer extends Server {
     if (!this.paused) this.resume();
     this.followers.refresh();
     this.following.cron();
-    // appendfsync everysec
+    // The model uses `appendfsync everysec`, so the append-only file is written once a second.
     this.#append();
   }
 

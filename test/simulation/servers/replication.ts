@@ -38,11 +38,11 @@ export interface Stream {
   readonly resume?: { readonly replid: string };
   readonly full?: { readonly replid: string };
   readonly snapshot?: { readonly head: Entry; readonly replid: string };
-  /** stale: MASTERDOWN; no: a wrong password, LOADING, NOMASTERLINK */
+  /** why the master refuses to sync. stale: the error MASTERDOWN. no: a wrong password, LOADING or NOMASTERLINK */
   readonly refused?: "stale" | "no";
 }
 
-/** repl-timeout */
+/** The default of repl-timeout. A link without a message for this long is closed. */
 export const TIMEOUT_MS = 60_000;
 
 /** The replication ID that INFO reports if there is no history. */

@@ -45,7 +45,7 @@ export abstract class Sentinel extends Server {
   currentEpoch: number;
   master: WatchedMaster | undefined;
   tilt = false;
-  /** SHUTDOWN */
+  /** called when this sentinel gets the command SHUTDOWN */
   onShutdown: () => void = () => undefined;
   /** called when this sentinel votes */
   onVote: (leader: string) => void = () => undefined;
@@ -57,7 +57,7 @@ export abstract class Sentinel extends Server {
   infoPeriod = PERIOD.info;
   #tiltStart = 0;
   #previous: number;
-  /** sentinel-pass */
+  /** the setting sentinel-pass: the password for connections to other sentinels */
   peerPassword: string | undefined;
 
   constructor(options: {
@@ -90,7 +90,7 @@ export abstract class Sentinel extends Server {
       }
     }
     this.listen();
-    // server.hz is random at every tick (sentinelTimer).
+    // A sentinel chooses a random frequency for its timer at every tick (server.hz in sentinelTimer).
     this.proc.every(
       () => 1000 / this.proc.world.random.integer(10, 19),
       () => this.#tick(),

@@ -17,8 +17,9 @@ function hashOf(password: string): string {
 }
 
 /**
- * lost: a command and all later ones never arrive, and the connection ends. late: the command is carried out, but the
- * answer is delayed by `ms`.
+ * What a fault does to a command.
+ * lost: the command and all later commands never arrive, and the connection ends.
+ * late: the command is carried out, but the answer is delayed by `ms`.
  */
 export type CommandFault = { readonly kind: "lost" } | { readonly kind: "late"; readonly ms: number };
 

@@ -11,7 +11,7 @@ export class Random {
     for (let warm = 0; warm < 4; warm += 1) this.next();
   }
 
-  /** [0, 1); mulberry32 */
+  /** Returns a number from 0 up to, but not including, 1. The algorithm is mulberry32. */
   next(): number {
     this.#state = (this.#state + 0x6d2b79f5) | 0;
     let word = this.#state;
