@@ -42,7 +42,7 @@ async function live(
   await pod.redis.ended;
 }
 
-/** Each key takes 1 s to write, so a rewrite is still running when the server is killed. */
+/** Makes the server take 1 s to save each key, so a rewrite of the AOF is still running when the server is killed. */
 const SLOW = "config set rdb-key-save-delay 1000000";
 
 /**
@@ -194,7 +194,8 @@ describe("the newest data is loaded", () => {
   );
 });
 
-// A recovery compares the times of these files. The simulator's model relies on this test.
+// After a total outage the handlers compare the modification times of the data files to choose the master. The
+// simulator (test/simulation) assumes the behaviour that this test checks.
 test.concurrent.each([...SUPPORTED])("%s: a restart without writes does not change the time of the AOF", async (name) => {
   const sandbox = await Sandbox.make(await serverBinary(name));
   try {

@@ -141,7 +141,8 @@ async function changeAndRestart(pods: readonly Pod[], handlers: Handlers): Promi
   await untilOtherSentinels("refused logins", replica, SECOND, "flags", connected);
   handlers.start();
   await whole(pods, handlers, SECOND);
-  // Sentinel does not repeat a refused login. The value is 0 only after a valid answer to PING.
+  // Sentinel does not repeat a refused login by itself, so this checks that the handlers have repaired the logins.
+  // `last-ping-sent` is 0 only after a valid answer to PING.
   await untilOtherSentinels("the new sentinel to log in to the others", replica, SECOND, "last-ping-sent", (ms) => ms === "0");
   await all(PASSWORD, true);
 

@@ -29,7 +29,7 @@ export class Sandbox {
   readonly binary: ServerBinary;
   readonly shell: Shell;
   readonly password: string;
-  /** for all pods of the sandbox */
+  /** the TLS settings of all pods of the sandbox; undefined: no TLS */
   tls: Login["tls"];
 
   private constructor(folder: string, binary: ServerBinary, shell: Shell, password: string, network: string, ipv6: boolean) {

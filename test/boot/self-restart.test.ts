@@ -19,7 +19,8 @@ test("a master that restarts itself with its rewritten configuration is a waitin
       pod.startRedis(["--enable-debug-command", "yes", "--save", "", "--replica-priority", "70"]);
       await pod.up();
       expect(await pod.call("replicaof", "no", "one")).toEqual(["OK"]);
-      // The boot script's watcher restores replica-serve-stale-data last.
+      // When the server stops waiting for a master, the watcher (docker/boot/watch.sh) restores the user's settings. It
+      // restores replica-serve-stale-data last.
       const stale = async (): Promise<string | undefined> => Object.values(await pod.config("replica-serve-stale-data"))[0];
       await until("the end of the waiting", async () => (await stale()) === "yes");
       expect(await pod.config("replica-priority")).toEqual({ "replica-priority": "70" });

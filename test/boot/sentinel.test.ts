@@ -180,7 +180,8 @@ test("a new sentinel follows the promoted server while its peer still leads the 
     await until(
       "one replica that can be promoted",
       async () => {
-        // The boot script's watcher restores replica-priority once, so set the priority again in each try.
+        // The boot script's watcher (docker/boot/watch.sh) restores replica-priority once, and could overwrite this
+        // value. So set the priority again in each try.
         await third.call("config", "set", "replica-priority", "0");
         const lines = await first.callSentinel("sentinel", "replicas", GROUP);
         const valuesOf = (name: string): string =>

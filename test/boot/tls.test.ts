@@ -17,7 +17,7 @@ import { until } from "./wait.ts";
 
 const NAME = "cache-master.default.svc";
 const HOUR_MS = 3_600_000;
-/** Each sentinel's turn to restart lasts 5 s instead of 10 s, so that the test takes less time. */
+/** After a renewal the sentinels restart one at a time. Each gets 5 s instead of 10 s, to shorten the test. */
 const TURN = { REDIS_HA_TURN_S: "5" };
 
 let servers: readonly ServerBinary[] = [];

@@ -121,8 +121,8 @@ async function make(stack: RedisHaStack, name: string): Promise<void> {
   if (fault === undefined) throw new Error(`no fault is called ${name}`);
   const { pod, node } = await stack.master();
   if (name === "partition") {
-    // The cut lasts longer than the failover. So a client that only waits for the network has a longer gap than a
-    // client that reconnects.
+    // The partition lasts longer than the failover. So a client that keeps its old connection has a longer gap in
+    // writes than a client that reconnects.
     await partition(node, { name: stack.cluster });
     try {
       await sleep(CUT_OFF_MS);

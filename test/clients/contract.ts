@@ -12,8 +12,8 @@ export interface Ack {
 }
 
 /**
- * A write that failed for the application. `error` is the first word of the error reply, else the library's class or
- * code.
+ * A write that failed for the application. `error` is the first word of the server's error reply. Without such a reply,
+ * it is the class or the code of the library's error.
  */
 export interface Failure {
   readonly error: string;

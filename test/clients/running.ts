@@ -71,7 +71,7 @@ export class Running {
     return `${this.name} (${this.config})`;
   }
 
-  /** The last 500 characters of the program's output, without the lines of contract.ts. */
+  /** The last 500 characters of the program's output, without the JSON lines that contract.ts defines. */
   get words(): string {
     return this.#other.join("").slice(-500);
   }

@@ -13,7 +13,7 @@ type Pod = {
   status: { containerStatuses?: ContainerStatus[]; initContainerStatuses?: ContainerStatus[] };
 };
 
-/** Returns the host's process id of a running container's first process, also for sidecars. */
+/** Returns the process ID, on the host, of a running container's first process. The container may be a sidecar. */
 export async function containerPid(namespace: string, pod: string, container: string, choice: Choice = {}): Promise<number> {
   const layout = runningLayout(choice.name ?? DEFAULT_NAME);
   const { node, id } = await findContainer(layout, namespace, pod, container);

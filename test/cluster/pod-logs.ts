@@ -15,7 +15,7 @@ export function podLogs(choice: Choice = {}): PodLog[] {
   return runningLayout(choice.name ?? DEFAULT_NAME).nodes.flatMap(({ dir }) => logsBelow(join(dir, "log", "pods")));
 }
 
-/** The kubelet's folders: NAMESPACE_POD_UID/CONTAINER/RUN.log. A folder may vanish while it is read. */
+/** Lists the kubelet's log files, NAMESPACE_POD_UID/CONTAINER/RUN.log. A folder may be deleted while it is read. */
 function logsBelow(folder: string): PodLog[] {
   return entries(folder).flatMap((name) => {
     const [namespace = "", pod = ""] = name.split("_");

@@ -123,7 +123,8 @@ async function atTheAddress(k8s: K8s, space: Space, start: (node: string) => Pro
   );
   expect(listing, "sentinels of the first group that remember the address").not.toEqual([]);
 
-  // Ignore single failed requests; the loop needs one answer after WATCHED_MS.
+  // `waitUntil` repeats the checks for WATCHED_MS and ignores failed requests. It ends with the first successful check
+  // after that time.
   const until = performance.now() + WATCHED_MS;
   const disturbed = new Set<string>();
   await waitUntil("both groups to be watched", 2 * WATCHED_MS, async () => {

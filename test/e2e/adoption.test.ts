@@ -171,7 +171,7 @@ async function expectGivenBack(group: Adopted): Promise<void> {
 
 test("a plain redis is adopted, grows to three, and is given back", { timeout: TEST_MS }, async ({ k8s, space }) => {
   const { group, clusterIp, pod } = await plainRedis(space, OPEN);
-  // The number of pods must not rise before the data is copied.
+  // The annotation `replicas=3` must not add pods before the data is copied: `adopt` expects a group of one pod.
   await adopt(group, OPEN, pod, ["replicas=3"]);
   expect(await gap(group, "adoption")).toBeLessThan(GAP_MS);
   await expectNothingLost(group, "adoption");
@@ -219,7 +219,8 @@ test("a release ends by itself if the last pod dies before it can give its data 
     if (ready?.status?.podIP === undefined) throw new Error("not Ready");
     return await group.at(ready.status.podIP);
   });
-  // A release that has begun leaves the plain Redis as a replica. It refuses writes until redis-ha promotes it.
+  // Simulate a release (the return to a plain Redis) that was interrupted: the plain Redis is still a replica. It
+  // refuses writes until redis-ha promotes it.
   await waitUntil("the plain Redis to be a replica", 10_000, async () => {
     await group.client.command(plain, "REPLICAOF", ip, String(REDIS_PORT));
   });

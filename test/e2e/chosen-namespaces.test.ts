@@ -103,7 +103,7 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
   for (const name of ["release", "own"])
     await k8s.kube.create(PATH.secrets(namespace), { metadata: { name }, stringData: { password: "p" } });
   await makeTlsSecret(k8s, namespace, await makeDayAuthority());
-  // The binding that a group has left before the limit.
+  // Simulate a RoleBinding from the time before --only-named-secrets. It lets the handlers read all Secrets.
   await k8s.kube.create(PATH.roleBindings(namespace), { ...secretsBinding(SYSTEM), metadata: { name: "earlier" } });
   await waitUntil("all Secrets", 10_000, async () => expect(await asHandlers("get", "secret", "release")).toContain("Opaque"));
   try {
@@ -119,7 +119,8 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
     for (const name of ["own", TLS_SECRET, "cache-redis-ha-system"])
       expect(await asHandlers("get", "secret", name, "-o", "name")).toBe(`secret/${name}\n`);
     expect(await asHandlers("get", "secret", "release")).toContain(refused);
-    // The refusal of a binding ends with the rights that the account lacks.
+    // The account must not be able to widen its rights. For the RoleBinding, the error text has only the end of the
+    // refusal: the list of missing rights ("Verbs:").
     for (const words of [
       ["create", "role", "wider", "--verb=get", "--resource=secrets"],
       ["create", "rolebinding", "wider", "--clusterrole=admin", `--serviceaccount=${account}`],
@@ -131,7 +132,10 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
   }
 });
 
-/** Checks that the account of the webhook can remove none of the rules, and can make no namespace meet them. */
+/**
+ * Checks that the webhook's account cannot remove the rules that limit the webhook to chosen namespaces. The account
+ * also cannot change a namespace so that the namespace meets these rules.
+ */
 async function expectRulesProtected(k8s: K8s, namespace: string): Promise<void> {
   const attempt = (...words: string[]): Promise<string> =>
     k8s.kubectl([`--as=system:serviceaccount:${SYSTEM}:redis-ha-webhook`, ...words, "--dry-run=server"]).then(String, messageOf);

@@ -35,7 +35,9 @@ const BREAKPOINTS: typeof EVERY = ALL
 
 /** The most writes that a killed master may have acknowledged but not sent to a replica yet. */
 const KILL_LOST = 8;
-/** How often the test tries to set a breakpoint: the Lease may change its holder meanwhile. */
+/**
+ * How often the test tries to set a breakpoint in the leader. A try fails if the Lease changes its holder meanwhile.
+ */
 const ARM_TRIES = 5;
 /**
  * Time limit in ms for another replica to get the Lease. The Lease expires after 3 s; a busy machine needs more time.
@@ -155,8 +157,8 @@ describe.each(moments(STEPS))("the leader dies in a $kind at: $step", (moment) =
 });
 
 /**
- * `led`: another replica already holds the Lease when the master dies, so this is a normal failover. If `led` is false,
- * the Lease must expire first.
+ * The cases in which the leader is dead. If `led` is true, another replica already holds the Lease when the master
+ * dies, so the failover is a normal one. If `led` is false, the Lease must expire first.
  */
 const ALONE = [
   { when: "since longer than its Lease", led: true, gapMs: DOWN_AFTER_MS },

@@ -47,7 +47,8 @@ test("the group waits for the crashed containers that have the newest files", { 
   await signal(k8s, space.namespace, stale, "redis", "SIGSTOP");
   await seed(group, "late", KEYS, "kept", 1);
 
-  // In this order no replica can be promoted, and the stale replica cannot copy the master's data.
+  // Kill the fresh replica first, so that it cannot be promoted. Kill the master before the stale replica, so that the
+  // stale replica cannot copy the master's data.
   for (const pod of [fresh, master, stale]) await signal(k8s, space.namespace, pod, "redis", "SIGKILL");
   await waitUntil("a whole group again", WHOLE_MS, async () => await group.whole(THREE));
   expect(await countOf(group, "old", KEYS, "kept")).toBe(KEYS);

@@ -50,8 +50,8 @@ async function checkTimeline(k8s: K8s, group: Group, kind: Timeline["kind"], ste
 }
 
 /**
- * Removes a replica's pod from a group of three. For a minute the master must still need a replica to take writes: it may
- * be cut off before another pod has started (ADR 0070).
+ * Scales a group of three down to two pods, and checks that the master keeps min-replicas-to-write at 1. The setting
+ * must stay for a minute, because the master may be cut off before a replacement pod has started (ADR 0070).
  */
 async function checkMinReplicasStays(k8s: K8s, group: Group): Promise<void> {
   const { name, ip } = await group.master();

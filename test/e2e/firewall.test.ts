@@ -16,15 +16,15 @@ import { waitUntil } from "./lib/wait.ts";
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /** How long the firewall refuses the handlers, in ms. Longer than Sentinel's down-after (5 s). */
 const REFUSED_MS = 7000;
-/** The longest gap in writes, in ms. Before the test, `calm` accepts gaps of up to half this time. */
+/** The longest allowed gap in writes, in ms. It is twice the gap that `calm` (lib/client-pod.ts) accepts. */
 const PAUSE_MS = 1000;
 
 test("a firewall that blocks the handlers is no proof of death: no promotion; a second proof leads to one", {
   timeout: 300_000,
 }, async ({ k8s, space }) => {
   const group = space.group();
-  // Disable the guard. It reports an unreachable master after 0.8 s, possibly before the kubelet's report, which the
-  // last part of this test needs.
+  // Disable the guard (docs/guard.md). It reports an unreachable master after 0.8 s, possibly before the kubelet does.
+  // The last part of this test needs the kubelet's report to come first.
   await space.apply({ yaml: annotatedQuickstart(ANNOTATION.guard, "disabled") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   await space.client.startWriters(await group.throughService());

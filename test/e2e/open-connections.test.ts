@@ -23,9 +23,9 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const CLOSED_MS = 1000;
 /** An allowance for a busy machine, in ms. */
 const BUSY_MS = 1000;
-/** The error of a replica for a write. */
+/** The error with which a replica refuses a write. */
 const REFUSED = "READONLY";
-/** Connections of each kind. */
+/** The number of open connections of each kind: idle, reading and subscribed. */
 const EACH = 3;
 /**
  * The most writes of the four writers that may be lost. The master loses the writes that it had not replicated when it

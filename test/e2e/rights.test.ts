@@ -10,7 +10,7 @@ import { test } from "./lib/scenario.ts";
 import { say } from "./lib/wait.ts";
 
 test.for([
-  // Refusals are ignored for two kinds of rights.
+  // Refusals are ignored for the rights in the files of `unbound` and `former`.
   // `unbound`: a namespace can lack the RoleBinding for these rights for a while.
   // `former`: the account had these rights in version 0.1, and webhook-rollout.test.ts restores that state for a while.
   {

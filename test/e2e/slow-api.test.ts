@@ -30,7 +30,8 @@ const NO_SEATS_S = 30;
 /** How long the rest of the failover may take on a busy machine, in ms. */
 const FAILOVER_MS = 8000;
 /**
- * How long a change of a Service takes, in s. redis-ha starts a second patch after 2 s, so this value must be higher.
+ * How long a change of a Service takes, in s. redis-ha starts a second patch after 2 s, and the delay must be longer to
+ * test that case.
  */
 const SLOW_S = 4;
 

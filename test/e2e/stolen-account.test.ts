@@ -265,7 +265,7 @@ test("the handlers can write only their own labels and annotations, on each kind
     await k8s.kubectl(["-n", namespace, "create", "-f", "-"], { input: JSON.stringify({ ...object, metadata }) });
   const patch = (path: string, changed: object): Promise<string> => patchedByHandlers(k8s, path, { metadata: changed });
   const [ofPod, ofService] = [PATH.pods(namespace, "other", "status"), PATH.services(namespace, name)];
-  // The API server ignores the owners in a change of pods/status.
+  // Skip ownerReferences for the pod: the API server ignores that field in a change of pods/status.
   const changes = [...FOREIGN, { labels: { team: "b" } }, { labels: { team: null } }];
   for (const path of [ofPod, ofService, PATH.networkPolicies(namespace, name), PATH.podDisruptionBudgets(namespace, name)])
     for (const changed of changes.filter((one) => path !== ofPod || !("ownerReferences" in one)))
@@ -362,7 +362,7 @@ test("the handlers cannot expose other pods in several steps, but can give a Ser
   await change(selecting(spec.selector));
   for (const more of [exposed, { ports: [{ port: 22 }] }]) expect(await attempt({ spec: more })).toContain(notRecorded);
 
-  // The owner of a Service that was taken over exposes it.
+  // The Service now looks like a user's Service that redis-ha has taken over. The user makes it a LoadBalancer.
   const taken = await k8s.kube.mergePatch<Service>(path, { spec: exposed });
   for (const patch of [selecting(database), selecting({ app: "cache" }), selecting(workload, { ports: [{ port: 22 }] })])
     expect(await attempt({ ...recording(null), ...patch })).toContain(notExposed);

@@ -37,7 +37,7 @@ async function volumesMadeAnew(k8s: K8s, { group, last, fresh, stale, node, othe
   try {
     // Remove `last` first. Otherwise it could be elected while the other pods end.
     await goneFrom(k8s, group, [last], [node]);
-    // Kubernetes removes a claim only after its pod.
+    // Do not wait for the deletion: Kubernetes removes a claim only after its pod is gone.
     await k8s.kubectl(["-n", namespace, "delete", ...emptied.map((pod) => `pvc/data-${pod}`), "--wait=false"]);
     await goneFrom(k8s, group, emptied, [other]);
     await k8s.kubectl(["uncordon", other]);

@@ -1,4 +1,7 @@
-/** Roll-outs and losses of redis-ha under a steady load of admissions through the real API server: no request fails. */
+/**
+ * Pods of redis-ha are replaced or lost under a steady load of admissions through the real API server. No request may
+ * fail.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";

@@ -52,7 +52,7 @@ async function guideEnvironment(
   // The guide gets its own kubeconfig, in which its namespace is the default.
   const kubeconfig = join(folder, "kubeconfig");
   writeFileSync(kubeconfig, readFileSync(kubectl.env.KUBECONFIG ?? "", "utf8"));
-  // GUIDE is a folder for the files of hidden blocks.
+  // GUIDE is a folder for the files of hidden blocks (commands in HTML comments, see blocks.ts).
   const own = { KUBECONFIG: kubeconfig, PATH: `${folder}:${env.PATH}`, GUIDE: folder, NAMESPACE: namespace };
   const environment = { ...kubectl.env, ...own };
   await run("kubectl", ["config", "set-context", "--current", `--namespace=${namespace}`], { env: environment });

@@ -27,7 +27,10 @@ const PASSWORD = "handlers-password";
  */
 export type Access = "passwords" | "acl";
 
-/** redis.io/docs/latest/operate/oss_and_stack/management/sentinel, "Redis Access Control List authentication" */
+/**
+ * The ACL rules with which a sentinel logs in to Redis. Source: "Redis Access Control List authentication" in
+ * redis.io/docs/latest/operate/oss_and_stack/management/sentinel.
+ */
 const WATCHER =
   "allchannels +multi +slaveof +ping +exec +subscribe +config|rewrite +role +publish +info +client|setname +client|kill +script|kill";
 const PEER =
@@ -41,7 +44,7 @@ export class PlainGroup {
   readonly #processes: Running[] = [];
   readonly #sentinels: Running[] = [];
   readonly #links: GroupLinks;
-  /** the state from the sentinels' events */
+  /** what the sentinels' events say about a promotion that is under way */
   readonly hints = new SentinelHints();
 
   private constructor(folder: string, network: string, binary: ServerBinary, access: Access) {
@@ -181,7 +184,7 @@ export class PlainGroup {
       ...peers,
       `sentinel monitor ${NAME} ${this.#ip(1)} ${REDIS_PORT} 2`,
       ...auth,
-      // Only the test may change the master.
+      // A long down-after keeps the sentinels from starting a failover, so only the test changes the master.
       `sentinel down-after-milliseconds ${NAME} 60000`,
       `sentinel failover-timeout ${NAME} 10000`,
     ];

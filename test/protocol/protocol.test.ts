@@ -271,8 +271,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       expect(await makeAgree(group.context, tilted, master, election.epoch, tilted.length, 3000)).toBe(tilted.length);
     });
 
-    // With separate users the sentinels use another password than the handlers, and the handlers do not set that
-    // password.
+    // Skip this test for `acl`: there the sentinels have their own password, which the handlers do not set.
     if (access === "passwords")
       test.sequential("a sentinel that got MONITOR but no SET gets the password together with its settings", async () => {
         const members = await group.read();
@@ -340,7 +339,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       await inStep();
     });
 
-    // The last test: it leaves the group without a master.
+    // This test must be the last, because it leaves the group without a master.
     test.sequential("a restarted master that waits: INFO reports its replicas as syncing, but they keep their offset and stay candidates", async () => {
       const before = await inStep();
       const [first] = await group.read();

@@ -1,4 +1,4 @@
-/** A real registry on loopback: Debian's package of the distribution project. */
+/** A real container registry on a loopback address, from Debian's package docker-registry. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
@@ -17,9 +17,9 @@ export interface Registry {
 }
 
 export interface RegistryOptions {
-  /** without a password */
+  /** true: the registry needs no password */
   readonly open?: boolean;
-  /** commands that run a program in another network namespace; each gets a server with the same files and port */
+  /** command prefixes that enter other network namespaces; each namespace gets a server with the same files and port */
   readonly alsoIn?: readonly (readonly string[])[];
 }
 

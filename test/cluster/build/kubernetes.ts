@@ -20,7 +20,7 @@ const COMMANDS = [
 
 const MAIN = join(SOURCES, "go", "kubernetes", "main.go");
 
-/** The compiler writes no debug data, and collects garbage only above this many MiB. */
+/** With these flags the compiler writes no debug data, and collects garbage only when its heap exceeds 768 MiB. */
 const LESS_WORK = "-dwarf=false -d=gcstart=768";
 const QUICK = {
   // Turn off optimization and inlining, except in the standard library, whose garbage collector and TLS must be fast.
@@ -42,7 +42,7 @@ const BUILDS = {
 };
 type Build = keyof typeof BUILDS;
 
-/** Go downloads at most GOMAXPROCS modules at once. */
+/** Go downloads at most GOMAXPROCS modules at once, so a higher value makes the download faster. */
 const PARALLEL_DOWNLOADS = { GOMAXPROCS: "16" };
 
 /** The path of a build below the cache. */

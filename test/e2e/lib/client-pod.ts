@@ -80,7 +80,10 @@ export class ClientPod {
     return await this.#post<Answer[]>("/commands", { ...target, commands, timeoutMs });
   }
 
-  /** Sends commands to many servers at once. Where the client failed, the answer is the kind of the failure. */
+  /**
+   * Sends commands to many servers at once. If the client itself fails for a server, for example with a timeout, the
+   * answer for that server is the kind of the failure.
+   */
   async askAll(questions: readonly (Target & { commands: readonly (readonly string[])[] })[]): Promise<(Answer[] | string)[]> {
     const answers = await this.#post<(Answer[] | Failure)[]>("/ask-all", questions);
     return answers.map((answer) => ("failed" in answer ? answer.kind : answer));

@@ -1,5 +1,6 @@
 /**
- * Writes many keys at once, and later counts how many still exist. It does not use the clients that write under load.
+ * Writes many keys at once, and later counts how many still exist. These keys are separate from those of the test
+ * client's writers (client-pod.ts).
  */
 import type { ClientPod, Target } from "./client-pod.ts";
 import type { Group } from "./group.ts";

@@ -9,7 +9,7 @@ export interface FaultResult {
   readonly before: string;
   readonly after: string;
   readonly window: Window;
-  /** the result of `servedGapMs` */
+  /** the longest time without an acknowledged write, not counting a stall of the client's own process */
   readonly gapMs: number;
 }
 

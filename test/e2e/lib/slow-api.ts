@@ -12,7 +12,7 @@ import { waitUntil } from "./wait.ts";
 /** The service account of the handlers. */
 const ACCOUNT = "redis-ha";
 const AS = `--as=system:serviceaccount:${SYSTEM}:${ACCOUNT}`;
-/** The dead webhook delays Events whose names have this prefix. */
+/** The webhook that never answers (the "dead" webhook) delays Events whose names have this prefix. */
 const HELD = "held-";
 const PROBE_MS = 10_000;
 const HOLD_AGAIN_MS = 1500;
@@ -40,10 +40,14 @@ async function deadServer(k8s: K8s, namespace: string): Promise<string> {
 /** Slows down the API server with a webhook that never answers. */
 export interface DeadWebhook {
   /**
-   * Delays every change of a Service in the namespace by `seconds` (at most 10). The result ends the delay when called.
+   * Delays every change of a Service in the namespace by `seconds` (at most 10). Returns a function that ends the
+   * delay.
    */
   slowServices(seconds: number): Promise<() => Promise<void>>;
-  /** Refuses all requests of the handlers with 429, for at most `withinS` seconds. The result ends that when called. */
+  /**
+   * Refuses all requests of the handlers with 429, for at most `withinS` seconds. Returns a function that ends the
+   * refusals.
+   */
   noSeats(withinS: number): Promise<() => Promise<void>>;
 }
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { TABLE } from "../../../model/annotation-table.ts";
 
-// The formatter pads tables.
+// Collapse runs of spaces, because the formatter pads the cells of tables.
 const page = readFileSync(new URL("../../../docs/annotations.md", import.meta.url), "utf8").replaceAll(/ +/g, " ");
 const cell = (text: string): string => text.replaceAll("|", "\\|");
 

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { UPKEEP, WHO_IS_MASTER } from "../../../handlers/policies/order.ts";
 
-// The formatter pads tables.
+// Collapse runs of spaces, because the formatter pads the cells of tables.
 const page = readFileSync(new URL("../../../docs/architecture.md", import.meta.url), "utf8").replaceAll(/ +/g, " ");
 
 const rowsBelow = (heading: string): string[] => {

@@ -135,7 +135,7 @@ function setup(): Setup {
 
 const callsToOld = (calls: readonly string[]): string[] =>
   calls.filter((line) => line.startsWith("a: ") || line.startsWith("Service"));
-/** The pause until the promotion, and the pause until the demotion. */
+/** FIRST_PAUSE stops the old master's writes until the promotion. PAUSE stops them until the demotion. */
 const FIRST_PAUSE = "a: CLIENT PAUSE 4000 WRITE";
 const PAUSE = "a: CLIENT PAUSE 10000 WRITE";
 

@@ -136,7 +136,10 @@ test("an object that grows too large keeps its former version, until a list find
   expect(watch.items().get("a/growing")?.spec?.ingress).toHaveLength(9900);
 });
 
-/** Starts the handlers with room for about 40 groups. @param groups how many groups each namespace has */
+/**
+ * Starts the handlers with enough memory for about 40 groups.
+ * @param groups how many groups each namespace has
+ */
 async function start(groups: Record<string, number>) {
   heap.heap_size_limit = 16 * MIB;
   const [api, report] = [await newApi(), vi.fn()];

@@ -38,7 +38,8 @@ describe("the schedule of kube-proxy", () => {
   });
 
   test("a change that may have missed the deferred sync counts as too late", () => {
-    // The second sync begins 1005 ms after START if a sync takes 5 ms, and 1120 ms after START if it takes 120 ms.
+    // The second sync begins 1005 ms after START if a sync takes 5 ms, and 1120 ms after START if it takes 120 ms. So
+    // the change at 1060 ms may miss the second sync and need a third.
     expect(freeAfter(START, START + 200, START + 1060)).toBeGreaterThanOrEqual(START + 3 * 1005);
   });
 

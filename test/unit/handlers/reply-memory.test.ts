@@ -1,4 +1,4 @@
-/** Large replies count against the memory of the server's namespace. */
+/** Large replies of a server count against the memory that the handlers allow for the server's namespace. */
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -3,7 +3,10 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { InvalidReply, REPLY_LIMITS, ReplyReader } from "../../../handlers/observe/reply-reader.ts";
 
-/** The replies in these bytes, as text. @param step how many bytes arrive at a time */
+/**
+ * The replies in these bytes, as text.
+ * @param step how many bytes arrive at a time
+ */
 function read(bytes: string | Buffer, step = Number.MAX_SAFE_INTEGER): string[] {
   const reader = new ReplyReader();
   const all = Buffer.from(bytes);

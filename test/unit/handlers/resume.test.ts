@@ -35,7 +35,10 @@ test.for([
   expect(sent).toEqual(wanted);
 });
 
-/** Lifts the pause of a server that loses the first commands. Returns how many commands were sent. */
+/**
+ * Ends the write pause of a server that does not answer the first `lost` commands. Returns how many commands were sent.
+ * @param namedAfterFirstTry the address that the sentinels name as the master after the first command
+ */
 async function triesToLift(lost: number, namedAfterFirstTry: string): Promise<number> {
   let tries = 0;
   const sentinel = {

@@ -12,7 +12,10 @@ const SOON = { timeout: 30_000 };
 const TYPOS = { "redis-ha.io/recovery": "manuel", "redis-ha.io/port": "x", "redis-ha.io/network-policy": "none" };
 const VALID = { recovery: "manual", port: 7000, networkPolicy: "namespace" };
 
-/** Starts the handlers. @param pods the changed annotations of each pod, by its name */
+/**
+ * Starts the handlers.
+ * @param pods the changed annotations of each pod, by its name
+ */
 async function start(pods: Record<string, object>) {
   const api = await startFakeApi();
   onTestFinished(() => api.close());

@@ -138,7 +138,7 @@ describe("connections", () => {
       if (request.url?.endsWith("/close")) response.end("{}", () => request.socket.resetAndDestroy());
       else response.end("{}");
     });
-    // The server resets the connection at the moment when the client sends its next request.
+    // The server resets the connection after it has answered /close, at about the time when the client sends /x.
     let resets = 0;
     for (let round = 0; round < 20; round += 1) {
       await kube.get("/close");

@@ -20,7 +20,7 @@ const LONGEST_SYNC_MS = PROXIES.minSyncMs + Math.max(...PROXIES.syncMs);
 
 describe("GUARD", () => {
   const { tickMs, lateMs, isolatedMs, lostMs, closeMs, workingMs, busyMs, pauseMs, repeatMs } = GUARD;
-  const PING_MS = 1000; // guard-task, to_redis
+  const PING_MS = 1000; // the time limit of `to_redis` in docker/boot/guard-task
 
   test("a master pauses before a peer shortens down-after, whatever the phases of their ticks", () => {
     expect(isolatedMs + 2 * tickMs).toBeLessThan(lostMs);
@@ -53,14 +53,14 @@ describe("LEADERSHIP", () => {
 describe("TRANSFER", () => {
   const { pauseMs, equalMs, promoteWithinMs, bySentinelMs, answerMs, demoteMs, giveBackMs } = TRANSFER;
 
-  // The promotion may begin just before the limit. Its answer can take another `CONNECTION.answerMs`.
+  // The promotion may begin just before `promoteWithinMs` ends. Its answer can take another `CONNECTION.answerMs`.
   const promotedMs = promoteWithinMs + CONNECTION.answerMs;
 
   test.each([
     ["hand-over by votes", promotedMs + FAILOVER.agreeMs],
     ["hand-over by Sentinel", promoteWithinMs + bySentinelMs.answer + bySentinelMs.promotion],
     ["adoption", promotedMs],
-    // The first try to give the Service back takes place in any case.
+    // The first try to give the Service back (two requests) runs even if it ends after `giveBackMs.sincePause`.
     ["release", Math.max(promotedMs + 2 * giveBackMs.request, giveBackMs.sincePause)],
   ])("%s: the pause lasts longer than all steps until the old master is demoted", (_way, untilDemotionMs) => {
     expect(untilDemotionMs + answerMs).toBeLessThan(pauseMs);

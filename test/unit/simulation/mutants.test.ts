@@ -1,6 +1,6 @@
 /**
- * The mutants are only run by hand (`npm run simulate:mutants`). This test fails if a change of the product removes a
- * line that a mutant replaces.
+ * A mutant is a deliberate bug that the simulator must find. Mutants are only run by hand (`npm run simulate:mutants`),
+ * so this test fails if a change of the product removes a line that a mutant replaces.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -24,6 +24,6 @@ test("no call to anything else during an admission: the webhook imports only its
     ({ from }) => !(from.startsWith("./") || /^(\.\.\/)+(model\/|[a-z-]+\.ts)/.test(from) || ALLOWED.test(from)),
   );
   expect(others).toEqual([]);
-  // Only the type of the server is used from node:https.
+  // The webhook may import only types from node:https. The patterns above skip `import type`.
   expect(imports.filter(({ from }) => from === "node:https")).toEqual([]);
 });

@@ -18,7 +18,10 @@ describe("turns", () => {
   afterEach(() => void vi.useRealTimers());
 
   const PATIENCE_MS = 1000;
-  /** Takes turns of these sizes and records the order in which they begin. */
+  /**
+   * Requests one turn for each size in bytes, and records the order in which the turns begin. `room` limits the bytes
+   * of all callers, and `share` those of one caller. Each character of `addresses` is the caller of one turn.
+   */
   function taken(room: number, sizes: readonly number[], addresses = "", share = room): { begun: number[]; turns: Turn[] } {
     const take = createTurns(room, PATIENCE_MS, share);
     const begun: number[] = [];
