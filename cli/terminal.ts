@@ -1,6 +1,7 @@
 /** Text output: colours (on a terminal only), tables, times and sizes. Also questions and the progress of a wait. */
 import { env, stderr, stdin, stdout } from "node:process";
 import { createInterface } from "node:readline/promises";
+import { INVISIBLE, withoutInvisible } from "../model/invisible.ts";
 
 export interface Colors {
   readonly bold: (text: string) => string;
@@ -67,8 +68,7 @@ export function bytes(count: number): string {
  * Matches every character that can change what a terminal shows, except line breaks and tabs. An escape sequence of
  * COLORED is matched as a whole, so that `visible` can keep it.
  */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with the control character ESC
-const CONTROLS = /\u001b\[(?:0|1|2|31|32|33)m|(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+const CONTROLS = new RegExp(`\u001b\\[(?:0|1|2|31|32|33)m|(?![\\n\\t])${INVISIBLE.source}`, "gu");
 
 /** The text as it may be written to a terminal. Names and messages from the cluster may contain escape sequences. */
 export const visible = (text: string): string =>
@@ -82,7 +82,7 @@ export const visibleLine = (text: string): string => visible(text.replaceAll(/[\
  * spaces are shortened, because they could push text onto a new line.
  */
 export const harmless = (text: string): string =>
-  MAY_HARM.test(text) ? text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "?").replaceAll(/ {3,}/g, "  ") : text;
+  MAY_HARM.test(text) ? withoutInvisible(text).replaceAll(/ {3,}/g, "  ") : text;
 
 /** Finds the texts that `harmless` may have to change. It must be fast: 1,000 groups have millions of texts. */
 const MAY_HARM = /[^ -~]| {3}/;

@@ -62,8 +62,7 @@ const readTimelines = readOnce(({ metadata }: Service) => unpackTimelines(metada
 const readService = readOnce(serviceFact);
 
 /** @param forbidden annotations that this installation does not allow */
-export const podReader = (forbidden?: ReadonlySet<string>): Watches["readPod"] =>
-  readOnce((pod: Pod) => podFact(pod, () => false, forbidden));
+export const podReader = (forbidden?: ReadonlySet<string>): Watches["readPod"] => readOnce((pod: Pod) => podFact(pod, forbidden));
 
 /** Whether a node is cordoned or gone. False while the nodes are not known. */
 function nodeGoing(nodes: ObjectWatch<Node> | undefined, name: string): boolean {

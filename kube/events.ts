@@ -6,6 +6,7 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { withoutInvisible } from "../model/invisible.ts";
 import type { Reason } from "../model/reasons.ts";
 import type { Logger } from "../report/log.ts";
 import type { Kube } from "./client.ts";
@@ -47,8 +48,6 @@ const AGGREGATE_MS = 10 * 60_000;
 const MOST_WRITTEN = 5000;
 /** Longer messages are shortened to this size, the limit of the API events.k8s.io/v1. */
 const MESSAGE_BYTES = 1024;
-/** Control characters, which are replaced. A message can quote a hostile server, and tools may print it unescaped. */
-const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** The pauses before each new try. */
 const AGAIN_MS = [250, 500, 1000, 2000, 4000, 8000];
@@ -200,7 +199,7 @@ function eventBody(waiting: Waiting, source: { component: string; instance: stri
     metadata: { namespace, name: waiting.name },
     involvedObject: { ...involved },
     reason,
-    message: shorten(message.replaceAll(INVISIBLE, "?")),
+    message: shorten(withoutInvisible(message)),
     type,
     count: waiting.times,
     firstTimestamp: at,

@@ -35,7 +35,7 @@ const MOST_SHOWN = 4;
  * Returns why the Service does not send clients to this pod, for messages. undefined: the Service selects only this
  * pod, even while the pod is not Ready.
  */
-export function astray(service: ServiceFact, { cluster }: GroupId, { instance }: PodFact): string | undefined {
+export function whyNotRouted(service: ServiceFact, { cluster }: GroupId, { instance }: PodFact): string | undefined {
   const difference = selectorDifference(service.selector, cluster, instance);
   if (difference !== undefined) return difference;
   // With false, a new master gets no connection before its pod is Ready.

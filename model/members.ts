@@ -143,7 +143,7 @@ export function livingMajority(facts: GroupFacts): number {
  * election. redis-ha demotes a master only if this is true. Always true in a group without sentinels, where the master
  * record decides.
  */
-export function quorumReached(facts: GroupFacts): boolean {
+export function majorityAnswers(facts: GroupFacts): boolean {
   return sentinelMembers(facts).length === 0 || sentinelsUp(facts).length >= livingMajority(facts);
 }
 

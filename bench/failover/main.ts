@@ -55,6 +55,8 @@ if (unknown.length > 0)
   throw new Error(`--only ${unknown.join(",")}: unknown fault; use ${Object.keys(FAULTS).join(", ")}, ${FORCED}`);
 if (values.before !== undefined && values.append) throw new Error("--before does not go with --append");
 const solutions = values.solutions.split(",");
+if (!solutions.every((name) => SOLUTIONS.some((known) => known === name)))
+  throw new Error(`--solutions ${values.solutions}: unknown solution; use ${SOLUTIONS.join(", ")}`);
 const runs = Number(values.runs);
 const sentinelRuns = Math.min(runs, Number(values["sentinel-runs"]));
 
@@ -141,7 +143,7 @@ try {
   writeResults(values.json, results);
   if (!values.keep) await down({ name: values.cluster });
 }
-for (const name of standard) for (const solution of SOLUTIONS) print(name, solution);
+for (const name of new Set([...standard, ...names])) for (const solution of SOLUTIONS) print(name, solution);
 if (results.forced !== undefined) say(forcedText(results.forced));
 if (results.failures.length > 0) say(`${results.failures.length} runs failed: ${JSON.stringify(results.failures)}`);
 

@@ -93,7 +93,9 @@ try {
   save();
   if (!values.keep) await down({ name: values.cluster });
 }
-for (const sample of results.samples) if (!(sample.inv1 && sample.inv2 && sample.inv3)) say(`BROKEN ${text(sample)}`);
+const violations = results.samples.filter(({ inv1, inv2, inv3 }) => !(inv1 && inv2 && inv3));
+for (const sample of violations) say(`BROKEN ${text(sample)}`);
+if (violations.length + results.failures.length > 0) process.exitCode = 1;
 say(`${results.samples.length} runs finished, ${results.failures.length} failed`);
 
 async function attempt(name: string, fault: MatrixFault, run: number): Promise<void> {

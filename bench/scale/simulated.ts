@@ -12,7 +12,7 @@ import { selectorOf } from "../../test/simulation/group.ts";
 import { HandlerReplica } from "../../test/simulation/handlers.ts";
 import { connectThrough } from "../../test/simulation/servers/ioredis.ts";
 import { Network } from "../../test/simulation/world/network.ts";
-import { inhabit } from "../../test/simulation/world/runtime.ts";
+import { setWorld } from "../../test/simulation/world/runtime.ts";
 import { World } from "../../test/simulation/world/world.ts";
 import { quantile } from "../quantile.ts";
 import { ModelGroup } from "./model-group.ts";
@@ -48,7 +48,7 @@ export async function measureGrowth(count: number, takeWork: () => Promise<Work>
   const network = new Network(world);
   const host = { name: "control-plane", clockOffset: 0 };
   const server = new ApiServer(world, host);
-  inhabit(world);
+  setWorld(world);
   connectThrough(network);
   new EndpointController(server);
   const names = Array.from({ length: count }, (_, at) => `cache-${at + 1}`);

@@ -25,7 +25,7 @@ export const groupsOf = ({ pods }: Pick<Facts, "pods">): readonly GroupPods[] =>
 const readGroups = readOnce((pods: Facts["pods"]): GroupPods[] => {
   const found = new Map<string, { pod: Pod; fact: PodFact }[]>();
   for (const pod of pods) {
-    const fact = podFact(pod, () => false);
+    const fact = podFact(pod);
     const cluster = pod.metadata?.labels?.[LABEL.cluster];
     if (fact === undefined || cluster === undefined || fact.terminating || fact.ended) continue;
     const key = `${pod.metadata?.namespace}/${cluster}`;

@@ -2,7 +2,8 @@
  * Doctor's check for NetworkPolicies that block traffic from redis-ha to the pods of a group, or between these pods.
  * Each finding suggests a NetworkPolicy that allows the traffic. Pure.
  */
-import { HANDLERS_LABELS, LABEL, SENTINEL_PORT } from "../../model/names.ts";
+import { hasGuard } from "../../model/guard.ts";
+import { GUARD_PORT, HANDLERS_LABELS, LABEL, SENTINEL_PORT } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import { type Check, finding } from "./findings.ts";
 import { type GroupPods, groupsOf } from "./group-pods.ts";
@@ -16,9 +17,15 @@ export const networks: Check = (facts) => {
     const { name, namespace, redis } = group;
     const ingress = new Set<string>();
     const egress = new Set<string>();
+    const guard = new Set<string>();
+    const namespaceLabels = { ...facts.namespaceLabels?.get(namespace), "kubernetes.io/metadata.name": namespace };
     for (const { pod, fact } of redis) {
       const labels = pod.metadata?.labels ?? {};
-      const to: End = { namespace, namespaceLabels: { "kubernetes.io/metadata.name": namespace }, labels };
+      const to: End = { namespace, namespaceLabels, labels };
+      for (const policy of hasGuard(fact.settings) ? blocking(policies, to, to, GUARD_PORT) : [])
+        guard.add(
+          `NetworkPolicy ${namespace}/${policy} blocks traffic between the group's pods to port ${GUARD_PORT}, so a failover after a lost node takes some seconds longer`,
+        );
       for (const port of [fact.port, ...(fact.hasSentinel ? [SENTINEL_PORT] : [])]) {
         for (const policy of blocking(policies, handlers, to, port))
           ingress.add(`NetworkPolicy ${namespace}/${policy} blocks traffic from redis-ha to port ${port}`);
@@ -28,9 +35,14 @@ export const networks: Check = (facts) => {
           egress.add(`NetworkPolicy ${system}/${policy} blocks traffic from redis-ha to port ${port} in namespace ${namespace}`);
       }
     }
-    const found = (messages: ReadonlySet<string>, mend: string) =>
-      messages.size === 0 ? [] : [finding("broken", "network", `${name}: ${[...messages].join("; ")}`, mend)];
-    return [...found(ingress, letIn(group, system)), ...found(egress, letOut(group, system))];
+    const found = (level: "broken" | "warning", messages: ReadonlySet<string>, mend: string) =>
+      messages.size === 0 ? [] : [finding(level, "network", `${name}: ${[...messages].join("; ")}`, mend)];
+    return [
+      ...found("broken", ingress, letIn(group, system)),
+      ...found("broken", egress, letOut(group, system)),
+      // The policy that repairs a broken group also opens the port of the guard.
+      ...(ingress.size === 0 ? found("warning", guard, letIn(group, system)) : []),
+    ];
   });
 };
 
@@ -46,7 +58,14 @@ function letIn(group: GroupPods, system: string): string {
   const handlers = { ...inNamespace(system), podSelector: { matchLabels: HANDLERS_LABELS } };
   const command = apply({
     metadata: { namespace: group.namespace, name: `${group.cluster}-let-redis-ha-in` },
-    spec: { ...own, policyTypes: ["Ingress"], ingress: [{ from: [own, handlers], ports: portsOf(group) }] },
+    spec: {
+      ...own,
+      policyTypes: ["Ingress"],
+      ingress: [
+        { from: [own, handlers], ports: portsOf(group) },
+        { from: [own], ports: [{ protocol: "TCP", port: GUARD_PORT }] },
+      ],
+    },
   });
   return `${command}   (clients need a rule of their own)`;
 }

@@ -19,7 +19,7 @@ type Wanted = Omit<TlsSecretSeen, "data">;
 export function tlsSecretsOf(pods: readonly Pod[]): Wanted[] {
   const found = new Map<string, Wanted>();
   for (const pod of pods) {
-    const fact = podFact(pod, () => false);
+    const fact = podFact(pod);
     const [namespace, cluster] = [pod.metadata?.namespace, pod.metadata?.labels?.[LABEL.cluster]];
     const secret = fact?.settings.tlsSecret;
     if (fact === undefined || fact.ended || secret === undefined || namespace === undefined || cluster === undefined) continue;

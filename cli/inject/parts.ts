@@ -1,7 +1,9 @@
 /**
  * Sorts the operations of the webhook's patch into parts, such as probes or volumes, and says why each is needed. Pure.
  */
-import { IN_SYNC_GATE, INJECTED, MARK } from "../../model/names.ts";
+
+import { IN_SYNC_GATE, INJECTED } from "../../model/names.ts";
+import { CLI_PASSWORDS } from "../../webhook/inject/env.ts";
 import type { Operation } from "../../webhook/inject/patch.ts";
 import { asObject, asString, field } from "../../webhook/json.ts";
 
@@ -36,8 +38,6 @@ export const WHY: Readonly<Record<Part, string>> = {
   other: "other changes",
 };
 
-/** The injected variables whose names do not begin with REDIS_HA_. */
-const CLI_PASSWORDS = ["REDISCLI_AUTH", "VALKEYCLI_AUTH"];
 export const isOurVariable = (name: string): boolean => name.startsWith("REDIS_HA_") || CLI_PASSWORDS.includes(name);
 
 const BY_PATH: readonly (readonly [RegExp, Part])[] = [
@@ -98,6 +98,3 @@ export function byPart(operations: readonly Operation[]): [Part, Operation[]][] 
     return own.length === 0 ? [] : [[part, own]];
   });
 }
-
-/** Annotations whose value differs for each pod. They must not be in a template, where all pods would share them. */
-export const PER_POD = new Set<string>([MARK.status, MARK.sentinelSlot]);

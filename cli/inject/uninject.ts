@@ -3,10 +3,12 @@
  * name. Pure. Image pull Secrets stay, because their names depend on the installation. Exec probes keep the
  * `timeoutSeconds` that the webhook raised.
  */
-import { ENV, IN_SYNC_GATE, INJECTED, LABEL, PREFIX } from "../../model/names.ts";
+import { ENV, IN_SYNC_GATE, INJECTED, LABEL, PREFIX, SENTINEL_PORT } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
 import { type Operation, type Path, pointer } from "../../webhook/inject/patch.ts";
+import { tcpProbes } from "../../webhook/inject/probes.ts";
 import { END_OF_LOG } from "../../webhook/inject/redis-container.ts";
+import { SENTINEL_PROBE_TIMES } from "../../webhook/inject/sentinel-container.ts";
 import { isOurSpread } from "../../webhook/inject/spread.ts";
 import {
   asArray,
@@ -92,12 +94,13 @@ function container(work: Work, object: JsonObject, index: number, port: number):
   if (field(object, "terminationMessagePolicy") === END_OF_LOG) work.remove([...path, "terminationMessagePolicy"]);
   work.items(object, ["env"], (item) => isOurVariable(asString(field(item, "name")) ?? "") && !isUsersPassword(item), path);
   work.items(object, ["volumeMounts"], (item) => VOLUMES.includes(field(item, "name")), path);
-  for (const [name, probe] of Object.entries(PROBES(port))) {
+  // Periods and thresholds distinguish the injected probes from the user's own probes.
+  for (const [name, probe] of Object.entries(tcpProbes(port))) {
     const [program, , ...own] = strings(at(object, name, "exec", "command")) ?? [];
+    const injected = name === "readinessProbe" ? [probe, SENTINEL_PROBE] : [probe];
     const alive = program === INJECTED.aliveCommand;
     if (alive && own.length > 0) work.replace([...path, name, "exec", "command"], own);
-    else if (alive || probe.some((one) => field(object, name) !== undefined && covers(field(object, name), one)))
-      work.remove([...path, name]);
+    else if (alive || injected.some((one) => covers(field(object, name), one))) work.remove([...path, name]);
   }
   const hook = at(object, "lifecycle", "preStop", "exec", "command");
   if (JSON.stringify(hook) !== JSON.stringify([INJECTED.preStopCommand])) return;
@@ -113,17 +116,8 @@ function isUsersPassword(item: JsonObject): boolean {
   return !name.startsWith("REDIS_HA_") && !String(field(item, "value") ?? "").includes(`$(${ENV.password})`);
 }
 
-/**
- * The TCP probes that webhook/inject adds. Their periods and thresholds distinguish them from the user's own probes.
- */
-const PROBES = (port: number): Readonly<Record<string, readonly JsonObject[]>> => ({
-  startupProbe: [{ tcpSocket: { port }, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 }],
-  readinessProbe: [
-    { tcpSocket: { port }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3 },
-    { tcpSocket: { port: 26379 }, periodSeconds: 5, timeoutSeconds: 2, failureThreshold: 3 },
-  ],
-  livenessProbe: [{ tcpSocket: { port }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }],
-});
+/** The readiness probe that the webhook adds to a pod with the role sentinel. */
+const SENTINEL_PROBE = { tcpSocket: { port: SENTINEL_PORT }, ...SENTINEL_PROBE_TIMES };
 
 class Work implements Uninjected {
   readonly operations: Operation[] = [];

@@ -78,7 +78,7 @@ function essential(groups: readonly PrintedGroup[]): string {
   const stable = groups.map((group) => ({
     ...group,
     seenAt: 0,
-    pods: group.pods.map((pod) => ({ ...pod, offset: 0, lagBytes: 0, keys: 0 })),
+    pods: group.pods.map((pod) => ({ ...pod, link: pod.link.replaceAll(/\d+/g, ""), offset: 0, lagBytes: 0, keys: 0 })),
   }));
   return stable
     .flatMap((group) => [

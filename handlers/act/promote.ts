@@ -27,7 +27,7 @@ import {
 } from "./context.ts";
 import { cutAfterRouting } from "./cut.ts";
 import { Stopwatch } from "./keep-timeline.ts";
-import { historyOf, isMaster, untilAttached } from "./redis.ts";
+import { isMaster, replicationIdOf, untilAttached } from "./redis.ts";
 import { rivalElected } from "./rival.ts";
 import { writeRoute } from "./route-service.ts";
 import { winVotes } from "./votes.ts";
@@ -84,7 +84,7 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
     // master record already names this pod. `route` reports the new master.
     return DONE;
   }
-  const history = historyOf(server);
+  const history = replicationIdOf(server);
   const monitoring = action.sentinels.filter(({ sentinel }) => sentinel?.state === "up" && sentinel.master !== undefined);
   const needed = Math.min(Math.max(action.votes, Math.floor(monitoring.length / 2) + 1), monitoring.length);
   const agreed = byMonitor(context, action)

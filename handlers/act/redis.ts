@@ -63,7 +63,7 @@ export async function isMaster(link: Link | undefined): Promise<boolean> {
  * The server's replication ID (master_replid), for the record on the Service; empty if it does not answer. Each
  * promotion creates a new ID.
  */
-export async function historyOf({ link }: Server): Promise<string> {
+export async function replicationIdOf({ link }: Server): Promise<string> {
   const info = await link?.call(["INFO", "replication"], CONNECTION.answerMs).catch(() => undefined);
   return infoFields(info).get("master_replid") ?? "";
 }

@@ -7,7 +7,7 @@ import { isConflict, isNotFound, KubeError } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import type { Address, GroupFacts, GroupId, MasterRecord, PodFact, ServiceFact } from "../../model/facts.ts";
-import { astray, masterSelector } from "../../model/master-selector.ts";
+import { masterSelector, whyNotRouted } from "../../model/master-selector.ts";
 import { firstMaster, nameAt } from "../../model/members.ts";
 import { MARK, REQUEST } from "../../model/names.ts";
 import type { RouteAction } from "../../model/plan.ts";
@@ -162,7 +162,7 @@ function waitAfter(error: unknown, failures: number): number {
 function isRouted(service: ServiceFact, group: GroupId, pod: PodFact, epoch: number): boolean {
   const { record } = service;
   const recorded = record !== undefined && record.uid === pod.uid && record.ip === pod.ip && record.epoch >= epoch;
-  return recorded && !isClaim(record) && astray(service, group, pod) === undefined;
+  return recorded && !isClaim(record) && whyNotRouted(service, group, pod) === undefined;
 }
 
 /** Moves the Service, then disconnects the clients of the old master. */

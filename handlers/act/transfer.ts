@@ -15,7 +15,7 @@ import { agrees } from "./hello.ts";
 import type { Stopwatch } from "./keep-timeline.ts";
 import { allEqual } from "./offsets.ts";
 import { pointTo } from "./promote.ts";
-import { historyOf } from "./redis.ts";
+import { replicationIdOf } from "./redis.ts";
 import { resume } from "./resume.ts";
 import { writeRoute } from "./route-service.ts";
 
@@ -124,7 +124,10 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   // 3. Demote the old master. Read the new replication ID at the same time, because each round trip prolongs the
   // outage.
   const { master, record } = promoted;
-  const [history, demotion] = await Promise.all([historyOf(master), demote(context, old.link, master.address, plan.demoteMs)]);
+  const [history, demotion] = await Promise.all([
+    replicationIdOf(master),
+    demote(context, old.link, master.address, plan.demoteMs),
+  ]);
   // A promotion that can still be undone (an adoption) needs the old master as a replica. The result `ended` is not
   // enough, because a plain server (without redis-ha) may restart as a master.
   if (!promoted.isFinal && demotion.end !== "replica")

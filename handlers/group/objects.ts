@@ -126,11 +126,12 @@ export class GroupObjects {
         this.#networkPolicy.keep(networkPolicyChanges(source.networkPolicies(), wanted, handlersNamespace, this.#masterService));
       }
       this.#problem = undefined;
-      this.#notifier.clear(REASON.RightsMissing);
+      this.#notifier.clear(REASON.RightsMissing, group.cluster);
       return true;
     } catch (error) {
       const right = missingRight(error, this.#options);
-      if (right !== undefined && refusedSecret(error) === undefined) this.#notifier.raise(right);
+      // With a subject, the notifier remembers the notice although the plan of the round does not contain it.
+      if (right !== undefined && refusedSecret(error) === undefined) this.#notifier.raise(right, group.cluster);
       if (!this.passwordKnown) this.#problem = right ?? { reason: REASON.ActFailed, message: messageOf(error) };
       log.warn(
         { reason: REASON.ActFailed, ...group, err: messageOf(error) },

@@ -2,8 +2,10 @@
  * Converts replies of Redis and Sentinel into facts. Pure. Unexpected values count as absent and never cause an
  * exception. The size of everything that is kept is limited, because a hostile server may send anything.
  */
+
 import { parseBootReport } from "../../model/boot-report.ts";
 import type { Address, Monitored, PeerSeen, RedisUp, ReplicaSeen, SentinelUp } from "../../model/facts.ts";
+import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
 
 /** The CONFIG parameters that decide whether a server that cannot save refuses writes. */
 export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"];
@@ -156,10 +158,10 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
   const role = fields.get("role");
   if (role === undefined) return undefined;
   const parameters = flatFields(config);
-  const report = bootReport(parameters.get("syslog-ident") ?? "");
+  const report = bootReport(parameters.get(BOOT_REPORT_PARAMETER) ?? "");
   const unsaved = cannotSave(fields, parameters);
   const saves = (parameters.get("save") ?? "") !== "" || fields.get("aof_enabled") === "1";
-  for (const name of ["syslog-ident", ...SAVING]) parameters.delete(name);
+  for (const name of [BOOT_REPORT_PARAMETER, ...SAVING]) parameters.delete(name);
   const isMaster = role === "master";
   const host = fields.get("master_host");
   const secondOffset = number(fields.get("second_repl_offset"));

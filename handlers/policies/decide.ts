@@ -1,6 +1,6 @@
 /** Runs the policies in order and returns the plan. No I/O, no clock, no randomness (law 3 in docs/principles.md). */
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
-import { quorumReached, redisUp, sameAddress } from "../../model/members.ts";
+import { majorityAnswers, redisUp, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Action, Notice, Plan } from "../../model/plan.ts";
 import { FAILOVER } from "../../model/timing.ts";
@@ -42,7 +42,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
  * reset that time, because a server may only have answered late.
  */
 function majorityNow(facts: GroupFacts, { majority }: Memory): Memory["majority"] {
-  if (!quorumReached(facts) || redisUp(facts).length === 0)
+  if (!majorityAnswers(facts) || redisUp(facts).length === 0)
     return majority && { ...majority, missingSince: majority.missingSince ?? facts.at };
   const missingMs = facts.at - (majority?.missingSince ?? facts.at);
   const since = majority !== undefined && missingMs < FAILOVER.majorityGapMs ? majority.since : facts.at;

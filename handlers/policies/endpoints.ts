@@ -1,5 +1,5 @@
 /** Reports when the EndpointSlices of the master Service do not match its selector. */
-import { astray } from "../../model/master-selector.ts";
+import { whyNotRouted } from "../../model/master-selector.ts";
 import { REASON } from "../../model/reasons.ts";
 import { ROUTING } from "../../model/timing.ts";
 import type { Policy, Step } from "./policy.ts";
@@ -15,7 +15,7 @@ export const endpoints: Policy = ({ facts, found, memory }): Step => {
   // Kubernetes makes no endpoints for this type. `ServiceUnusable` or `ServiceRepaired` reports it.
   if (service.type === "ExternalName") return followed;
   const { uid, name } = found.member.pod;
-  if (astray(service, facts.group, found.member.pod) !== undefined || facts.endpoints.includes(uid)) return followed;
+  if (whyNotRouted(service, facts.group, found.member.pod) !== undefined || facts.endpoints.includes(uid)) return followed;
   const late = memory.endpointsLate?.uid === uid ? memory.endpointsLate : { uid, since: facts.at };
   if (facts.at - late.since < ROUTING.waitMs) return { actions: [], memory: { endpointsLate: late } };
   const others = facts.members.filter(({ pod }) => facts.endpoints.includes(pod.uid)).map(({ pod }) => pod.name);

@@ -3,7 +3,7 @@
  * and its clients are disconnected.
  */
 import type { MemberFact } from "../../model/facts.ts";
-import { addressOf, nameOf, quorumReached, redisUp, sameAddress, sentinelElecting } from "../../model/members.ts";
+import { addressOf, majorityAnswers, nameOf, redisUp, sameAddress, sentinelElecting } from "../../model/members.ts";
 import { REASON } from "../../model/reasons.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 
@@ -21,7 +21,7 @@ export const fence: Policy = ({ facts, found }): Step => {
   const isElecting = sentinelElecting(facts) || elected !== undefined;
   // During an election, demote only the former master. Its replication ID is the confirmed master's previous ID.
   const second = isElecting ? others.filter(({ redis }) => redis.replid === found.redis.replid2) : others;
-  if (!quorumReached(facts) || second.length === 0) return { actions: [], state: "degraded", stop: true };
+  if (!majorityAnswers(facts) || second.length === 0) return { actions: [], state: "degraded", stop: true };
   const message = (member: MemberFact): string =>
     `${nameOf(member)} is a master too, although ${nameOf(found.member)} is the master of epoch ${found.epoch}. redis-ha demotes ${member.pod.name} and disconnects its clients`;
   return {

@@ -1,7 +1,7 @@
 /**
  * Finishes what the previous leader may have left undone: lifts pauses, and disconnects the clients of a former master.
  */
-import { nameOf, quorumReached, redisUp, sameAddress, sentinelElecting } from "../../model/members.ts";
+import { majorityAnswers, nameOf, redisUp, sameAddress, sentinelElecting } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
@@ -14,7 +14,7 @@ export const inherit: Policy = (context): Step => {
   if (found.kind !== "confirmed" || !facts.leading || memory.leadingSince === memory.inheritedFor) return NOTHING;
   // Lift no pause yet. Without a majority of the sentinels, the confirmed master may be an old master that only the
   // record still names. During an election, the pause keeps the old master from taking writes that would be lost.
-  if (!quorumReached(facts) || sentinelElecting(facts) || facts.hint !== undefined) return NOTHING;
+  if (!majorityAnswers(facts) || sentinelElecting(facts) || facts.hint !== undefined) return NOTHING;
   // If the master's pod is being deleted, its preStop hook or the former leader may be promoting another server. So the
   // master stays paused. If there is no promotion, the pause ends by itself.
   if (found.member.pod.terminating) return NOTHING;

@@ -11,9 +11,9 @@ import {
   livingSentinels,
   lostForMs,
   majority,
+  majorityAnswers,
   monitoring,
   nameOf,
-  quorumReached,
   type RedisMember,
   redisMembers,
   redisUp,
@@ -40,7 +40,7 @@ import {
   whyChosen,
 } from "./rank-for-recovery.ts";
 import { watchAll } from "./sentinels.ts";
-import { fitForFailover, inLine } from "./successor.ts";
+import { fitForFailover, hasMastersData } from "./successor.ts";
 
 /** A silent last master is reported after this time: a restarted node is not reachable at once. */
 const REPORT_AFTER_MS = 5000;
@@ -79,7 +79,7 @@ export const recover: Policy = (context): Step => {
     if (voters.length > 0) return { actions: voters, state: "masterless", stop: true };
   }
   if (up.length === 0) return waitFor("no redis of the group answers");
-  if (!quorumReached(facts))
+  if (!majorityAnswers(facts))
     return waitFor(
       `fewer than ${livingMajority(facts)} of ${livingSentinels(facts).length} sentinels answer. redis-ha chooses a master when ${livingMajority(facts)} answer`,
     );
@@ -185,7 +185,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
 function votesFor(facts: GroupFacts, best: RedisMember, record: MasterRecord): number {
   const neverFollowed = best.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
   const needed = majority(facts);
-  return !neverFollowed && inLine(best, record.replid ?? "") && monitoring(facts).length >= needed ? needed : 0;
+  return !neverFollowed && hasMastersData(best, record.replid ?? "") && monitoring(facts).length >= needed ? needed : 0;
 }
 
 const lastVolume = ({ volume = "", pod }: MasterRecord): string => `volume ${volume} of the last master ${pod}`;
@@ -266,7 +266,7 @@ function silentMaster({ facts, found }: Context, record: MasterRecord): MemberFa
  * process may be cut off itself.
  */
 function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFact): Step {
-  if (!quorumReached(facts) || (found.kind === "named" && electors(facts, found.address).length > 0)) return NOTHING;
+  if (!majorityAnswers(facts) || (found.kind === "named" && electors(facts, found.address).length > 0)) return NOTHING;
   if (lostForMs(facts, memory.lostAt) < REPORT_AFTER_MS) return NOTHING;
   const { name } = silent.pod;
   const message =

@@ -1,5 +1,5 @@
 /** Moves the master Service to a confirmed master before anything else happens (law 4 in docs/principles.md). */
-import { astray } from "../../model/master-selector.ts";
+import { whyNotRouted } from "../../model/master-selector.ts";
 import { memberAt, nameOf, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import { LABEL } from "../../model/names.ts";
@@ -47,7 +47,7 @@ export const route: Policy = (context): Step => {
   const service = facts.masterService;
   if (found.kind !== "confirmed" || service === undefined || found.member.pod.orphan) return NOTHING;
   const { pod } = found.member;
-  const wrong = astray(service, facts.group, pod);
+  const wrong = whyNotRouted(service, facts.group, pod);
   const record = service.record;
   // There is no record, and all Redis pods are being deleted: the policy `release` has just restored the Service's
   // original selector. Do not change the selector again.

@@ -20,7 +20,7 @@ const NO_OFFSET = 1;
  * 0056).
  * @param replid the replication ID of the lost master; "": not known, so any history counts
  */
-export function inLine(one: RedisMember, replid: string): boolean {
+export function hasMastersData(one: RedisMember, replid: string): boolean {
   const { redis } = one;
   if (redis.role !== "replica" || redis.loading || redis.offset <= NO_OFFSET) return false;
   return replid === "" || redis.replid === replid || redis.replid2 === replid;
@@ -83,7 +83,7 @@ function isFit(one: RedisMember, replid: string, lostFor: number): boolean {
 }
 
 function isEligible(one: RedisMember, replid: string): boolean {
-  return inLine(one, replid) && !one.member.pod.orphan && priorityOf(one.member) !== 0;
+  return hasMastersData(one, replid) && !one.member.pod.orphan && priorityOf(one.member) !== 0;
 }
 
 /** The default of replica-priority in Redis. */

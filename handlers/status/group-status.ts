@@ -9,7 +9,7 @@ import type { Notice } from "../../model/plan.ts";
 import { HALTED, isClaim, levelOf } from "../../model/reasons.ts";
 import type { Candidate, GroupStatus, MasterPeriod, Note } from "../../model/status.ts";
 import { findMaster } from "../policies/find-master.ts";
-import { fileTime, isLastMaster, rankForRecovery } from "../policies/rank-for-recovery.ts";
+import { fileTime, isLastMaster, rankForRecovery, unlessReplaced } from "../policies/rank-for-recovery.ts";
 import { handoverCandidates } from "../policies/successor.ts";
 import { groupSummary, isBlocked, type Seen } from "./group-summary.ts";
 import { memberStatus } from "./member-status.ts";
@@ -101,7 +101,7 @@ const periodOf = ({ pod, volume, since, reason, epoch }: MasterRecord): MasterPe
 
 function candidatesOf(facts: GroupFacts): Candidate[] {
   const record = facts.masterService?.record;
-  return rankForRecovery(redisUp(facts), record).map((one) => ({
+  return rankForRecovery(redisUp(facts), record && unlessReplaced(facts, record)).map((one) => ({
     pod: one.member.pod.name,
     keys: one.redis.keys,
     offset: one.redis.offset,

@@ -8,10 +8,10 @@ import { admittedSettings, groupOf, withFixedSettings } from "./pod-spec.ts";
 
 /**
  * The fact about a member of a group; undefined: the pod is not injected, or its labels name another group now.
- * @param nodeGoing returns whether a node is cordoned or gone
+ * `nodeGoing` is always false here, because a pod does not show it. group-source.ts sets it from the nodes.
  * @param forbidden annotations that this installation does not allow
  */
-export function podFact(pod: Pod, nodeGoing: (node: string) => boolean, forbidden?: ReadonlySet<string>): PodFact | undefined {
+export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | undefined {
   const { name, uid, labels = {}, annotations = {} } = pod.metadata ?? {};
   const instance = labels[LABEL.instance];
   if (name === undefined || uid === undefined || instance === undefined || groupOf(pod) === undefined) return undefined;
@@ -59,7 +59,7 @@ export function podFact(pod: Pod, nodeGoing: (node: string) => boolean, forbidde
       (status.state?.terminated ?? status.lastState?.terminated) !== undefined,
     restarts: status?.restartCount ?? 0,
     lastError: lacksShell(pod) ? NO_SHELL : lastErrorOf(status),
-    nodeGoing: node !== undefined && nodeGoing(node),
+    nodeGoing: false,
     slot: Number.isInteger(slot) ? slot : undefined,
     roleLabel: labels[LABEL.role],
     hasReadinessGate: pod.spec?.readinessGates?.some((one) => one.conditionType === IN_SYNC_GATE) ?? false,

@@ -3,8 +3,10 @@
  * compares the groups' states ten times a second and sends the changes. It shares a process with the handlers, so it
  * disconnects slow readers and limits the number of readers.
  */
+
 import type { GroupView } from "../../handlers/group.ts";
 import type { GroupId } from "../../model/facts.ts";
+import { withoutInvisible } from "../../model/invisible.ts";
 import { MESSAGE, type Replica, TICK_MS } from "../wire.ts";
 import type { News } from "./news.ts";
 import { detailOf, rowOf } from "./summary.ts";
@@ -53,13 +55,7 @@ interface Reader {
   tickAt: number;
 }
 
-/**
- * Characters that hide or reorder text, such as bidirectional controls. They are replaced, because otherwise the
- * command that a user copies could differ from the command on the screen.
- */
-const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
-
-const message = (name: string, data: string): string => `event: ${name}\ndata: ${data.replaceAll(INVISIBLE, "?")}\n\n`;
+const message = (name: string, data: string): string => `event: ${name}\ndata: ${withoutInvisible(data)}\n\n`;
 const same = (one: GroupId, other: GroupId): boolean => one.namespace === other.namespace && one.cluster === other.cluster;
 
 export function createStreams(source: PageSource, now: () => number = Date.now): Streams {

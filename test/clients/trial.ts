@@ -12,8 +12,6 @@ export interface Sample extends Measured {
   readonly fault: string;
   /** acknowledged writes that the master does not have at the end; undefined if the program reports no keys */
   readonly lost: number | undefined;
-  /** how the program ended, if it ended by itself */
-  readonly remark?: string;
 }
 
 export interface Trial {

@@ -7,7 +7,7 @@ import { agrees, makeAgree, sayHello } from "../../handlers/act/hello.ts";
 import { rivalElected } from "../../handlers/act/rival.ts";
 import { sentinelFailover, setSentinel } from "../../handlers/act/sentinel-commands.ts";
 import { winVotes } from "../../handlers/act/votes.ts";
-import { inLine } from "../../handlers/policies/successor.ts";
+import { hasMastersData } from "../../handlers/policies/successor.ts";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { REDIS_PORT } from "../../model/names.ts";
 import { until } from "../boot/wait.ts";
@@ -331,7 +331,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
           copied.add(one.member.pod.uid);
           const initial = before.find(({ member }) => member.pod.uid === one.member.pod.uid);
           expect(one.redis.offset).toBeGreaterThanOrEqual(initial?.redis.offset ?? Number.POSITIVE_INFINITY);
-          expect(inLine(one, initial?.redis.replid ?? "")).toBe(true);
+          expect(hasMastersData(one, initial?.redis.replid ?? "")).toBe(true);
         }
         return copied.size === 2;
       };
@@ -352,7 +352,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       await until("a replica that seems to copy", async () => {
         const now = await replicas();
         for (const [at, { redis }] of now.entries()) expect(redis.offset).toBeGreaterThanOrEqual(before[at]?.redis.offset ?? 0);
-        expect(now.map((one) => inLine(one, replid))).toEqual([true, true]);
+        expect(now.map((one) => hasMastersData(one, replid))).toEqual([true, true]);
         return now.some(({ redis }) => redis.syncing && !redis.linkUp);
       });
     });

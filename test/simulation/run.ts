@@ -7,7 +7,7 @@ import { SERVICE, SimGroup } from "./group.ts";
 import { Laws } from "./laws.ts";
 import type { Plan } from "./plan.ts";
 import { connectThrough } from "./servers/ioredis.ts";
-import { inhabit } from "./world/runtime.ts";
+import { setWorld } from "./world/runtime.ts";
 import { World } from "./world/world.ts";
 
 export interface Verdict {
@@ -99,7 +99,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   // Errors are frequent in a run, and stack traces are slow to create. So only a run with a log gets stack traces.
   Error.stackTraceLimit = withLog ? 10 : 0;
   const world = new World(plan.seed, withLog);
-  inhabit(world);
+  setWorld(world);
   world.log("PLAN", JSON.stringify(plan.shape));
   const group = new SimGroup(world, plan);
   const laws = new Laws(group, plan);

@@ -19,7 +19,7 @@ import type { Patch, Path } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
 /** The variables from which redis-cli and valkey-cli read a password. If the user sets one, that value stays. */
-const CLI_PASSWORDS: readonly string[] = ["REDISCLI_AUTH", "VALKEYCLI_AUTH"];
+export const CLI_PASSWORDS: readonly string[] = ["REDISCLI_AUTH", "VALKEYCLI_AUTH"];
 
 /** The variables that only some pods get. The boot scripts treat an empty variable as absent. */
 const OPTIONAL: readonly string[] = [

@@ -8,6 +8,20 @@ import type { PodView } from "./view.ts";
 /** In seconds. With a shorter grace period, a master may not have time to hand its role over to a replica. */
 const SHORT_GRACE_S = 10;
 
+/** The probes of a Redis container without TLS, by their field names. */
+export function tcpProbes(port: number): Readonly<Record<string, JsonObject>> {
+  const tcpSocket = { port };
+  return {
+    // This probe succeeds when the server listens, which is before the server loads its data. It allows ten minutes,
+    // because an image can have a slow entrypoint.
+    startupProbe: { tcpSocket, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 },
+    readinessProbe: { tcpSocket, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3 },
+    // This probe is slow on purpose. Sentinel replaces a stalled master much sooner than a restart would. A restart of
+    // a server that is forking or loading only costs time.
+    livenessProbe: { tcpSocket, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
+  };
+}
+
 /**
  * Adds the probes that the user has not set. Without TLS the probes only open a connection. A PING by `exec` would
  * start a process each time, and need the password. It would also fail for the replies LOADING and MASTERDOWN, which
@@ -20,17 +34,7 @@ export function injectProbes({ target, settings }: PodView, patch: Patch, warnin
     injectTlsProbes(object, index, settings.port, patch, warnings);
     return;
   }
-  const tcpSocket = { port: settings.port };
-  const wanted: Readonly<Record<string, Json>> = {
-    // This probe succeeds when the server listens, which is before the server loads its data. It allows ten minutes,
-    // because an image can have a slow entrypoint.
-    startupProbe: { tcpSocket, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 },
-    readinessProbe: { tcpSocket, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3 },
-    // This probe is slow on purpose. Sentinel replaces a stalled master much sooner than a restart would. A restart of
-    // a server that is forking or loading only costs time.
-    livenessProbe: { tcpSocket, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
-  };
-  for (const [name, probe] of Object.entries(wanted)) {
+  for (const [name, probe] of Object.entries(tcpProbes(settings.port))) {
     if ((field(object, name) ?? null) === null) patch.set(["spec", "containers", index], object, name, probe);
   }
 }

@@ -10,6 +10,9 @@ import { sentinelSecurity } from "./security.ts";
 import { type PodView, startsWithOurs } from "./view.ts";
 import { injectMounts, sentinelMounts } from "./volumes.ts";
 
+/** The timing of the readiness probe of a pod with the role sentinel. */
+export const SENTINEL_PROBE_TIMES = { periodSeconds: 5, timeoutSeconds: 2, failureThreshold: 3 } as const;
+
 /**
  * The sidecar starts before the server and ends after it, so the sentinel can vote while the server shuts down. A
  * startup probe would delay the server while the sentinel waits for the handlers to assign its ID. There is no liveness
@@ -55,9 +58,7 @@ export function injectSentinelRole(view: PodView, patch: Patch, warnings: string
     // Only checks that the sentinel listens. A probe of one pod must not depend on the quorum.
     patch.set(path, object, "readinessProbe", {
       ...(view.settings.tlsSecret === undefined ? { tcpSocket: { port: SENTINEL_PORT } } : aliveProbe(SENTINEL_PORT)),
-      periodSeconds: 5,
-      timeoutSeconds: 2,
-      failureThreshold: 3,
+      ...SENTINEL_PROBE_TIMES,
     });
   }
 }

@@ -11,7 +11,7 @@ import { type Proc, START_TIME_MS, type World } from "./world.ts";
 let world: World | undefined;
 
 /** Sets the world in which the product runs from now on. */
-export function inhabit(next: World): void {
+export function setWorld(next: World): void {
   world = next;
 }
 

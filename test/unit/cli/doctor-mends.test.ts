@@ -29,6 +29,21 @@ test.each([
   expect(networkFindings([policy, added])).toEqual([]);
 });
 
+test("a NetworkPolicy blocks only the port of the guard: doctor warns, and the policy that it prints opens the port", () => {
+  const policy = { ...DENY_ALL, spec: { podSelector: {}, ingress: [{ ports: [{ port: 6379 }, { port: 26379 }] }] } };
+  const [first] = networkFindings([policy]);
+  expect(first).toMatchObject({ level: "warning", message: expect.stringContaining("to port 26378") });
+  expect(networkFindings([policy, quoted(first?.mend ?? "") as NetworkPolicy])).toEqual([]);
+});
+
+test("a NetworkPolicy that allows the group's namespace by a label does not block the group's pods", () => {
+  const from = [{ team: "shop" }, { "kubernetes.io/metadata.name": "redis-ha-system" }].map((matchLabels) => ({
+    namespaceSelector: { matchLabels },
+  }));
+  const facts = { ...healthy(), namespaceLabels: new Map([["shop", { team: "shop" }]]) };
+  expect(networkFindings([{ ...DENY_ALL, spec: { podSelector: {}, ingress: [{ from }] } }], facts)).toEqual([]);
+});
+
 test.each([
   ["only the template has it", {}, { [ANNOTATION.minReplicasToWrite]: "0" }],
   ["workload and template have it", { [ANNOTATION.minReplicasToWrite]: "0" }, { [ANNOTATION.minReplicasToWrite]: "0" }],

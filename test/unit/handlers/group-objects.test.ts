@@ -1,6 +1,6 @@
 /** Which objects are created for a group, and that none are created while the group is being removed. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
+import { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import { GroupObjects } from "../../../handlers/group/objects.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { networkPolicyFacts } from "../../../handlers/owned/network-policy.ts";
@@ -64,4 +64,31 @@ test("a NetworkPolicy for labelled clients also lets plain pods in while they co
 test("no object is created or changed for a group that is being removed", async () => {
   await objects().ensure(GOING, LABELLED, expand({}));
   expect(api.seen).toEqual([]);
+});
+
+test("a missing right to create Services is reported once, although the rounds continue", async () => {
+  api.fault = (_, response) => {
+    const message = 'services is forbidden: User "redis-ha" cannot create resource "services" in API group ""';
+    response.writeHead(403).end(JSON.stringify({ kind: "Status", reason: "Forbidden", code: 403, message }));
+    return true;
+  };
+  const report = vi.fn();
+  const source = {
+    leading: () => true,
+    service: () => undefined,
+    masterServiceName: () => "cache-master",
+    masterService: () => undefined,
+    rivals: () => [],
+    involved: () => [],
+  };
+  const group = { namespace: "shop", cluster: "cache" };
+  const given = { kube: api.kube, group, source, log: silentLog(), handlersNamespace: "system", reporter: { report } };
+  const options = given as unknown as GroupOptions;
+  const notifier = new GroupNotifier(options);
+  const made = new GroupObjects(options, notifier);
+  for (const _ of [1, 2, 3]) {
+    expect(await made.ensure(STAYING, LABELLED, undefined)).toBe(true);
+    notifier.reportRound([]);
+  }
+  expect(report.mock.calls).toEqual([[expect.objectContaining({ reason: "RightsMissing" })]]);
 });

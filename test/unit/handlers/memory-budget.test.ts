@@ -56,7 +56,7 @@ async function newApi() {
 
 test("the used fields of a pod give the same fact as the whole pod", () => {
   const pod = member("shop", { tls: "secret:tls", users: "separate", "master-name": "mymaster", auth: "secret:own/key" });
-  expect(podFact(usedOfPod(pod), () => false)).toEqual(podFact(pod, () => false) ?? "a fact");
+  expect(podFact(usedOfPod(pod))).toEqual(podFact(pod) ?? "a fact");
 });
 
 test("the rules of a user's NetworkPolicy are not kept", () => {

@@ -2,8 +2,6 @@ import { describe, expect, test } from "vitest";
 import { podFact } from "../../../handlers/watch/pod-fact.ts";
 import type { Pod } from "../../../kube/types.ts";
 
-const noNodeGoing = (): boolean => false;
-
 const POD: Pod = {
   metadata: {
     name: "cache-5d9f-x7",
@@ -57,7 +55,7 @@ const withRedisStatus = (status: object): Pod => ({
 });
 
 test("reads the facts of an injected pod", () => {
-  expect(podFact(POD, noNodeGoing)).toMatchObject({
+  expect(podFact(POD)).toMatchObject({
     name: "cache-5d9f-x7",
     uid: "u1",
     ip: "10.0.0.1",
@@ -86,8 +84,8 @@ test("reads the facts of an injected pod", () => {
 });
 
 test("a pod without the instance label is not a member", () => {
-  expect(podFact({ metadata: { name: "x", uid: "u" } }, noNodeGoing)).toBeUndefined();
-  expect(podFact({}, noNodeGoing)).toBeUndefined();
+  expect(podFact({ metadata: { name: "x", uid: "u" } })).toBeUndefined();
+  expect(podFact({})).toBeUndefined();
 });
 
 describe("the end of the container, as the kubelet reports it", () => {
@@ -99,21 +97,21 @@ describe("the end of the container, as the kubelet reports it", () => {
     ["was never started", { state: { waiting: { reason: "ImagePullBackOff" } } }, false],
     ["has no state", {}, false],
   ])("%s", (_, status, ended) => {
-    expect(podFact(withRedisStatus(status), noNodeGoing)?.containerEnded).toBe(ended);
+    expect(podFact(withRedisStatus(status))?.containerEnded).toBe(ended);
   });
 
   test("the end of another container does not count for the redis", () => {
-    expect(podFact(POD, noNodeGoing)?.containerEnded).toBe(false);
+    expect(podFact(POD)?.containerEnded).toBe(false);
   });
 });
 
 test.each(["Succeeded", "Failed"])("a pod in the phase %s has ended", (phase) => {
-  expect(podFact({ ...POD, status: { ...POD.status, phase } }, noNodeGoing)?.ended).toBe(true);
+  expect(podFact({ ...POD, status: { ...POD.status, phase } })?.ended).toBe(true);
 });
 
 test("a pod that is not scheduled yet has no address, no node and no started container", () => {
   const { nodeName: _, ...spec } = POD.spec ?? { containers: [] };
-  const fact = podFact({ ...POD, spec, status: { phase: "Pending" } }, () => true);
+  const fact = podFact({ ...POD, spec, status: { phase: "Pending" } });
   expect(fact).toMatchObject({
     ip: undefined,
     node: undefined,
@@ -125,20 +123,20 @@ test("a pod that is not scheduled yet has no address, no node and no started con
   });
 });
 
-test("shows a deletion and a cordoned node, ignores an invalid slot, and reports an invalid annotation", () => {
+test("shows a deletion, ignores an invalid slot, and reports an invalid annotation", () => {
   const metadata = {
     ...POD.metadata,
     deletionTimestamp: "2026-01-01T00:01:00Z",
     annotations: { "redis-ha.io/cluster": "cache", "redis-ha.io/sentinel-slot": "x", "redis-ha.io/port": "nonsense" },
   };
-  const fact = podFact({ ...POD, metadata }, (node) => node === "node-1");
-  expect(fact).toMatchObject({ terminating: true, nodeGoing: true, slot: undefined, port: 6379 });
+  const fact = podFact({ ...POD, metadata });
+  expect(fact).toMatchObject({ terminating: true, slot: undefined, port: 6379 });
   expect(fact?.settingErrors).toEqual([expect.stringContaining('redis-ha.io/port: "nonsense" is not allowed')]);
 });
 
 describe("why the redis container ended", () => {
   const errorOf = (terminated: object, state: object = { waiting: { reason: "CrashLoopBackOff" } }): string | undefined =>
-    podFact(withRedisStatus({ state, lastState: { terminated } }), noNodeGoing)?.lastError;
+    podFact(withRedisStatus({ state, lastState: { terminated } }))?.lastError;
 
   test("the refusal of the boot script, without the lines around it", () => {
     const message = "redis-ha: starting\nredis-ha: refused: the aclfile has no user 'default'\n";
@@ -169,14 +167,14 @@ describe("why the redis container ended", () => {
   test("no error for a container that was killed or ended normally", () => {
     expect(errorOf({ exitCode: 137, message: "Ready to accept connections" })).toBe("");
     expect(errorOf({ exitCode: 0, message: "bye" })).toBe("");
-    expect(podFact(POD, noNodeGoing)?.lastError).toBe("");
+    expect(podFact(POD)?.lastError).toBe("");
   });
 });
 
 test("a forbidden annotation on a running pod has no effect, and is reported", () => {
   const annotations = { ...POD.metadata?.annotations, "redis-ha.io/expose": "NodePort" };
   const pod: Pod = { ...POD, metadata: { ...POD.metadata, annotations } };
-  const fact = podFact(pod, noNodeGoing, new Set(["redis-ha.io/expose"]));
+  const fact = podFact(pod, new Set(["redis-ha.io/expose"]));
   expect(fact?.settings.expose).toBeUndefined();
   expect(fact?.settingErrors).toEqual([expect.stringContaining("redis-ha.io/expose is not allowed")]);
 });

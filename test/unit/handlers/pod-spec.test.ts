@@ -23,7 +23,7 @@ function factOf(admitted: Record<string, string>, { annotations, labels }: Chang
     labels: { ...metadata?.labels, ...labels },
     annotations: { ...metadata?.annotations, ...annotations },
   };
-  return podFact({ ...pod, metadata: { ...changed, name: "a", uid: "a" } }, () => false);
+  return podFact({ ...pod, metadata: { ...changed, name: "a", uid: "a" } });
 }
 
 test.each([
@@ -59,7 +59,7 @@ test("a changed annotation `master-name` does not change the name in Sentinel", 
 test("a running pod does not become a member when it gets the labels of a group", () => {
   const labels = { [LABEL.cluster]: "bank", [LABEL.instance]: "i", [LABEL.redis]: "true" };
   const metadata = { name: "a", uid: "a", labels, annotations: { [ANNOTATION.cluster]: "bank" } };
-  expect(podFact({ metadata, spec: { containers: [{ name: "app" }] } }, () => false)).toBeUndefined();
+  expect(podFact({ metadata, spec: { containers: [{ name: "app" }] } })).toBeUndefined();
   expect(factOf({}, { labels }), "a member of another group").toBeUndefined();
   expect(factOf({}), "the same pod with its own labels").toBeDefined();
 });

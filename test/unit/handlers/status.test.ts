@@ -156,6 +156,17 @@ test("without a master the servers are listed as the handlers rank them", () => 
   ]);
 });
 
+test("the recorded master is not listed first if Sentinel replaced it before the outage", () => {
+  const { candidates } = statusOf({
+    ...HALTED,
+    redis: { d: "replica none 1 keys=80 replid=history-4 aof=-600s", e: "replica none 1 keys=90 replid=history-5 aof=-30s" },
+    pods: { d: "volume=data-0", e: "volume=data-1" },
+    sentinels: { d: "a 7", e: "b 8" },
+    service: { record: "a epoch 7 volume=data-0" },
+  });
+  expect(candidates.map(({ pod }) => pod)).toEqual(["e", "d"]);
+});
+
 test("no password, name of a Secret or internal memory is served", () => {
   const settings = { auth: { kind: "secret", name: "top-hush", key: "pw" } } as never;
   expect(JSON.stringify(statusOf({ ...HEALTHY, settings }))).not.toMatch(/top-hush|secret|password|auth|memory/i);

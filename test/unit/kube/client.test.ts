@@ -134,18 +134,15 @@ describe("connections", () => {
   });
 
   test("a kept connection that the server closed causes no error for a GET, which is sent again", async () => {
+    let requests = 0;
     await serve((request, response) => {
-      if (request.url?.endsWith("/close")) response.end("{}", () => request.socket.resetAndDestroy());
+      requests += 1;
+      if (requests === 2) request.socket.resetAndDestroy();
       else response.end("{}");
     });
-    // The server resets the connection after it has answered /close, at about the time when the client sends /x.
-    let resets = 0;
-    for (let round = 0; round < 20; round += 1) {
-      await kube.get("/close");
-      await kube.get("/x");
-      resets += 1;
-    }
-    expect(resets).toBe(20);
+    await kube.get("/first");
+    expect(await kube.get("/second")).toEqual({});
+    expect(requests).toBe(3);
   });
 
   test("a rotated token is read again, and the request repeated", async () => {
