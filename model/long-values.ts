@@ -16,7 +16,7 @@ export function scan(text: string, depth: number, visit: (start: number, end: nu
   let [level, values, start, before] = [0, 0, 0, 0];
   for (let at = 0; at < text.length; at += 1) {
     const code = text.charCodeAt(at);
-    if (code === QUOTE) at = endOfText(text, at);
+    if (code === QUOTE) at = endOfString(text, at);
     else if (code === COMMA) values += 1;
     else if (code === OPEN_LIST || code === OPEN_MAP) {
       level += 1;
@@ -30,13 +30,33 @@ export function scan(text: string, depth: number, visit: (start: number, end: nu
   return values;
 }
 
-function endOfText(text: string, start: number): number {
-  for (let at = text.indexOf('"', start + 1); at >= 0; at = text.indexOf('"', at + 1)) {
-    let backslashes = 0;
-    while (text.charCodeAt(at - 1 - backslashes) === BACKSLASH) backslashes += 1;
-    if (backslashes % 2 === 0) return at;
+/** A part of a JSON string. The limit of 256 escapes bounds the memory that V8 keeps for backtracking. */
+const PART_OF_STRING = /[^"\\]*(?:\\.[^"\\]*){0,256}/sy;
+
+/** The position of the quote that ends the string which begins at `start`. */
+function endOfString(text: string, start: number): number {
+  const quote = text.indexOf('"', start + 1);
+  if (quote < 0) return text.length;
+  if (text.charCodeAt(quote - 1) !== BACKSLASH) return quote;
+  let at = start + 1;
+  while (at < text.length - 1 && text.charCodeAt(at) !== QUOTE) {
+    PART_OF_STRING.lastIndex = at;
+    PART_OF_STRING.test(text);
+    at = PART_OF_STRING.lastIndex;
   }
-  return text.length;
+  return at;
+}
+
+/**
+ * Whether the text can have more than `most` values. It counts commas and opening brackets, also inside strings, which is
+ * several times faster than `scan`.
+ */
+export function mayHaveMoreValues(text: string, most: number): boolean {
+  if (text.length <= most) return false;
+  let count = 0;
+  for (const mark of ",[{")
+    for (let at = text.indexOf(mark); at >= 0 && count <= most; at = text.indexOf(mark, at + 1)) count += 1;
+  return count > most;
 }
 
 export interface Shortened {

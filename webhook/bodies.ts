@@ -7,7 +7,7 @@
 import { isUtf8 } from "node:buffer";
 import type { Server } from "node:https";
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { withoutLongValues } from "../model/long-values.ts";
+import { mayHaveMoreValues, withoutLongValues } from "../model/long-values.ts";
 import { connectionLimit } from "./connections.ts";
 import { MOST_VALUES, OVERSIZED } from "./size-limits.ts";
 import { createTurns, type Turn } from "./turns.ts";
@@ -93,8 +93,7 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
       const text = isUtf8(body.subarray(0, filled)) ? body.toString("utf8", 0, filled) : "";
       body = NOTHING;
       try {
-        // Each JSON value has at least one character, so a text this short cannot have too many values.
-        if (text.length <= MOST_VALUES) return done(null, JSON.parse(text));
+        if (!mayHaveMoreValues(text, MOST_VALUES)) return done(null, JSON.parse(text));
         const short = withoutLongValues(text, OBJECT_DEPTH, VALUES, JSON.stringify(OVERSIZED));
         if (short.values > VALUES.all) throw new Error("too many values");
         done(null, JSON.parse(short.text));

@@ -28,9 +28,9 @@ export function knownPassword(pod: JsonObject, server: JsonObject, { auth, role,
 
 function serverWarning(server: JsonObject): string[] {
   const variables = variablesOf(server);
-  const values = variables.flatMap((variable) => asString(field(variable, "value")) ?? []);
+  const values = variables.map((variable) => asString(field(variable, "value")) ?? "");
   const words = ["command", "args"].flatMap((key) => strings(field(server, key)) ?? []);
-  const option = OPTION.exec([...words, ...values].join(" "));
+  const option = OPTION.exec([...words, ...values.filter((value) => value.includes("--requirepass"))].join(" "));
   const passwords = variables.filter((variable) => nameOf(variable) === option?.[1] || PASSWORD.test(nameOf(variable)));
   if (option === null && passwords.length === 0) return [];
   const secret = passwords.flatMap((variable) => secretOf(variable) ?? [])[0] ?? "NAME/KEY";
