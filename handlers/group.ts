@@ -114,6 +114,7 @@ export class Group {
 
   stop(): void {
     this.#rounds.stop();
+    this.#objects.tls.forget();
     this.#links.close();
   }
 

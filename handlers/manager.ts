@@ -204,7 +204,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     if (entry !== undefined) return;
     const group = { namespace, cluster };
     const source = groupSource(watches, group);
-    const shared = { cpu: limits.cpuOf(namespace), replies: limits.repliesOf(namespace) };
+    const shared = limits.forGroupIn(namespace);
     entries.set(key, {
       group: new Group({ ...forGroups, group, source, ...shared, handlersNamespace: options.namespace }),
       endpoints: source.endpoints,

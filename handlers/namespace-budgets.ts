@@ -7,6 +7,8 @@ import { MemoryRoom } from "../model/memory-room.ts";
 import { LABEL } from "../model/names.ts";
 import { REASON } from "../model/reasons.ts";
 import type { Reporter } from "../report/report.ts";
+import { CertificateMemory } from "./group/certificate-memory.ts";
+import type { GroupOptions } from "./group/source.ts";
 import { CpuBudget } from "./observe/cpu-budget.ts";
 import { ReplyMemory } from "./observe/reply-memory.ts";
 import { podRef } from "./watch/workloads.ts";
@@ -99,9 +101,13 @@ export class NamespaceBudgets {
     return limit;
   }
 
-  /** Returns a function that creates the memory counter for the replies of one server of the namespace. */
-  repliesOf(namespace: string): () => ReplyMemory {
-    return () => new ReplyMemory(this.#replies, namespace);
+  /** The limits for a new group of this namespace. */
+  forGroupIn(namespace: string): Required<Pick<GroupOptions, "cpu" | "replies" | "certificates">> {
+    return {
+      cpu: this.cpuOf(namespace),
+      replies: () => new ReplyMemory(this.#replies, namespace),
+      certificates: new CertificateMemory(this.memory.room, namespace),
+    };
   }
 
   /** The budget that all groups of the namespace share. */

@@ -113,8 +113,12 @@ export interface ConnectOptions {
 /** How often `keepWarm` uses its connections. Shorter than the time after which the transport closes an idle one. */
 const KEEP_WARM_MS = 20_000;
 
-/** With `limitValues`, the most patches of pods that run at once in one namespace. */
-const POD_PATCHES = 4;
+/**
+ * With `limitValues`, the most requests that run at once for one kind of object in one namespace. A tenant decides how
+ * many objects need a request, and all tenants share the connections to the API server.
+ */
+const AT_ONCE = { podPatches: 4, others: 32 } as const;
+const NAMESPACE_AND_KIND = /\/namespaces\/[^/]+\/[^/]+/;
 
 /** Creates a client. Nothing is read or sent before the first request. */
 export function connectKube(options: ConnectOptions = {}): Kube {
@@ -123,22 +127,24 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   const inTurn = largeReadsInTurns();
   const stopped = new AbortController();
 
-  const inPodQueue = fewAtOnce(POD_PATCHES);
+  const [inPodQueue, inQueue] = [fewAtOnce(AT_ONCE.podPatches), fewAtOnce(AT_ONCE.others)];
 
   /**
-   * With `limitValues`, drops large answers to patches, and queues the patches of pods by namespace. The answer to a
-   * patch is the whole object, and a tenant can make that object several megabytes large.
+   * With `limitValues`, queues the requests of each namespace, and drops large answers to patches. The answer to a patch
+   * is the whole object, and a tenant can make that object several megabytes large.
    */
-  function send(raw: RawRequest): Promise<RawResponse> {
-    if (options.limitValues !== true || raw.method !== "PATCH") return transport.send(raw);
-    const patch = (): Promise<RawResponse> => transport.send({ ...raw, dropAfter: LARGE.characters });
-    const namespace = /\/namespaces\/([^/]+)\/pods\//.exec(raw.path)?.[1];
-    if (namespace === undefined) return patch();
+  function send(wanted: KubeRequest): Promise<RawResponse> {
+    const { method, path, timeoutMs = defaultTimeoutMs } = wanted;
+    const key = options.limitValues === true ? NAMESPACE_AND_KIND.exec(path)?.[0] : undefined;
+    if (key === undefined) return transport.send(rawRequest(wanted, timeoutMs));
     const queuedAt = performance.now();
-    return inPodQueue(namespace, async () => {
-      // After a long wait in the queue the patch may be outdated. So fail, and let the caller plan it again.
-      if (performance.now() - queuedAt < raw.timeoutMs) return await patch();
-      throw new KubeError({ status: 0, reason: "Timeout", message: `PATCH ${raw.path}: not sent in ${raw.timeoutMs} ms` });
+    return (method === "PATCH" && key.endsWith("/pods") ? inPodQueue : inQueue)(key, async () => {
+      // After a long wait in the queue the request may be outdated. So fail, and let the caller plan it again.
+      if (performance.now() - queuedAt >= timeoutMs)
+        throw new KubeError({ status: 0, reason: "Timeout", message: `${method} ${path}: not sent in ${timeoutMs} ms` });
+      // Serialize the body only now, so that waiting requests need little memory.
+      const raw = rawRequest(wanted, timeoutMs);
+      return await transport.send(method === "PATCH" ? { ...raw, dropAfter: LARGE.characters } : raw);
     });
   }
 
@@ -148,7 +154,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     const startedAt = performance.now();
     let status = 0;
     try {
-      const answer = await send(rawRequest(wanted, defaultTimeoutMs));
+      const answer = await send(wanted);
       status = answer.status;
       if (status < 200 || status > 299) {
         throw errorFromAnswer(`${wanted.method} ${wanted.path}`, status, answer.body, answer.retryAfter);
@@ -210,11 +216,11 @@ async function findAccess(options: ConnectOptions): Promise<Access> {
   return kubeconfigAccess(options.kubeconfig === undefined ? kubeconfigFiles() : [options.kubeconfig], options.context);
 }
 
-function rawRequest(wanted: KubeRequest, defaultTimeoutMs: number): RawRequest {
+function rawRequest(wanted: KubeRequest, timeoutMs: number): RawRequest {
   const raw: RawRequest = {
     method: wanted.method,
     path: wanted.path + queryString(wanted.query),
-    timeoutMs: wanted.timeoutMs ?? defaultTimeoutMs,
+    timeoutMs,
   };
   if (wanted.signal) raw.signal = wanted.signal;
   if (wanted.most !== undefined) raw.most = wanted.most;

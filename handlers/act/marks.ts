@@ -2,12 +2,14 @@
  * Writes what people and Kubernetes see: role label, deletion cost and readiness gate of the pods, and annotations of
  * the master Service, such as the master record.
  */
+
 import { isConflict, isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { MasterRecord } from "../../model/facts.ts";
 import { IN_SYNC_GATE, LABEL, MARK, REQUEST } from "../../model/names.ts";
 import type { ClaimAction, MarkPodAction, MarkServiceAction, RestoreRecordAction } from "../../model/plan.ts";
 import { CLAIMED, REASON } from "../../model/reasons.ts";
+import { haltText } from "../watch/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
 import { recordOf } from "./route-service.ts";
 
@@ -58,11 +60,12 @@ export async function markService(context: ActContext, action: MarkServiceAction
   const service = context.facts.masterService;
   if (service === undefined) return refused("the master Service does not exist");
   const cleared = Object.fromEntries(action.clearRequests.map((request) => [REQUEST[request], null]));
-  if (service.halted === action.halted && action.clearRequests.length === 0) return DONE;
+  const halted = haltText(action.halted);
+  if (service.halted === halted && action.clearRequests.length === 0) return DONE;
   return patched(
     `service ${service.name}`,
     context.kube.mergePatch(PATH.services(context.group.namespace, service.name), {
-      metadata: { annotations: { [MARK.halted]: action.halted ?? null, ...cleared } },
+      metadata: { annotations: { [MARK.halted]: halted ?? null, ...cleared } },
     }),
   );
 }

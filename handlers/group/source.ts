@@ -16,6 +16,7 @@ import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
 import type { Endpoints } from "../watch/endpoints-view.ts";
 import type { Rival } from "../watch/rivals.ts";
 import type { PlainPods } from "../watch/workloads.ts";
+import type { CertificateMemory } from "./certificate-memory.ts";
 import type { Schedule } from "./schedule.ts";
 
 /** What the group's loop reads from the watches. */
@@ -76,6 +77,8 @@ export interface GroupOptions {
   readonly cpu?: CpuBudget;
   /** returns a counter that limits the memory for the replies of one server; default: no limit */
   readonly replies?: () => ReplyMemory;
+  /** limits the memory for the group's certificates; default: no limit */
+  readonly certificates?: CertificateMemory;
 }
 
 /** A group as its loop sees it, for the admin port. */

@@ -16,7 +16,8 @@ import { REASON } from "../../model/reasons.ts";
 import { CERTIFICATES } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
 import { CpuBudget } from "../observe/cpu-budget.ts";
-import { tlsOptions } from "../observe/tls-options.ts";
+import { type TlsMaterial, tlsOptions } from "../observe/tls-options.ts";
+import { collectParsed } from "./certificate-memory.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { secretPeriodMs } from "./schedule.ts";
 import { ShownCertificates } from "./shown-certificates.ts";
@@ -25,6 +26,10 @@ import type { GroupOptions } from "./source.ts";
 /** How often to read the Secret: UNKNOWN_MS while it is not known, DENIED_MS while a login to a server fails. */
 const UNKNOWN_MS = 2000;
 const DENIED_MS = 5000;
+/** How long to keep a Secret that no pod names any more, in ms. The server of a deleted pod may still run. */
+const UNUSED_MS = 300_000;
+
+const NO_ROOM = "has certificates for which redis-ha has no memory in this namespace. Use smaller certificates, or fewer groups";
 
 interface Known {
   readonly certificate: GroupCertificate;
@@ -33,21 +38,31 @@ interface Known {
   readonly former: { readonly authority: string; readonly until: number } | undefined;
 }
 
+/** What is kept about one Secret. Times are in ms, by `steadyNow`. */
+interface Entry {
+  known?: Known;
+  /**
+   * The options of `known`. Before a usable certificate is found, they have only the CA. With that, redis-ha reaches
+   * servers that still have an older certificate of the same CA.
+   */
+  options?: ConnectionOptions;
+  /** the length of the certificates in `options` */
+  characters: number;
+  /** when a pod last named the Secret */
+  namedAt: number;
+  readAt: number;
+  isReading: boolean;
+  /** the last inspected version, and when; avoids repeating an inspection, which can take tens of ms */
+  inspected?: { readonly version: string | undefined; readonly at: number } | undefined;
+}
+
 export class GroupTls {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
-  readonly #known = new Map<string, Known>();
-  /**
-   * TLS options with only the CA, for each Secret in which this process has never found a usable certificate. With
-   * these options redis-ha reaches servers that still have an older certificate of the same CA.
-   */
-  readonly #authorityOnly = new Map<string, ConnectionOptions>();
-  readonly #readAt = new Map<string, number>();
-  /**
-   * for each Secret: the last inspected version, and when; avoids repeating an inspection, which can take tens of ms
-   */
-  readonly #inspected = new Map<string, { readonly version: string | undefined; readonly at: number }>();
-  readonly #reading = new Set<string>();
+  /** by the name of the Secret */
+  readonly #entries = new Map<string, Entry>();
+  /** the sum of `characters` of all entries */
+  #characters = 0;
   readonly #shown: ShownCertificates;
 
   constructor(options: GroupOptions, notifier: GroupNotifier) {
@@ -58,12 +73,12 @@ export class GroupTls {
 
   /** How to connect to a server that uses the certificate of this Secret; undefined: not known yet. */
   optionsFor(secretName: string): ConnectionOptions | undefined {
-    return this.#known.get(secretName)?.options ?? this.#authorityOnly.get(secretName);
+    return this.#entries.get(secretName)?.options;
   }
 
   /** The certificate that the group's newest pods should present; undefined: not known, or no TLS. */
   certificateOf(secretName: string | undefined): GroupCertificate | undefined {
-    return secretName === undefined ? undefined : this.#known.get(secretName)?.certificate;
+    return secretName === undefined ? undefined : this.#entries.get(secretName)?.known?.certificate;
   }
 
   /**
@@ -72,16 +87,32 @@ export class GroupTls {
    */
   look(pods: readonly PodFact[], denied: boolean): void {
     const names = new Set(pods.flatMap(({ settings }) => settings.tlsSecret ?? []));
+    const now = steadyNow();
     for (const name of names) {
-      const every = this.#known.has(name) ? (denied ? DENIED_MS : secretPeriodMs(this.#options.schedule)) : UNKNOWN_MS;
-      if (this.#reading.has(name) || steadyNow() - (this.#readAt.get(name) ?? 0) < every) continue;
-      this.#reading.add(name);
-      this.#readAt.set(name, steadyNow());
-      this.#read(name)
+      const entry = this.#entries.get(name) ?? { characters: 0, namedAt: now, readAt: 0, isReading: false };
+      this.#entries.set(name, entry);
+      entry.namedAt = now;
+      const every = entry.known === undefined ? UNKNOWN_MS : denied ? DENIED_MS : secretPeriodMs(this.#options.schedule);
+      if (entry.isReading || now - entry.readAt < every) continue;
+      entry.isReading = true;
+      entry.readAt = now;
+      this.#read(name, entry)
         .catch(this.#failed)
-        .finally(() => this.#reading.delete(name));
+        .finally(() => {
+          entry.isReading = false;
+        });
     }
-    this.#shown.look(pods, (name) => this.#known.get(name));
+    this.forget(now - UNUSED_MS);
+    this.#shown.look(pods, (name) => this.#entries.get(name)?.known);
+  }
+
+  /** Frees the memory of the Secrets that no pod has named since this time. Default: all Secrets. */
+  forget(namedBefore = Number.POSITIVE_INFINITY): void {
+    for (const [name, entry] of this.#entries) {
+      if (entry.namedAt >= namedBefore) continue;
+      this.#resize(entry, 0);
+      this.#entries.delete(name);
+    }
   }
 
   readonly #failed = (error: unknown): void => {
@@ -89,41 +120,63 @@ export class GroupTls {
     log.warn({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "a certificate of the group could not be read");
   };
 
-  async #read(name: string): Promise<void> {
+  async #read(name: string, entry: Entry): Promise<void> {
     const { kube, group, cpu = new CpuBudget() } = this.#options;
     const secret = await kube.get<Secret>(PATH.secrets(group.namespace, name)).catch((error: unknown) => {
       if (isNotFound(error)) return undefined;
       throw error;
     });
+    // The entry was forgotten during the request, so its memory would never be freed.
+    if (this.#entries.get(name) !== entry) return;
     if (secret === undefined) {
-      this.#inspected.delete(name);
+      entry.inspected = undefined;
       this.#report(name, ["does not exist, so no pod that uses it can start. Create it as described in docs/tls.md"]);
       return;
     }
-    const last = this.#inspected.get(name);
+    const last = entry.inspected;
     const version = secret.metadata?.resourceVersion;
     if (version !== undefined && last?.version === version && steadyNow() - last.at < secretPeriodMs(this.#options.schedule))
       return;
     // The namespace has used up its CPU budget. The next read of the Secret inspects the certificate.
     if (cpu.waitMs() > 0) return;
-    this.#inspected.set(name, { version, at: steadyNow() });
-    cpu.charge(() => this.#inspect(name, secret));
+    entry.inspected = { version, at: steadyNow() };
+    cpu.charge(() => {
+      this.#inspect(name, entry, secret);
+      collectParsed(Object.values(secret.data ?? {}).reduce((sum, base64) => sum + (base64.length * 3) / 4, 0));
+    });
   }
 
-  #inspect(name: string, secret: Secret): void {
+  #inspect(name: string, entry: Entry, secret: Secret): void {
     const { group, source } = this.#options;
     const names = masterNames(group.namespace, source.masterServiceName());
     const { usable, authority: trusted, problems } = inspectGroupCertificate(secret.data ?? {}, names, Date.now());
-    this.#report(name, problems);
+    const before = entry.known;
     if (usable === undefined) {
-      if (trusted !== undefined) this.#authorityOnly.set(name, tlsOptions({ authority: trusted }, names));
+      if (before === undefined && trusted !== undefined) this.#keepOptions(entry, { authority: trusted }, names);
+      this.#report(name, problems);
       return;
     }
-    const before = this.#known.get(name);
     const former = formerOf(before, usable, Date.now());
     const authority = former === undefined ? usable.authority : `${usable.authority}\n${former.authority}`;
-    this.#known.set(name, { certificate: usable, former, options: tlsOptions({ ...usable, authority }, names) });
+    const options = this.#keepOptions(entry, { ...usable, authority }, names);
+    this.#report(name, options === undefined ? [NO_ROOM] : problems);
+    if (options === undefined) return;
+    entry.known = { certificate: usable, former, options };
     if (before !== undefined && before.certificate.fingerprint !== usable.fingerprint) this.#shown.renewed();
+  }
+
+  /** Replaces the options of the entry, and returns them. undefined: the namespace has no memory for them. */
+  #keepOptions(entry: Entry, material: TlsMaterial, names: Parameters<typeof tlsOptions>[1]): ConnectionOptions | undefined {
+    if (!this.#resize(entry, material.authority.length + (material.certificate?.length ?? 0))) return undefined;
+    entry.options = tlsOptions(material, names);
+    return entry.options;
+  }
+
+  #resize(entry: Entry, characters: number): boolean {
+    const sum = this.#characters - entry.characters + characters;
+    if (this.#options.certificates?.resize(sum) === false) return false;
+    [this.#characters, entry.characters] = [sum, characters];
+    return true;
   }
 
   #report(name: string, problems: readonly string[]): void {

@@ -8,8 +8,8 @@ import type { Kube } from "../../kube/client.ts";
 import { isConflict, isNotFound } from "../../kube/error.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
-import { trim } from "../../kube/trim.ts";
 import type { Deployment, ObjectRef, Pod, Service } from "../../kube/types.ts";
+import type { Address } from "../../model/facts.ts";
 import { LABEL, PREFIX } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import type { Logger } from "../../report/log.ts";
@@ -43,6 +43,12 @@ const PAGE = 10;
 const MOST_PLAIN = 50;
 
 type Labels = Readonly<Record<string, string>>;
+
+/** The part of a plain pod that is kept while the other pods are listed. */
+interface PlainPod {
+  readonly name: string | undefined;
+  readonly address: Address | undefined;
+}
 
 /** Kubernetes shortens `DEPLOYMENT-HASH-` so that the name of a pod, with five random characters, has this length. */
 const LONGEST_POD_NAME = 63;
@@ -139,10 +145,9 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     const labelSelector = Object.entries(selector)
       .map(([key, value]) => `${key}=${value}`)
       .join(",");
-    const plain: Pod[] = [];
+    const plain: PlainPod[] = [];
     for await (const { items } of pagesOf<Pod>(kube, PATH.pods(namespace), PAGE, { query: { labelSelector } })) {
-      for (const pod of items) trim(pod, { keepManagedFields: false });
-      plain.push(...items.filter(isPlain));
+      plain.push(...items.filter(isPlain).map((pod) => ({ name: pod.metadata?.name, address: outsiderOf(pod)?.address })));
       if (plain.length >= MOST_PLAIN) break;
     }
     if (plain.length === 0) return;
@@ -150,7 +155,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     // Conditional on the version that was read: refused if the Service has changed since, for example because the group
     // has pods and a master again.
     await kube.mergePatch(PATH.services(namespace, name), givenBack(service, originalOf(service), selector));
-    const pods = plain.map(({ metadata }) => metadata?.name).join(", ");
+    const pods = plain.map((pod) => pod.name).join(", ");
     options.reporter.report({
       reason: REASON.ServiceGivenBack,
       message:
@@ -163,15 +168,14 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   }
 
   /** After an interrupted release a plain Redis with the data may still be a replica, which refuses all writes. */
-  async function promotePlainReplicas(service: Service, lastMaster: string, plain: readonly Pod[]): Promise<void> {
+  async function promotePlainReplicas(service: Service, lastMaster: string, plain: readonly PlainPod[]): Promise<void> {
     const { namespace = "", labels = {} } = service.metadata ?? {};
     const passwords = await passwordsOn(kube, { namespace, cluster: labels[LABEL.cluster] ?? "" }, service);
     await Promise.all(
-      plain.map(async (pod) => {
-        const address = outsiderOf(pod)?.address;
+      plain.map(async ({ name, address }) => {
         if (address === undefined) return;
         await promotePlainReplica(address, lastMaster, passwords, leading).catch((error: unknown) => {
-          log.warn({ err: error, pod: pod.metadata?.name }, "a Redis without redis-ha could not be promoted");
+          log.warn({ err: error, pod: name }, "a Redis without redis-ha could not be promoted");
         });
       }),
     );

@@ -37,6 +37,7 @@ export class Reconciler {
       this.#needs.delete(name);
       if (change.refused !== undefined) this.#notifier.clear(change.refused.reason, name);
     }
+    for (const [name, at] of this.#notBefore) if (at <= now) this.#notBefore.delete(name);
     for (const change of changes) {
       const { name, steadyMs = 0 } = change;
       const since = this.#needs.get(name)?.since ?? now;

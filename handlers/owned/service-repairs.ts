@@ -5,6 +5,7 @@
  */
 import type { Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
+import { masterSelector } from "../../model/master-selector.ts";
 import { LABEL, MARK } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
@@ -14,6 +15,9 @@ import type { Change, Pace } from "./change.ts";
 import { type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 
 const PACE: Pace = { done: 1000, conflict: 0, failed: 10_000 };
+
+/** The most former master Services to change in one round. A tenant can create thousands of them. */
+const MOST_FORMER = 8;
 
 /** The changes that the Services of a group need. */
 export function serviceRepairs(
@@ -29,7 +33,7 @@ export function serviceRepairs(
   return [
     ...[specs.replicas, specs.sentinel].map((wanted) => repair(source.service(wanted.name), wanted, true)),
     takenOver ? undefined : repair(master, specs.master, false),
-    ...follow(master, source.formerMasterServices),
+    ...follow(master, settings.cluster, source.formerMasterServices),
   ].filter((change) => change !== undefined);
 }
 
@@ -37,12 +41,15 @@ export function serviceRepairs(
  * Makes the group's former master Services lead to the master too. After a change of the annotation `master-service`,
  * clients may still use their names.
  */
-function follow(master: Service | undefined, formerMasterServices: () => readonly Service[]): Change[] {
+function follow(master: Service | undefined, cluster: string, formerMasterServices: () => readonly Service[]): Change[] {
   const record = master?.metadata?.annotations?.[MARK.master];
   if (record === undefined) return [];
-  const selector = master?.spec?.selector ?? {};
+  const instance = master?.spec?.selector?.[LABEL.instance];
+  if (instance === undefined) return [];
+  const selector = masterSelector(cluster, instance);
   return formerMasterServices()
-    .filter(({ spec }) => spec?.selector?.[LABEL.instance] !== selector[LABEL.instance])
+    .filter(({ spec }) => spec?.selector?.[LABEL.instance] !== instance)
+    .slice(0, MOST_FORMER)
     .map(({ metadata: { name = "", resourceVersion } = {} }) => {
       const patch = { metadata: { resourceVersion, annotations: { [MARK.master]: record } }, spec: { selector } };
       return { kind: "Service", name, write: { patch }, pace: PACE };

@@ -1,6 +1,7 @@
 /** Converts a Service of the API server into a fact. Pure. An invalid record counts as absent. */
 import type { Service } from "../../kube/types.ts";
 import type { GroupId, MasterRecord, ServiceFact } from "../../model/facts.ts";
+import { withoutInvisible } from "../../model/invisible.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
 import { isTime } from "../../model/timeline.ts";
 import { selectorManager } from "./selector-manager.ts";
@@ -14,11 +15,18 @@ export const NO_ADDRESS = "no address yet";
  */
 export const PASSWORDS_VERSION = 16;
 
+/** The most characters to keep of texts that a tenant can write. A longer request names no pod. */
+const LONGEST = { request: 254, halted: 4096 } as const;
+
+/** The reason of a halt as the master Service stores it and the status shows it. */
+export const haltText = (text: string | undefined): string | undefined =>
+  text === undefined ? undefined : withoutInvisible(text.slice(0, LONGEST.halted));
+
 export function serviceFact(service: Service): ServiceFact | undefined {
   const { name, uid, resourceVersion, annotations = {} } = service.metadata ?? {};
   if (name === undefined || uid === undefined || resourceVersion === undefined) return undefined;
-  const handover = annotations[REQUEST.handover];
-  const promote = annotations[REQUEST.promote];
+  const handover = annotations[REQUEST.handover]?.slice(0, LONGEST.request);
+  const promote = annotations[REQUEST.promote]?.slice(0, LONGEST.request);
   const selectorWriter = selectorManager(service);
   const passwordsVersion = annotations[MARK.passwords]?.slice(0, PASSWORDS_VERSION);
   return {
@@ -31,7 +39,7 @@ export function serviceFact(service: Service): ServiceFact | undefined {
     record: asRecord(parse(annotations[MARK.master])),
     history: asHistory(parse(annotations[MARK.history])),
     originalSelector: asSelector(parse(annotations[MARK.originalSelector])),
-    halted: annotations[MARK.halted],
+    halted: haltText(annotations[MARK.halted]),
     ...(passwordsVersion === undefined ? {} : { passwordsVersion }),
     ...exposure(service),
     requests: { ...(handover === undefined ? {} : { handover }), ...(promote === undefined ? {} : { promote }) },

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
+import { fewAtOnce } from "../../kube/few-at-once.ts";
 import { sizeOf } from "../../kube/memory-budget.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -49,8 +50,8 @@ export class WorkloadRefs {
   readonly #known = new Map<string, Owner>();
   /** the estimated memory of `#known` */
   #bytes = 0;
-  /** by namespace: the last request in the queue of `#inTurn` */
-  readonly #turns = new Map<string, Promise<unknown>>();
+  /** Runs one list of pods at a time in each namespace, because many groups of a tenant may list at the same time. */
+  readonly #inTurn = fewAtOnce(1);
 
   constructor(kube: Kube) {
     this.#kube = kube;
@@ -101,18 +102,6 @@ export class WorkloadRefs {
     };
     for (const selector of selectors) await this.#inTurn(namespace, () => this.#eachPod(namespace, selector, add));
     return { pods: [...found.values()], selector: own, isOneStarting };
-  }
-
-  /** Runs one `read` at a time for each namespace, because many groups of one tenant may list pods at the same time. */
-  async #inTurn<T>(namespace: string, read: () => Promise<T>): Promise<T> {
-    const before = this.#turns.get(namespace);
-    const turn = before === undefined ? read() : before.then(read, read);
-    this.#turns.set(namespace, turn);
-    try {
-      return await turn;
-    } finally {
-      if (this.#turns.get(namespace) === turn) this.#turns.delete(namespace);
-    }
   }
 
   async #eachPod(namespace: string, selector: Labels, visit: (pod: Pod) => void): Promise<void> {

@@ -1,3 +1,4 @@
+import { queryObjects } from "node:v8";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { deploymentOf, isPlain, selectorBack, watchAbandoned } from "../../../handlers/owned/abandoned-services.ts";
 import { PATH } from "../../../kube/paths.ts";
@@ -133,6 +134,21 @@ describe("watchAbandoned", () => {
   const injected = (phase: string): Pod => ({
     metadata: { name: "x", namespace: "shop", labels: { "redis-ha.io/cluster": "cache" } },
     status: { phase },
+  });
+
+  test("the plain pods of earlier pages are not kept in memory, because each can have a megabyte", async () => {
+    class Spec {}
+    const kept: number[] = [];
+    vi.spyOn(api.kube, "list").mockImplementation(async () => {
+      kept.push(queryObjects(Spec, { format: "count" }));
+      const items = Array.from({ length: 10 }, () => ({ ...plainPod(), spec: new Spec() }));
+      return { metadata: { continue: "next" }, items };
+    });
+    putObjects();
+    start();
+    await vi.waitFor(() => expect(patches()).toHaveLength(1), { timeout: 50_000 });
+    expect(kept).toHaveLength(5);
+    expect(Math.max(...kept)).toBeLessThanOrEqual(20);
   });
 
   test("a Service without a group is given back, without any field of redis-ha", async () => {

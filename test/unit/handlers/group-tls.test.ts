@@ -1,12 +1,14 @@
 /** The certificate Secrets of a group: read in the background, renewed, missing, invalid. */
 import { afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
+import { CertificateMemory } from "../../../handlers/group/certificate-memory.ts";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { GroupTls } from "../../../handlers/group/tls.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Secret } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
+import { MemoryRoom } from "../../../model/memory-room.ts";
 import { masterNames } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { silentLog } from "../../../report/log.ts";
@@ -33,13 +35,16 @@ beforeAll(async () => {
 let api: FakeApi;
 let reports: [string, string][];
 let tls: GroupTls;
+let room: MemoryRoom;
 beforeEach(async () => {
   vi.useFakeTimers({ toFake: ["Date", "performance"] });
   api = await startFakeApi();
   reports = [];
   const source = { leading: () => true, involved: () => [], masterServiceName: () => "cache-master" };
   const reporter: Reporter = { report: ({ reason, message }) => void reports.push([reason, message]) };
-  const options = { kube: api.kube, group: GROUP, log: silentLog(), source, reporter } as unknown as GroupOptions;
+  room = new MemoryRoom(4 * 1024 * 1024);
+  const certificates = new CertificateMemory(room, GROUP.namespace);
+  const options = { kube: api.kube, group: GROUP, log: silentLog(), source, reporter, certificates } as unknown as GroupOptions;
   tls = new GroupTls(options, new GroupNotifier(options));
 });
 afterEach(async () => {
@@ -148,4 +153,35 @@ test("a key that does not match at the start: the CA is enough to check running 
   pass(3000);
   tls.look(reachable, false);
   await new Promise((resolve) => setImmediate(resolve));
+});
+
+/** Creates a Secret with about 15 KiB of certificates. */
+async function putLarge(): Promise<void> {
+  await put(authorities[0], [...NAMES, ...Array.from({ length: 400 }, (_, at) => `name-${at}.shop.example.org`)]);
+}
+
+test("a large certificate is not used while its namespace has no memory, and an Event says so", async () => {
+  room.limit = 100_000;
+  await putLarge();
+  tls.look(PODS, false);
+  await expect.poll(() => reports).toEqual([[REASON.GroupCertificateUnusable, expect.stringContaining("has no memory")]]);
+  expect(tls.optionsFor("cache-tls")).toBeUndefined();
+  room.limit = undefined;
+  pass(31_000);
+  tls.look(PODS, false);
+  await expect.poll(trusted).toBe(authorities[0].cert);
+});
+
+test("a certificate that no pod has named for five minutes is forgotten, and its memory is free again", async () => {
+  room.limit = 500_000;
+  const hasRoom = (): boolean => room.resize({ namespace: "shop", used: 0, reserved: 0 }, 500_000);
+  await putLarge();
+  tls.look(PODS, false);
+  await expect.poll(trusted).toBe(authorities[0].cert);
+  pass(240_000);
+  tls.look([], false);
+  expect([trusted(), hasRoom()]).toEqual([authorities[0].cert, false]);
+  pass(61_000);
+  tls.look([], false);
+  expect([trusted(), hasRoom()]).toEqual(["", true]);
 });

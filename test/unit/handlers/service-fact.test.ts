@@ -115,3 +115,9 @@ test("no value in an annotation causes an exception, and each record has an epoc
     }),
   );
 });
+
+test("requests and the reason of a halt are shortened, so that a tenant cannot inflate the status of all groups", () => {
+  const text = "\u0001".repeat(30_000);
+  const fact = serviceFact(service({ "redis-ha.io/handover": text, "redis-ha.io/promote": text, "redis-ha.io/halted": text }));
+  expect(JSON.stringify(fact).length).toBeLessThan(8000);
+});

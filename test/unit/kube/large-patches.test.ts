@@ -58,3 +58,20 @@ test("the patch of a pod is not sent if it has waited longer than its time limit
   const ends = await Promise.all([100, 100, 100, 100, 10].map(patch));
   expect(ends.at(-1)).toContain("not sent in 10 ms");
 });
+
+test("32 requests for the Services of a namespace run at once; the others wait, and their bodies are not serialized", async () => {
+  const held: ServerResponse[] = [];
+  let holds = true;
+  const kube = await clientOf((response, _, path) =>
+    holds && path.includes("/a/services/") ? held.push(response) : response.end("{}"),
+  );
+  const toJSON = vi.fn(() => ({}));
+  const patches = Array.from({ length: 400 }, (_, at) => kube.mergePatch(PATH.services("a", `former-${at}`), { toJSON }));
+  await vi.waitFor(() => expect(held.length).toBeGreaterThanOrEqual(32), { timeout: 4000 });
+  await kube.mergePatch(PATH.services("b", "master"), {});
+  await kube.get(PATH.leases("a", "redis-ha"));
+  expect(toJSON).toHaveBeenCalledTimes(32);
+  holds = false;
+  for (const response of held) response.end("{}");
+  await Promise.allSettled(patches);
+});
