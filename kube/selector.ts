@@ -14,12 +14,16 @@ export interface Selector {
   readonly matchExpressions?: readonly Expression[];
 }
 
+/** Cached, because each round of each group compares the same selectors, which can have thousands of labels. */
+const keysOf = readOnce((labels: Labels) => Object.keys(labels));
+
 /**
  * An empty selector selects everything. So does an absent one, as in a NetworkPolicy. In a PodDisruptionBudget an
  * absent selector selects nothing, so callers must check for that first.
  */
 export function selects(selector: Selector | undefined, labels: Labels): boolean {
-  if (Object.entries(selector?.matchLabels ?? {}).some(([key, value]) => labels[key] !== value)) return false;
+  const wanted = selector?.matchLabels;
+  if (wanted !== undefined && keysOf(wanted).some((key) => labels[key] !== wanted[key])) return false;
   return (selector?.matchExpressions ?? []).every(({ key, operator, values = [] }) => {
     const value = labels[key];
     if (operator === "Exists") return value !== undefined;

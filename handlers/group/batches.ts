@@ -11,42 +11,61 @@ const BATCH = 4;
  */
 const BEHIND_MS = 50;
 
+/** The most rounds of one namespace in a batch while another namespace waits. A tenant can make all its rounds urgent. */
+const OF_ONE_NAMESPACE = BATCH - 1;
+
+interface Round {
+  readonly isUrgent: () => boolean;
+  readonly start: () => void;
+}
+
 export class Batches {
-  readonly #waiting = new Set<{ readonly isUrgent: () => boolean; readonly start: () => void }>();
-  #started = 0;
+  /** by namespace, in the order in which the namespaces take turns */
+  readonly #waiting = new Map<string, Set<Round>>();
+  /** the namespace of each round in the present batch */
+  #started: string[] = [];
   #startedAt = 0;
 
   /**
-   * Resolves when the round may start; undefined: it may start at once. Urgent rounds come before all others.
+   * Resolves when the round may start; undefined: it may start at once. Urgent rounds come first, and namespaces take
+   * turns.
    * @param isUrgent asked for each batch, because a master can fail while the round waits
    */
-  enter(isUrgent: () => boolean): Promise<void> | undefined {
-    const mustWait = this.#started === BATCH || (this.#waiting.size > 0 && !isUrgent());
-    if (mustWait) return new Promise((start) => this.#waiting.add({ isUrgent, start }));
-    this.#count();
+  enter(namespace: string, isUrgent: () => boolean): Promise<void> | undefined {
+    const mustWait = this.#started.length === BATCH || (this.#waiting.size > 0 && !isUrgent());
+    if (mustWait) {
+      const rounds = this.#waiting.get(namespace) ?? new Set();
+      return new Promise((start) => this.#waiting.set(namespace, rounds.add({ isUrgent, start })));
+    }
+    this.#count(namespace);
     return undefined;
   }
 
-  #count(): void {
-    this.#started += 1;
-    if (this.#started > 1) return;
+  #count(namespace: string): void {
+    this.#started.push(namespace);
+    if (this.#started.length > 1) return;
     this.#startedAt = performance.now();
     setImmediate(() => this.#nextBatch());
   }
 
   #nextBatch(): void {
     const isBehind = performance.now() - this.#startedAt > BEHIND_MS;
-    this.#started = 0;
+    this.#started = [];
     this.#startUpTo(BATCH, true);
-    this.#startUpTo(isBehind ? Math.min(BATCH, this.#started + 1) : BATCH, false);
+    this.#startUpTo(isBehind ? Math.min(BATCH, this.#started.length + 1) : BATCH, false);
   }
 
   #startUpTo(most: number, onlyUrgent: boolean): void {
-    for (const round of this.#waiting) {
-      if (this.#started >= most) return;
-      if (onlyUrgent && !round.isUrgent()) continue;
-      this.#waiting.delete(round);
-      this.#count();
+    // A namespace moves to the end of the Map after its turn, so this loop visits it again.
+    for (const [namespace, rounds] of this.#waiting) {
+      if (this.#started.length >= most) return;
+      if (this.#waiting.size > 1 && this.#started.filter((one) => one === namespace).length >= OF_ONE_NAMESPACE) continue;
+      const round = [...rounds].find(({ isUrgent }) => !onlyUrgent || isUrgent());
+      if (round === undefined) continue;
+      rounds.delete(round);
+      this.#waiting.delete(namespace);
+      if (rounds.size > 0) this.#waiting.set(namespace, rounds);
+      this.#count(namespace);
       round.start();
     }
   }

@@ -106,7 +106,7 @@ export class Rounds {
     while (this.#isWanted && !this.#isStopped) {
       const wait = this.#pace.next(steadyNow());
       if (wait > 0) await sleep(wait);
-      const batch = schedule.batches.enter(() => this.#isDisturbed || needsMaster());
+      const batch = schedule.batches.enter(namespace, () => this.#isDisturbed || needsMaster());
       if (batch !== undefined) await batch;
       if (this.#isStopped) break;
       this.#isDisturbed = false;

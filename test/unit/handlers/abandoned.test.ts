@@ -139,11 +139,12 @@ describe("watchAbandoned", () => {
   test("the plain pods of earlier pages are not kept in memory, because each can have a megabyte", async () => {
     class Spec {}
     const kept: number[] = [];
-    vi.spyOn(api.kube, "list").mockImplementation(async () => {
+    // A spy of vitest would keep the pages.
+    api.kube.list = async <T>() => {
       kept.push(queryObjects(Spec, { format: "count" }));
       const items = Array.from({ length: 10 }, () => ({ ...plainPod(), spec: new Spec() }));
-      return { metadata: { continue: "next" }, items };
-    });
+      return { metadata: { continue: "next" }, items: items as T[] };
+    };
     putObjects();
     start();
     await vi.waitFor(() => expect(patches()).toHaveLength(1), { timeout: 50_000 });

@@ -55,7 +55,7 @@ test("of many rounds only a few start together, and an urgent round overtakes th
   const started: string[] = [];
   const names = [...Array.from({ length: 100 }, () => "other"), "urgent"];
   const all = names.map(async (name) => {
-    await batches.enter(() => name === "urgent");
+    await batches.enter("shop", () => name === "urgent");
     started.push(name);
   });
   await all[0];
@@ -70,9 +70,28 @@ test("a process that is behind starts a round that has become urgent, and only o
   const { batches } = new Schedule();
   const started: number[] = [];
   const urgent = new Set<number>();
-  for (let group = 0; group < 20; group += 1) void batches.enter(() => urgent.has(group))?.then(() => started.push(group));
+  for (let group = 0; group < 20; group += 1)
+    void batches.enter("shop", () => urgent.has(group))?.then(() => started.push(group));
   urgent.add(15);
   vi.advanceTimersByTime(100);
   await new Promise(setImmediate);
   expect(started).toEqual([15, 4]);
+});
+
+test("hundreds of urgent rounds of one namespace do not delay the rounds of another namespace", async () => {
+  const { batches } = new Schedule();
+  const started: string[] = [];
+  const enter = async (namespace: string, isUrgent: boolean): Promise<void> => {
+    await batches.enter(namespace, () => isUrgent);
+    started.push(namespace);
+  };
+  const all = Promise.all([
+    ...Array.from({ length: 300 }, () => enter("hostile", true)),
+    enter("failover", true),
+    enter("calm", false),
+  ]);
+  await vi.runAllTimersAsync();
+  await all;
+  expect(started.indexOf("failover")).toBeLessThan(8);
+  expect(started.indexOf("calm")).toBeLessThan(12);
 });
