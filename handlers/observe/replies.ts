@@ -11,11 +11,10 @@ import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
 export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"];
 
 /**
- * Limits for what is kept from replies. `text`: no real field that matters here has more characters. `infoLines`: INFO
- * has a line for each database, and a server may have 10,000. `peers`: a sentinel lists every replica that it has seen
- * since its last reset.
+ * Limits for what is kept from replies. `text`: no real field that matters here has more characters. `id`: an ID has
+ * 40 characters, and an IP address at most 45. `infoLines`: INFO has a line for each of up to 10,000 databases.
  */
-const MOST = { text: 1024, infoLines: 20_000, peers: 1000, flags: 20, masters: 16 } as const;
+const MOST = { text: 1024, id: 64, peerFlags: 128, infoLines: 20_000, peers: 128, flags: 20, masters: 16 } as const;
 
 /**
  * The text of a scalar reply; empty for a list, an error or any other object (String() of a foreign object may throw).
@@ -49,6 +48,8 @@ const bootReport = byText(parseBootReport);
 
 /** A printable copy of limited length. */
 const kept = (value = ""): string => readable(value.slice(0, MOST.text));
+/** Like `kept`, for an ID or the address of a peer. One server can list hundreds of them. */
+const keptId = (value = ""): string => readable(value.slice(0, MOST.id));
 
 /**
  * The `key:value` lines of INFO, without the error counters (errorstat_…), because scripts can create any number of
@@ -105,7 +106,7 @@ function replicasOf(fields: ReadonlyMap<string, string>): ReplicaSeen[] {
     if (!key.startsWith("slave") || !/^slave\d+$/.test(key)) continue;
     const parts = new Map(value.split(",").map((part) => [part.slice(0, part.indexOf("=")), part.slice(part.indexOf("=") + 1)]));
     found.push({
-      ip: kept(parts.get("ip")),
+      ip: keptId(parts.get("ip")),
       port: number(parts.get("port")),
       online: parts.get("state") === "online",
       offset: number(parts.get("offset")),
@@ -176,15 +177,15 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     cannotSave: unsaved,
     saves,
     offset: isMaster ? number(fields.get("master_repl_offset")) : number(fields.get("slave_repl_offset")),
-    replid: kept(fields.get("master_replid")),
-    replid2: kept(fields.get("master_replid2")),
+    replid: keptId(fields.get("master_replid")),
+    replid2: keptId(fields.get("master_replid2")),
     ...(secondOffset > 0 ? { secondOffset } : {}),
     keys: keysOf(fields),
     // Limit their number: a hostile server may send more parameters than were asked for.
     parameters: Object.fromEntries([...parameters].slice(0, 10)),
     version: versionOf(fields),
     fullSyncs: number(fields.get("sync_full")),
-    runId: kept(fields.get("run_id")),
+    runId: keptId(fields.get("run_id")),
     replicas: replicasOf(fields),
     report,
     linkDownMs: isMaster || linkUp ? 0 : downFor(fields.get("master_link_down_since_seconds")),
@@ -193,11 +194,14 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
 
 function peers(reply: unknown): PeerSeen[] {
   if (!Array.isArray(reply)) return [];
-  return reply.slice(0, MOST.peers).map((entry) => ({
-    runId: kept(flatField(entry, "runid")),
-    ip: kept(flatField(entry, "ip")),
+  // A sentinel lists every peer that it has seen since its last reset. The dead peers must not displace the living ones.
+  const isDown = (entry: unknown): boolean => flatField(entry, "flags").includes("s_down");
+  const entries = reply.length > MOST.peers ? [...reply.filter((one) => !isDown(one)), ...reply.filter(isDown)] : reply;
+  return entries.slice(0, MOST.peers).map((entry) => ({
+    runId: keptId(flatField(entry, "runid")),
+    ip: keptId(flatField(entry, "ip")),
     port: number(flatField(entry, "port")),
-    flags: flagsOf(flatField(entry, "flags")),
+    flags: flagsOf(flatField(entry, "flags").slice(0, MOST.peerFlags)),
   }));
 }
 
@@ -267,7 +271,7 @@ export function sentinelFact(
   const [pingPeriodMs, infoPeriodMs] = [periods.get("ping-period"), periods.get("info-period")];
   return {
     state: "up",
-    myId: kept(text(myId)),
+    myId: keptId(text(myId)),
     tilt: infos.get("sentinel_tilt") === "1",
     ...(pingPeriodMs === undefined ? {} : { pingPeriodMs }),
     ...(infoPeriodMs === undefined ? {} : { infoPeriodMs }),

@@ -207,6 +207,9 @@ function differing(has: Monitored, wanted: SentinelSettings): Partial<SentinelSe
   };
 }
 
+/** The most dead peers to track in a group. The other dead peers follow when the first sentinels are reset. */
+const MOST_DEAD = 500;
+
 interface DeadEntry {
   readonly key: string;
   readonly member: MemberFact;
@@ -237,7 +240,7 @@ export function deadEntries(facts: GroupFacts): DeadEntry[] {
  */
 export const forget: Policy = (context): Step => {
   const { facts, found, memory } = context;
-  const dead = deadEntries(facts);
+  const dead = deadEntries(facts).slice(0, MOST_DEAD);
   const deadSince = new Map(dead.map(({ key }) => [key, memory.deadSince.get(key) ?? facts.at]));
   const remember = { memory: { deadSince } };
   if (found.kind !== "confirmed" || !facts.leading || !sentinelsAgree(context)) return { actions: [], ...remember };

@@ -220,3 +220,16 @@ test("a value may contain colons, a list may have an odd length", () => {
   expect(infoFields("executable:/a:b\r\n# c:d\r\n:e").get("executable")).toBe("/a:b");
   expect([...flatFields(["a", "1", "b"])]).toEqual([["a", "1"]]);
 });
+
+test("of a thousand peers with long IDs, only short IDs of a few are kept, and the living peers come first", () => {
+  const long = "x".repeat(1000);
+  const listed = [
+    ...Array(1000).fill(["runid", long, "ip", long, "flags", "s_down,slave"]),
+    ["ip", "10.0.0.2", "flags", "slave"],
+  ];
+  const { myId, master } = sentinelFact(long, "", ["ip", "10.0.0.1"], [], listed);
+  const [living, dead] = master?.replicas ?? [];
+  expect(master?.replicas).toHaveLength(128);
+  expect(living?.ip).toBe("10.0.0.2");
+  expect([myId, dead?.runId, dead?.ip]).toEqual(Array(3).fill("x".repeat(64)));
+});
