@@ -17,11 +17,16 @@ export interface Calls {
   readonly onLate: (answer: Promise<unknown>) => void;
 }
 
+/** No command is sent while more bytes than this wait in the connection. They stay in memory until the server reads. */
+const MOST_UNSENT = 64 * 1024;
+
 /**
  * Sends all commands in one write. Resolves to an answer or an error for each. There is one timer for all commands,
  * because each group sends dozens of commands in each round.
  */
 export function callAll(redis: Redis, { commands, withinMs, server, onLate }: Calls): Promise<(unknown | Error)[]> {
+  if ((redis.stream?.writableLength ?? 0) > MOST_UNSENT)
+    return Promise.resolve(commands.map(() => new LinkError(`${server}: does not read the earlier commands`)));
   return new Promise((resolve) => {
     const answers: (unknown | Error)[] = [];
     const open = new Map<number, Promise<unknown>>();

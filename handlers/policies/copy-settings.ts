@@ -4,6 +4,12 @@ import { redisUp, sameAddress } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 
+/**
+ * How much one round copies. Later rounds copy the rest. A hostile master can have a megabyte of settings, and hundreds
+ * of replicas.
+ */
+const MOST = { replicas: 16, settings: 32 } as const;
+
 export const copySettings: Policy = ({ facts, found }) => {
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
   const from = found.member;
@@ -11,10 +17,10 @@ export const copySettings: Policy = ({ facts, found }) => {
     .filter(({ redis }) => redis.linkUp && !redis.loading && sameAddress(redis.master, found.address))
     .filter(({ redis }) => startedAlike(redis, found.redis))
     .flatMap(({ member, redis }): Action[] => {
-      const changed = differences(found.redis.settings, redis.settings);
+      const changed = differences(found.redis.settings, redis.settings).slice(0, MOST.settings);
       return changed.length === 0 ? [] : [{ kind: "copy-settings", from, member, settings: Object.fromEntries(changed) }];
     });
-  return { actions };
+  return { actions: actions.slice(0, MOST.replicas) };
 };
 
 /**

@@ -3,8 +3,8 @@
  * they must not keep these arguments.
  */
 import type { Redis } from "ioredis";
-import { expect, test } from "vitest";
-import { callAll } from "../../../handlers/observe/calls.ts";
+import { expect, test, vi } from "vitest";
+import { callAll, LinkError } from "../../../handlers/observe/calls.ts";
 
 /** Sends one command to a server that answers with this error. */
 async function refused(command: readonly string[], message: string): Promise<Error> {
@@ -38,4 +38,12 @@ test.each([
 test("other errors stay as the server sent them", async () => {
   const message = "ERR No such master with that name";
   expect((await refused(["SENTINEL", "RESET", "shop.cache"], message)).message).toBe(message);
+});
+
+test("a server that does not read its commands gets no more", async () => {
+  const call = vi.fn(() => Promise.resolve("PONG"));
+  const redis = { call, stream: { writableLength: 1_000_000, cork: vi.fn(), uncork: vi.fn() } } as unknown as Redis;
+  const answers = await callAll(redis, { commands: [["PING"]], withinMs: 1000, server: "a", onLate: () => undefined });
+  expect(answers).toEqual([expect.any(LinkError)]);
+  expect(call).not.toHaveBeenCalled();
 });
