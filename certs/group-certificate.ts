@@ -6,6 +6,7 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { TLS_FILES } from "../model/names.ts";
+import { short } from "../model/short.ts";
 import { authoritiesOf, lifeOfPair, splitBundle } from "./inspect.ts";
 import { ALLOWED_KEYS, isCostly, readPrivateKey } from "./keys.ts";
 
@@ -38,6 +39,8 @@ export interface InspectedCertificate {
  * as the issuer, because each signature check takes some milliseconds.
  */
 const MOST_CERTIFICATES = 8;
+/** How many characters of the names in a certificate a message quotes. */
+const LONGEST_NAMES = 768;
 /**
  * The most text in one file of the Secret, in KiB. A CA certificate has about 2 KiB. Reading 1 MiB of certificates
  * would block all groups for seconds, because one process serves them all.
@@ -95,7 +98,9 @@ export function inspectGroupCertificate(
   if (authorities.length === 0) problems.push(`has no CA that is valid now in ${TLS_FILES.authority}`);
   else if (!signed) problems.push(`has a certificate that no CA in its ${TLS_FILES.authority} signed`);
   if (!names.some((name) => leaf.checkHost(name) !== undefined))
-    problems.push(`has a certificate for ${leaf.subjectAltName ?? "no name"}, but not for ${names[0] ?? "?"}`);
+    problems.push(
+      `has a certificate for ${short(leaf.subjectAltName ?? "no name", LONGEST_NAMES)}, but not for ${names[0] ?? "?"}`,
+    );
   if (problems.length > 0) return unusable(problems, authorities);
   const until = leaf.validToDate.getTime();
   return { usable: { certificate, key, authority, fingerprint: leaf.fingerprint256, until }, authority, problems };

@@ -6,6 +6,7 @@
 import type { EventRecorder } from "../kube/events.ts";
 import type { ObjectRef } from "../kube/types.ts";
 import { HALTED, MASTER_CHANGED, REASON, type Reason, WARNING } from "../model/reasons.ts";
+import { short } from "../model/short.ts";
 import type { Logger } from "./log.ts";
 import type { Metrics } from "./metrics.ts";
 
@@ -60,16 +61,6 @@ export function createReporter(options: {
     },
   };
 }
-
-/**
- * The longest message, in characters. The log, the page and the Events keep messages, and a hostile server can cause a
- * message of a megabyte.
- */
-const LONGEST = 4096;
-
-/** Shortens a message. Copies the text, because in V8 a slice keeps the whole original string in memory. */
-const short = (message: string): string =>
-  message.length <= LONGEST ? message : `${Buffer.from(message.slice(0, LONGEST)).toString()}…`;
 
 /**
  * The level of the log line: error if the group is halted, because a person must act; warn for a Warning Event; else

@@ -3,6 +3,7 @@ import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { majorityAnswers, redisUp, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Action, Notice, Plan } from "../../model/plan.ts";
+import { short } from "../../model/short.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { type FoundMaster, findMaster } from "./find-master.ts";
 import { UPKEEP, WHO_IS_MASTER } from "./order.ts";
@@ -69,7 +70,7 @@ export function decide(observed: GroupFacts, before: Memory): Plan {
     const context: Context = { facts, found, memory };
     const step = policy(context);
     actions.push(...step.actions);
-    notices.push(...(step.notices ?? []));
+    for (const notice of step.notices ?? []) notices.push({ ...notice, message: short(notice.message) });
     state ??= step.state;
     if (step.memory !== undefined) memory = { ...memory, ...step.memory };
     return step;

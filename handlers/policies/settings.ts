@@ -14,6 +14,9 @@ import { NOTHING, type Policy } from "./policy.ts";
  */
 const SETTLED_MS = 120_000;
 
+/** The most pods whose errors a notice lists. Each round builds the text, and one pod can have kilobytes of errors. */
+const MOST_LISTED = 20;
+
 /** The settings that may differ between pods. */
 const OF_POD: ReadonlySet<string> = new Set<keyof GroupSettings>([
   "cluster",
@@ -37,7 +40,7 @@ export const settings: Policy = ({ facts }) => {
 function invalid({ members }: GroupFacts): Notice | undefined {
   const wrong = members.filter(({ pod }) => living(pod) && pod.settingErrors.length > 0);
   if (wrong.length === 0) return undefined;
-  const each = wrong.map(({ pod }) => `pod ${pod.name}: ${pod.settingErrors.join("; ")}`);
+  const each = wrong.slice(0, MOST_LISTED).map(({ pod }) => `pod ${pod.name}: ${pod.settingErrors.join("; ")}`);
   return {
     reason: REASON.InvalidSettings,
     message: `some annotations are invalid, and have no effect. ${each.join(". ")}. Correct them in the workload's pod template`,

@@ -191,3 +191,10 @@ test("a key with a missing line or a wrong character is reported as damaged", ()
   for (const key of [without(1), without(2), leaf.key.replace("\nM", "\n?")])
     expect(inspectGroupCertificate(secret({ "tls.key": key }), NAMES, NOW).problems[0]).toContain("tls.key is damaged");
 });
+
+test("a message quotes only the beginning of hundreds of wrong names", async () => {
+  const names = Array.from({ length: 300 }, (_, at) => `name-${at}.shop.svc`);
+  const other = await issueLeaf(authority, names, DAY_MS, NOW);
+  const { problems } = inspectGroupCertificate(secret({ "tls.crt": other.cert, "tls.key": other.key }), NAMES, NOW);
+  expect(problems).toEqual([expect.stringMatching(/^has a certificate for .{768}…, but not for cache-master/)]);
+});
