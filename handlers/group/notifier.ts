@@ -2,8 +2,10 @@
  * Reports what happens in a group. Every process of redis-ha finds the same conditions, so only the leader writes
  * Events about conditions. The Event about an action comes from the process that took the action.
  */
+import { steadyNow } from "../../model/clock.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON, type Reason, WARNING } from "../../model/reasons.ts";
+import { short } from "../../model/short.ts";
 import type { GroupOptions } from "./source.ts";
 
 const BETWEEN = " ";
@@ -29,6 +31,15 @@ const BY_EVERY_PROCESS: ReadonlySet<Reason> = new Set([
  */
 const MOST_REPORTED = 200;
 
+/**
+ * The most reports with one reason in one period. Each reason has its own count, so other reports never displace those
+ * about a change of master.
+ */
+const RATE = { reports: 100, periodMs: 60_000 } as const;
+
+/** The most objects that get the Event of one report. A tenant can give each pod another owner. */
+const MOST_INVOLVED = 16;
+
 interface Reported {
   readonly message: string;
   /** this process was the leader when it reported the message, so the Event exists */
@@ -39,6 +50,9 @@ export class GroupNotifier {
   readonly #options: Pick<GroupOptions, "reporter" | "group" | "source">;
   /** by reason, and by subject if a reason can apply to several objects at once */
   readonly #reported = new Map<string, Reported>();
+  /** the number of reports in the present period */
+  readonly #counts = new Map<Reason, number>();
+  #periodEndsAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: Pick<GroupOptions, "reporter" | "group" | "source">) {
     this.#options = options;
@@ -55,11 +69,14 @@ export class GroupNotifier {
    * Reports a condition once, and again when its text changes. A new leader repeats the warnings that it found before
    * it became the leader. Their Events may be missing, because there may have been no leader at that time.
    */
-  raise({ reason, message }: Notice, subject?: string): void {
+  raise(notice: Notice, subject?: string): void {
+    const [reason, message] = [notice.reason, short(notice.message)];
     const key = keyOf(reason, subject);
     const before = this.#reported.get(key);
     const led = this.#options.source.leading();
     if (before?.message === message && (before.led || !led || !WARNING.has(reason))) return;
+    // A condition over the limit is not remembered, so a later period reports it.
+    if (!this.#admit(reason)) return;
     this.#reported.set(key, { message, led });
     const [oldest] = this.#reported.keys();
     if (oldest !== undefined && this.#reported.size > MOST_REPORTED) this.#reported.delete(oldest);
@@ -73,12 +90,23 @@ export class GroupNotifier {
 
   /** Reports something that was done. */
   report(reason: Reason, message: string, fields?: Readonly<Record<string, unknown>>): void {
-    this.#send(reason, message, !BY_EVERY_PROCESS.has(reason) || this.#options.source.leading(), fields);
+    if (this.#admit(reason)) this.#send(reason, message, !BY_EVERY_PROCESS.has(reason) || this.#options.source.leading(), fields);
+  }
+
+  /** Counts a report. Returns whether it is within RATE. */
+  #admit(reason: Reason): boolean {
+    if (steadyNow() >= this.#periodEndsAt) {
+      this.#counts.clear();
+      this.#periodEndsAt = steadyNow() + RATE.periodMs;
+    }
+    const count = (this.#counts.get(reason) ?? 0) + 1;
+    this.#counts.set(reason, count);
+    return count <= RATE.reports;
   }
 
   #send(reason: Reason, message: string, event: boolean, fields?: Readonly<Record<string, unknown>>): void {
     const { reporter, group, source } = this.#options;
-    const involved = event ? source.involved() : [];
+    const involved = event ? source.involved().slice(0, MOST_INVOLVED) : [];
     reporter.report({ reason, message, ...group, involved, ...(fields === undefined ? {} : { fields }) });
   }
 }

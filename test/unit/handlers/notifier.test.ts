@@ -1,5 +1,5 @@
 /** The notices of a group, and which replica writes them as Events. */
-import { expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { REASON } from "../../../model/reasons.ts";
@@ -9,10 +9,13 @@ const SERVICE = { apiVersion: "v1", kind: "Service", name: "cache-master" };
 const HALTED = { reason: REASON.HaltedDataMissing, message: "no server has data" };
 const WAITING = { reason: REASON.WaitingForPods, message: "no redis answers yet" };
 
-function newNotifier() {
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+function newNotifier(objects = [SERVICE]) {
   const said: Occurrence[] = [];
   let leading = false;
-  const source = { leading: () => leading, involved: () => [SERVICE] };
+  const source = { leading: () => leading, involved: () => objects };
   const options = {
     group: { namespace: "shop", cluster: "cache" },
     source,
@@ -89,9 +92,44 @@ test("a replica that does not lead writes no Event for what every replica does o
 
 test("only the newest subjects of a group are kept", () => {
   const { notifier, said } = newNotifier();
-  for (let at = 0; at < 1000; at += 1) notifier.raise(WAITING, `service-${at}`);
+  for (let at = 0; at < 1000; at += 1) {
+    notifier.raise(WAITING, `service-${at}`);
+    vi.advanceTimersByTime(2000);
+  }
   notifier.raise(WAITING, "service-999");
   expect(said).toHaveLength(1000);
   notifier.raise(WAITING, "service-0");
   expect(said).toHaveLength(1001);
+});
+
+test("a thousand reports with one reason are limited, and do not displace the report of a failover", () => {
+  const { notifier, said } = newNotifier();
+  for (let at = 0; at < 1000; at += 1) notifier.report(REASON.SettingRefused, `setting ${at}`);
+  notifier.report(REASON.FailedOver, "x");
+  expect(said).toHaveLength(101);
+  expect(said.at(-1)?.reason).toBe(REASON.FailedOver);
+});
+
+test("a condition over the limit is reported in the next period", () => {
+  const { notifier, said } = newNotifier();
+  const round = (): void => {
+    for (let at = 0; at < 150; at += 1) notifier.raise(WAITING, `service-${at}`);
+  };
+  round();
+  expect(said).toHaveLength(100);
+  vi.advanceTimersByTime(60_000);
+  round();
+  expect(said).toHaveLength(150);
+});
+
+test("of hundreds of owners only a few get an Event", () => {
+  const { notifier, said } = newNotifier(Array(500).fill(SERVICE));
+  notifier.report(REASON.FailedOver, "x");
+  expect(said[0]?.involved).toHaveLength(16);
+});
+
+test("a long condition is shortened before it is kept", () => {
+  const { notifier, said } = newNotifier();
+  notifier.raise({ ...WAITING, message: "x".repeat(100_000) });
+  expect(said[0]?.message).toHaveLength(4097);
 });
