@@ -26,6 +26,8 @@ export const TIMELINES = 20;
  */
 export const TIMELINES_BYTES = 8192;
 const CAUSE_LENGTH = 240;
+/** The most steps to read of one timeline. A change of master has fewer, but a tenant can write thousands. */
+const MOST_STEPS = 24;
 
 const KINDS: ReadonlySet<string> = new Set<Timeline["kind"]>(["failover", "handover", "recovery", "bootstrap", "sentinel"]);
 const isKind = (text: unknown): text is Timeline["kind"] => typeof text === "string" && KINDS.has(text);
@@ -65,7 +67,7 @@ export function unpackTimelines(text: string | undefined): Timeline[] {
   if (text === undefined || text.length > TIMELINES_BYTES) return [];
   try {
     const parsed: unknown = JSON.parse(text);
-    return Array.isArray(parsed) ? parsed.flatMap((one) => unpack(one) ?? []) : [];
+    return Array.isArray(parsed) ? parsed.slice(0, TIMELINES).flatMap((one) => unpack(one) ?? []) : [];
   } catch {
     return [];
   }
@@ -78,7 +80,7 @@ function unpack(one: unknown): Timeline | undefined {
   if (!isKind(kind) || startedAt === undefined || !isTime(startedAt) || from === undefined || to === undefined) return undefined;
   if (outcome === undefined || cause === undefined) return undefined;
   const steps: TimelineStep[] = [];
-  for (let index = 5; index + 1 < rest.length; index += 2) {
+  for (let index = 5; index + 1 < rest.length && steps.length < MOST_STEPS; index += 2) {
     const [step, ms] = [rest[index], rest[index + 1]];
     if (typeof step === "string" && typeof ms === "number") steps.push({ step, ms });
   }

@@ -13,13 +13,12 @@ import { MARK, REQUEST } from "../../model/names.ts";
 import type { RouteAction } from "../../model/plan.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
 import { ROUTING } from "../../model/timing.ts";
-import { isOwn, serviceFact } from "../watch/service-fact.ts";
+import { HISTORY_LENGTH, isOwn, serviceFact } from "../watch/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
 import { cutAfterRouting } from "./cut.ts";
 import { Stopwatch } from "./keep-timeline.ts";
 import { Late, Tries } from "./tries.ts";
 
-export const HISTORY_LENGTH = 20;
 /** Give up after this many refusals, conflicts and broken connections. A late answer does not count. */
 const ATTEMPTS = 6;
 /** After this time in ms, another try starts while the earlier try continues: its connection may be dead. */

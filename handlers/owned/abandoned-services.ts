@@ -9,6 +9,7 @@ import { isConflict, isNotFound } from "../../kube/error.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment, ObjectRef, Pod, Service } from "../../kube/types.ts";
+import { readOnce } from "../../model/derived.ts";
 import type { Address } from "../../model/facts.ts";
 import { LABEL, PREFIX } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
@@ -17,7 +18,7 @@ import type { Reporter } from "../../report/report.ts";
 import { givenBack, originalOf } from "../act/give-back.ts";
 import { promotePlainReplica } from "../act/left-replica.ts";
 import { passwordsOn } from "../group/kept-passwords.ts";
-import { serviceFact } from "../watch/service-fact.ts";
+import { masterRecord } from "../watch/service-fact.ts";
 import { outsiderOf } from "../watch/workloads.ts";
 
 export interface AbandonedOptions {
@@ -41,6 +42,9 @@ const PATIENCE_MS = 10_000;
  */
 const PAGE = 10;
 const MOST_PLAIN = 50;
+
+/** Cached, because each check reads all Services, and a tenant can create thousands. */
+const recordOf = readOnce(masterRecord);
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -104,8 +108,8 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     const living = [...options.pods()].filter(({ status }) => status?.phase !== "Failed" && status?.phase !== "Succeeded");
     const withPods = new Set(living.map(keyOf));
     return [...options.services()].filter((service) => {
-      const fact = serviceFact(service);
-      const leads = fact?.record !== undefined && !isClaim(fact.record) && fact.selector[LABEL.instance] !== undefined;
+      const record = recordOf(service);
+      const leads = record !== undefined && !isClaim(record) && service.spec?.selector?.[LABEL.instance] !== undefined;
       return leads && !withPods.has(keyOf(service));
     });
   }
@@ -136,7 +140,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
 
   async function giveBack(service: Service): Promise<void> {
     const { namespace = "", name = "", labels = {} } = service.metadata ?? {};
-    const record = serviceFact(service)?.record;
+    const record = recordOf(service);
     const owner = record === undefined ? undefined : deploymentOf(record.pod);
     if (record === undefined || owner === undefined) return;
     const deployment = await kube.get<Deployment>(PATH.deployments(namespace, owner));

@@ -16,7 +16,7 @@ export const NO_ADDRESS = "no address yet";
 export const PASSWORDS_VERSION = 16;
 
 /** The most characters to keep of texts that a tenant can write. A longer request names no pod. */
-const LONGEST = { request: 254, halted: 4096 } as const;
+const LONGEST = { request: 254, halted: 4096, record: 4096 } as const;
 
 /** The reason of a halt as the master Service stores it and the status shows it. */
 export const haltText = (text: string | undefined): string | undefined =>
@@ -36,7 +36,7 @@ export function serviceFact(service: Service): ServiceFact | undefined {
     selector: service.spec?.selector ?? {},
     ...(selectorWriter === undefined ? {} : { selectorWriter }),
     publishNotReady: service.spec?.publishNotReadyAddresses === true,
-    record: asRecord(parse(annotations[MARK.master])),
+    record: masterRecord(service),
     history: asHistory(parse(annotations[MARK.history])),
     originalSelector: asSelector(parse(annotations[MARK.originalSelector])),
     halted: haltText(annotations[MARK.halted]),
@@ -45,6 +45,10 @@ export function serviceFact(service: Service): ServiceFact | undefined {
     requests: { ...(handover === undefined ? {} : { handover }), ...(promote === undefined ? {} : { promote }) },
   };
 }
+
+/** The master record of a Service; undefined: it is missing or invalid. */
+export const masterRecord = ({ metadata }: Service): MasterRecord | undefined =>
+  asRecord(parse(metadata?.annotations?.[MARK.master]?.slice(0, LONGEST.record)));
 
 /** The type of the Service, who chose it, and the address outside the cluster. */
 function exposure({ metadata, spec, status }: Service): Pick<ServiceFact, "type" | "managedType" | "outside"> {
@@ -86,8 +90,11 @@ function asSelector(value: unknown): Record<string, string> | undefined {
   return labels.length > MOST_LABELS ? undefined : Object.fromEntries(labels);
 }
 
+/** How many former masters the master Service stores. */
+export const HISTORY_LENGTH = 20;
+
 function asHistory(value: unknown): MasterRecord[] {
-  return Array.isArray(value) ? value.flatMap((one) => asRecord(one) ?? []) : [];
+  return Array.isArray(value) ? value.slice(0, HISTORY_LENGTH).flatMap((one) => asRecord(one) ?? []) : [];
 }
 
 /** Names of pods and volumes are DNS names. */

@@ -191,3 +191,22 @@ describe("watchAbandoned", () => {
     expect([reports, patches()]).toEqual([[], []]);
   });
 });
+
+test("the master record of an unchanged Service is parsed only once", async () => {
+  const record = vi.fn(() => JSON.stringify(RECORD));
+  const one = service();
+  Object.defineProperty(one.metadata?.annotations, "redis-ha.io/master", { get: record });
+  const services = vi.fn(() => [one]);
+  const options = {
+    log: silentLog(),
+    leading: () => true,
+    services,
+    pods: () => [],
+    everyMs: 1,
+    patienceMs: Number.POSITIVE_INFINITY,
+  };
+  const watch = watchAbandoned(options as unknown as Parameters<typeof watchAbandoned>[0]);
+  await expect.poll(() => services.mock.calls.length).toBeGreaterThan(2);
+  await watch.stop();
+  expect(record).toHaveBeenCalledTimes(1);
+});

@@ -1,9 +1,10 @@
 /** The patch of the master Service: its content, and what happens if another program has changed the Service first. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
-import { HISTORY_LENGTH, recordOf, selectorPatch, writeRoute } from "../../../handlers/act/route-service.ts";
-import { serviceFact } from "../../../handlers/watch/service-fact.ts";
+import { recordOf, selectorPatch, writeRoute } from "../../../handlers/act/route-service.ts";
+import { HISTORY_LENGTH, serviceFact } from "../../../handlers/watch/service-fact.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";

@@ -121,3 +121,12 @@ test("requests and the reason of a halt are shortened, so that a tenant cannot i
   const fact = serviceFact(service({ "redis-ha.io/handover": text, "redis-ha.io/promote": text, "redis-ha.io/halted": text }));
   expect(JSON.stringify(fact).length).toBeLessThan(8000);
 });
+
+test("of a long history only the newest records are read", () => {
+  expect(serviceFact(service({ "redis-ha.io/history": JSON.stringify(Array(200).fill(RECORD)) }))?.history).toHaveLength(20);
+});
+
+test("a master record of many kilobytes counts as absent", () => {
+  const long = JSON.stringify({ ...RECORD, more: "x".repeat(5000) });
+  expect(serviceFact(service({ "redis-ha.io/master": long }))?.record).toBeUndefined();
+});

@@ -114,3 +114,9 @@ describe("writing a timeline to the Service", () => {
     expect(kept()).toEqual([]);
   });
 });
+
+test("of forged timelines only a limited number of entries and steps is read", () => {
+  const head = ["failover", "2026-01-01T00:00:00Z", "", "", "", ""];
+  const read = unpackTimelines(JSON.stringify([[...head, ...Array(500).fill(["", 1]).flat()], ...Array(50).fill(head)]));
+  expect([read.length, read[0]?.steps.length]).toEqual([20, 24]);
+});
