@@ -10,7 +10,7 @@ import { STATUS_VERSION, type StatusAnswer } from "../model/status.ts";
 import { servePage } from "../page/server/routes.ts";
 import { type PageSource, REUSE_FACTOR } from "../page/server/stream.ts";
 import type { Metrics } from "../report/metrics.ts";
-import { limitConnections } from "../webhook/connections.ts";
+import { connectionLimit, limitConnections } from "../webhook/connections.ts";
 import { gateRequests } from "../webhook/gate.ts";
 import { VERSION } from "./version.ts";
 
@@ -39,6 +39,12 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   app.addHook("onRequest", async ({ headers, hostname }, reply) => {
     if (mayBeRebound(hostname, headers)) return reply.code(421).send("use localhost, an address, or a name that ends in .svc\n");
     return undefined;
+  });
+  const countUnsent = connectionLimit(MOST_UNSENT);
+  app.addHook("onSend", async ({ socket }, reply, answer) => {
+    // An answer counts as a quarter of the limit at most. Otherwise nobody could read a very large answer.
+    if (Buffer.isBuffer(answer) && !socket.destroyed)
+      reply.raw.once("close", countUnsent(socket, Math.min(answer.length, MOST_UNSENT / 4)));
   });
   // The probe only shows that the event loop runs. An unreachable API server or Redis is no reason to restart this
   // process.
@@ -91,6 +97,8 @@ export function mayBeRebound(hostname: string, headers: IncomingHttpHeaders): bo
 const MOST_CONNECTIONS = 100;
 /** The most requests on one connection. This limits the memory for answers that a client does not read. */
 const MOST_REQUESTS = 10;
+/** The most bytes of all answers that are not sent yet. Each slow client can keep another version of an answer. */
+const MOST_UNSENT = 24 * 1024 * 1024;
 
 /**
  * Caches an answer, because any pod can send requests and an answer about hundreds of groups takes tens of ms. The

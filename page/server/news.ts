@@ -1,12 +1,15 @@
 /**
  * The latest notices of this process, in memory, for the page. The log and the Events in Kubernetes contain them too.
  */
+import { withoutInvisible } from "../../model/invisible.ts";
 import { levelOf } from "../../model/reasons.ts";
 import type { Occurrence } from "../../report/report.ts";
 import type { NewsItem } from "../wire.ts";
 
 /** The number of notices that are kept for all groups together. */
 const CAPACITY = 300;
+/** The most characters of all messages together. Each new reader of the page gets them all. */
+const MOST_CHARACTERS = 100_000;
 
 export interface News {
   /** never throws */
@@ -19,6 +22,7 @@ export interface News {
 export function createNews(now: () => number = Date.now): News {
   const items: NewsItem[] = [];
   let seq = 0;
+  let characters = 0;
   return {
     heard: ({ reason, message, namespace, cluster, fields }) => {
       seq += 1;
@@ -27,13 +31,15 @@ export function createNews(now: () => number = Date.now): News {
         seq,
         at: now(),
         reason,
-        message,
+        // JSON needs six characters for a control character.
+        message: withoutInvisible(message),
         level: levelOf(reason),
         ...(namespace === undefined ? {} : { namespace }),
         ...(cluster === undefined ? {} : { cluster }),
         ...(typeof lostBytes === "number" ? { lostBytes } : {}),
       });
-      if (items.length > CAPACITY) items.shift();
+      characters += items.at(-1)?.message.length ?? 0;
+      while (items.length > CAPACITY || characters > MOST_CHARACTERS) characters -= items.shift()?.message.length ?? 0;
     },
     after: (lastSeq) => items.filter((item) => item.seq > lastSeq),
     get newest() {

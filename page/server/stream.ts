@@ -5,6 +5,7 @@
  */
 
 import type { GroupView } from "../../handlers/group.ts";
+import { readAgain } from "../../model/derived.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { withoutInvisible } from "../../model/invisible.ts";
 import { MESSAGE, type Replica, TICK_MS } from "../wire.ts";
@@ -66,6 +67,13 @@ export function createStreams(source: PageSource, now: () => number = Date.now):
   let overview = "";
   /** when the overview may be computed again. LOOK_MS is subtracted, because look() runs up to that much later */
   let overviewDueAt = Number.NEGATIVE_INFINITY;
+
+  const newsAfter = (seq: number): string => message(MESSAGE.news, JSON.stringify(source.news.after(seq)));
+  /** Serialised once for all new readers. */
+  const allNews = readAgain(
+    () => source.news.newest,
+    () => newsAfter(0),
+  );
 
   /** @param only send to this new reader alone. Otherwise each new reader would cause work for all readers. */
   function look(only?: Reader): void {
@@ -138,7 +146,7 @@ export function createStreams(source: PageSource, now: () => number = Date.now):
       }
     }
     if (source.news.newest > reader.news) {
-      parts.push(message(MESSAGE.news, JSON.stringify(source.news.after(reader.news))));
+      parts.push(reader.news === 0 ? allNews() : newsAfter(reader.news));
       reader.news = source.news.newest;
     }
     if (at - reader.tickAt >= TICK_MS) {

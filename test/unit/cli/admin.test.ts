@@ -96,3 +96,18 @@ test("facts that cause an error hide no group", async () => {
   expect((await admin.inject("/groups")).json().groups).toHaveLength(2);
   await admin.close();
 });
+
+test("of many clients that do not read a large answer, only a few stay connected", async () => {
+  const { admin, port } = await serveAdmin([{ group: {}, timelines: "x".repeat(20_000_000) }], 600_000);
+  let closed = 0;
+  admin.server.on("connection", (socket) =>
+    socket.on("close", () => {
+      closed += 1;
+    }),
+  );
+  const lazy = Array.from({ length: 10 }, () => connect(port, "127.0.0.1").pause());
+  for (const one of lazy) one.on("error", () => undefined).write("GET /timelines HTTP/1.1\r\nHost: x\r\n\r\n");
+  await expect.poll(() => closed, { timeout: 10_000 }).toBe(6);
+  for (const one of lazy) one.destroy();
+  await admin.close();
+});

@@ -1,8 +1,9 @@
 import { request } from "node:http";
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import fastify, { type FastifyInstance } from "fastify";
-import { afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { pageAssets } from "../../../page/server/assets.ts";
+import { createNews } from "../../../page/server/news.ts";
 import { PAGE_FILES } from "../../../page/server/paths.ts";
 import { CONTENT_SECURITY_POLICY, servePage } from "../../../page/server/routes.ts";
 import { createStreams, type Sink } from "../../../page/server/stream.ts";
@@ -268,4 +269,17 @@ describe("streams", () => {
     expect(streams.add(new Reader(), undefined)).toBeDefined();
     streams.close();
   });
+});
+
+test("long news are limited in size, and are serialised once for all new readers", () => {
+  const news = createNews();
+  for (let at = 0; at < 300; at += 1) news.heard({ reason: "NotInjected", message: "\u0001".repeat(4000) });
+  const after = vi.spyOn(news, "after");
+  const streams = createStreams({ ...sampleFeed(START), news });
+  const sizes: number[] = [];
+  const sink: Sink = { write: (text) => void sizes.push(text.length), pending: 0, drop: () => undefined };
+  for (let at = 0; at < 3; at += 1) streams.add(sink, undefined);
+  streams.close();
+  expect(after).toHaveBeenCalledTimes(1);
+  expect(Math.max(...sizes)).toBeLessThan(150_000);
 });
