@@ -42,7 +42,7 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   });
   const countUnsent = connectionLimit(MOST_UNSENT);
   app.addHook("onSend", async ({ socket }, reply, answer) => {
-    // An answer counts as a quarter of the limit at most. Otherwise nobody could read a very large answer.
+    // Count at most a quarter of the limit. Otherwise a very large answer would close its own connection.
     if (Buffer.isBuffer(answer) && !socket.destroyed)
       reply.raw.once("close", countUnsent(socket, Math.min(answer.length, MOST_UNSENT / 4)));
   });
