@@ -28,7 +28,10 @@ export interface ActContext {
   recordTimeline(timeline: Timeline): void;
   /** lets `work` continue after the action has returned, and logs its errors; `work` must limit its own time */
   background(work: Promise<unknown>): void;
-  /** the facts of the round in which the action runs */
+  /**
+   * the facts of the round in which the action runs. Work in the background gets those of the newest round, so that it
+   * does not keep old facts in memory
+   */
   readonly facts: GroupFacts;
 }
 

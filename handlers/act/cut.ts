@@ -11,12 +11,15 @@ import type { Link } from "../observe/link.ts";
 import { askSlices, servedAddresses } from "../watch/endpoints-view.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE } from "./context.ts";
+import { newestLoop } from "./newest-loop.ts";
 import { isMaster } from "./redis.ts";
 
 /** Limits of the wait for routing. */
 interface Patience {
   readonly withinMs?: number;
   readonly askMs?: number;
+  /** the wait ends without success when this returns false */
+  readonly goesOn?: () => boolean;
 }
 
 /**
@@ -32,13 +35,14 @@ export async function untilRouted(context: ActContext, to: string, from: string,
 async function untilAddresses(
   context: ActContext,
   leads: (addresses: ReadonlySet<string>) => boolean,
-  { withinMs = ROUTING.waitMs, askMs = ROUTING.askMs }: Patience,
+  { withinMs = ROUTING.waitMs, askMs = ROUTING.askMs, goesOn = () => true }: Patience,
 ): Promise<boolean> {
   const deadline = performance.now() + withinMs;
   for (;;) {
     const remainingMs = deadline - performance.now();
     if (remainingMs <= 0) return false;
     const hasMoved = await context.endpoints.until(leads, Math.min(askMs, remainingMs));
+    if (!hasMoved && !goesOn()) return false;
     if (hasMoved || leads(await askedAddresses(context))) break;
   }
   await sleep(ROUTING.proxyLagMs);
@@ -46,8 +50,8 @@ async function untilAddresses(
 }
 
 /** The addresses behind the master Service, as the API server reports them; empty if it does not answer. */
-async function askedAddresses({ kube, group, facts }: ActContext): Promise<ReadonlySet<string>> {
-  return servedAddresses(await askSlices(kube, group.namespace, facts.masterService?.name ?? ""));
+async function askedAddresses(context: ActContext): Promise<ReadonlySet<string>> {
+  return servedAddresses(await askSlices(context.kube, context.group.namespace, context.facts.masterService?.name ?? ""));
 }
 
 /** A former master. */
@@ -78,10 +82,13 @@ export async function disconnectAndUnpause(context: ActContext, former: Former, 
  * master may have changed once more by then. Returns the number of closed connections.
  */
 export async function cutLate(context: ActContext, former: Former): Promise<number> {
-  const { from, to } = former;
+  const { link, from, to, returned = false } = former;
+  const goesOn = newestLoop(link, `late ${returned} ${from === to}`);
   const leads = (addresses: ReadonlySet<string>): boolean =>
     from === to ? addresses.has(to) : addresses.size > 0 && !addresses.has(from);
-  return (await untilAddresses(context, leads, { withinMs: ROUTING.waitLateMs })) ? await cutUnlessMaster(context, former) : 0;
+  return (await untilAddresses(context, leads, { withinMs: ROUTING.waitLateMs, goesOn }))
+    ? await cutUnlessMaster(context, former)
+    : 0;
 }
 
 /**
@@ -103,7 +110,8 @@ async function killClients(link: Link): Promise<number> {
 async function cutUnlessMaster(context: ActContext, { link, returned = false }: Former): Promise<number> {
   if (await isMaster(link)) return 0;
   const count = (await killClients(link)) + (await cutAgain(link, ROUTING.disconnectAgainMs));
-  context.background(cutAgain(link, returned ? ROUTING.disconnectReturnedMs : ROUTING.disconnectLateMs));
+  const laterMs = returned ? ROUTING.disconnectReturnedMs : ROUTING.disconnectLateMs;
+  context.background(cutAgain(link, laterMs, newestLoop(link, `again ${returned}`)));
   return count;
 }
 
@@ -111,10 +119,11 @@ async function cutUnlessMaster(context: ActContext, { link, returned = false }: 
  * Disconnects the clients again after each wait, until the server is master again. Skips a repetition while this
  * process has no connection to the server; the other process of redis-ha disconnects the clients too.
  */
-async function cutAgain(link: Link, pausesMs: readonly number[]): Promise<number> {
+async function cutAgain(link: Link, pausesMs: readonly number[], goesOn = () => true): Promise<number> {
   let count = 0;
   for (const pause of pausesMs) {
     await sleep(pause);
+    if (!goesOn()) break;
     if (link.state !== "up") continue;
     if (await isMaster(link)) break;
     count += await killClients(link);
@@ -127,7 +136,9 @@ async function cutAgain(link: Link, pausesMs: readonly number[]): Promise<number
  * any connection.
  */
 export async function cutAfterRouting(context: ActContext, to: string, previous: Address): Promise<boolean> {
-  const moved = await untilRouted(context, to, previous.ip);
+  const goesOn = newestLoop(context.links.redisLinkAt(previous) ?? context.links, "routed");
+  const moved = await untilRouted(context, to, previous.ip, { goesOn });
+  if (!moved && !goesOn()) return false;
   const link = context.links.redisLinkAt(previous);
   // If the old server is still a master, the policy `fence` demotes it and disconnects its clients.
   if (link === undefined || link.state !== "up" || (await isMaster(link))) return false;

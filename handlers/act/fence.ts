@@ -15,8 +15,9 @@ import {
   redisLink,
   refused,
 } from "./context.ts";
-import { disconnectAndUnpause, untilRouted } from "./cut.ts";
+import { disconnectAndUnpause, type Former, untilRouted } from "./cut.ts";
 import { demote, isDemoted, PAUSE } from "./demote.ts";
+import { newestLoop } from "./newest-loop.ts";
 
 /** How long to wait for an answer. A server that was stopped answers slowly at first. */
 const ANSWER_MS = 600;
@@ -44,12 +45,15 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
   const demotion = await demote(context, link, action.master, TRANSFER.demoteMs.fence);
   if (!isDemoted(demotion)) return failed(`${action.member.pod.name} could not be demoted: ${demotion.why}`);
   sayLost(context, action, lostBytes(oldMaster, newMaster));
-  context.background(
-    untilRouted(context, action.master.ip, ip).then((moved) =>
-      disconnectAndUnpause(context, { link, from: ip, to: action.master.ip, returned: true }, moved),
-    ),
-  );
+  context.background(cutFenced(context, { link, from: ip, to: action.master.ip, returned: true }));
   return DONE;
+}
+
+/** Disconnects the clients and lifts the pause, unless a later fence of the same server does that. */
+async function cutFenced(context: ActContext, former: Former): Promise<void> {
+  const goesOn = newestLoop(former.link, "fenced");
+  const moved = await untilRouted(context, former.to, former.from, { goesOn });
+  if (moved || goesOn()) await disconnectAndUnpause(context, former, moved);
 }
 
 type Replication = ReadonlyMap<string, string>;

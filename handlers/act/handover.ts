@@ -5,7 +5,17 @@
 import type { HandoverAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import { type ActContext, type ActResult, DONE, failed, NOT_LEADING, refused, serverOf } from "./context.ts";
+import {
+  type ActContext,
+  type ActResult,
+  DONE,
+  failed,
+  NOT_LEADING,
+  refused,
+  type Server,
+  serverOf,
+  serversOf,
+} from "./context.ts";
 import { bySentinel } from "./handover-by-sentinel.ts";
 import { byVotes } from "./handover-by-votes.ts";
 import { Stopwatch } from "./keep-timeline.ts";
@@ -38,18 +48,27 @@ export async function handover(context: ActContext, action: HandoverAction): Pro
   const { master, routed, disconnected } = end;
   watch.timeline.to = master.name;
   watch.timeline.outcome = routed.outcome;
-  context.background(
-    disconnected.then(async (count) => {
-      context.say(
-        REASON.HandedOver,
-        `${master.name} took over from ${from.name} (${cause}); ${count} connections cut; ${watch.text()}`,
-        { timeline: watch.timeline },
-      );
-      if (await untilAttached(context, action.others, master.address)) watch.mark("attached");
-      context.recordTimeline(watch.timeline);
-    }),
-  );
+  context.background(settle(context, watch, disconnected, master, serversOf(context, action.others)));
   return routed.outcome === "failed"
     ? failed(`handed over to ${master.name}, but the selector of the Service could not be changed yet: ${routed.why}`)
     : DONE;
+}
+
+/** Reports the hand-over and stores its timeline. Gets no facts about members, because the wait can take minutes. */
+async function settle(
+  context: ActContext,
+  watch: Stopwatch,
+  disconnected: Promise<number>,
+  master: Server,
+  replicas: readonly Server[],
+): Promise<void> {
+  const count = await disconnected;
+  const { timeline } = watch;
+  context.say(
+    REASON.HandedOver,
+    `${master.name} took over from ${timeline.from} (${timeline.cause}); ${count} connections cut; ${watch.text()}`,
+    { timeline },
+  );
+  if (await untilAttached(context, replicas, master.address)) watch.mark("attached");
+  context.recordTimeline(timeline);
 }

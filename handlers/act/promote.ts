@@ -137,25 +137,33 @@ async function finish(context: ActContext, action: PromoteAction, promoted: Prom
   await promoted.following;
   watch.timeline.to = member.pod.name;
   watch.timeline.outcome = routed.outcome;
-  context.background(settle(context, action, promoted));
+  const { reason, message, old } = action;
+  const [master, replicas] = [serverOf(context, member), serversOf(context, promoted.others)];
+  context.background(settle(context, { reason, message, old, master, replicas, watch }));
   // If the patch failed, the policy `route` moves the Service in the next round: the sentinels name the new master.
   return routed.outcome === "failed"
     ? failed(`promoted ${member.pod.name}, but the selector of the Service could not be changed yet: ${routed.why}`)
     : DONE;
 }
 
+/** What `settle` needs. It has no facts about members, because these can be large and `settle` can take minutes. */
+interface Settling extends Pick<PromoteAction, "reason" | "message"> {
+  readonly old: Address | undefined;
+  readonly master: Server;
+  readonly replicas: readonly Server[];
+  readonly watch: Stopwatch;
+}
+
 /**
  * Waits for the EndpointSlice, disconnects clients from the old master (it may be reachable after all), and stores the
  * timeline.
  */
-async function settle(context: ActContext, action: PromoteAction, { member, master, watch, others }: Promoted): Promise<void> {
-  await context.endpoints.until((addresses) => addresses.has(master.ip), ROUTED_MS);
+async function settle(context: ActContext, { reason, message, old, master, replicas, watch }: Settling): Promise<void> {
+  await context.endpoints.until((addresses) => addresses.has(master.address.ip), ROUTED_MS);
   watch.mark("endpoint");
-  context.say(action.reason, `${action.message}; ${member.pod.name} is master now (${watch.text()})`, {
-    timeline: watch.timeline,
-  });
-  if (action.old !== undefined && (await cutAfterRouting(context, master.ip, action.old))) watch.mark("cut");
-  if (await untilAttached(context, others, master)) watch.mark("attached");
+  context.say(reason, `${message}; ${master.name} is master now (${watch.text()})`, { timeline: watch.timeline });
+  if (old !== undefined && (await cutAfterRouting(context, master.address.ip, old))) watch.mark("cut");
+  if (await untilAttached(context, replicas, master.address)) watch.mark("attached");
   context.recordTimeline(watch.timeline);
 }
 

@@ -1,6 +1,6 @@
 /** Simple actions on one Redis: follow the master, set parameters, pause and resume writes. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Address, MemberFact } from "../../model/facts.ts";
+import type { Address } from "../../model/facts.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
 import type { AttachAction, ConfigureRedisAction, DemoteAction, PauseAction, UnpauseAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -10,6 +10,7 @@ import { infoFields, isMasterRole } from "../observe/replies.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, redisLink, refused, type Server } from "./context.ts";
 import { pauseFor } from "./demote.ts";
+import { newestLoop } from "./newest-loop.ts";
 
 async function send(context: ActContext, member: AttachAction["member"], command: readonly string[]): Promise<ActResult> {
   const link = redisLink(context, member);
@@ -73,24 +74,23 @@ const ATTACHED_MS = 10_000;
 const ATTACHED_POLL_MS = 50;
 
 /**
- * Resolves true when all replicas that answer have their link to `master` up; false if none answers, or after 10 s.
- * Only the recorded timeline needs the result.
+ * Resolves true when all replicas that answer have their link to `master` up; false if none answers, after 10 s, or
+ * after the next change of master. Only the recorded timeline needs the result.
  */
-export async function untilAttached(context: ActContext, members: readonly MemberFact[], master: Address): Promise<boolean> {
+export async function untilAttached(context: ActContext, replicas: readonly Server[], master: Address): Promise<boolean> {
+  const goesOn = newestLoop(context.links, "attached");
   const deadline = performance.now() + ATTACHED_MS;
   for (;;) {
-    const following = await Promise.all(members.map((member) => follows(context, member, master)));
+    const following = await Promise.all(replicas.map((replica) => follows(replica, master)));
     if (!following.includes(false)) return following.includes(true);
-    if (performance.now() > deadline) return false;
+    if (performance.now() > deadline || !goesOn()) return false;
     await sleep(ATTACHED_POLL_MS);
   }
 }
 
 /** Whether a replica's link to `master` is up. undefined: the replica does not answer. */
-async function follows(context: ActContext, member: MemberFact, master: Address): Promise<boolean | undefined> {
-  const info = await redisLink(context, member)
-    ?.call(["INFO", "replication"])
-    .catch(() => undefined);
+async function follows({ link }: Server, master: Address): Promise<boolean | undefined> {
+  const info = await link?.call(["INFO", "replication"]).catch(() => undefined);
   if (info === undefined) return undefined;
   const fields = infoFields(info);
   return fields.get("master_host") === master.ip && fields.get("master_link_status") === "up";

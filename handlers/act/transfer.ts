@@ -151,11 +151,11 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
 
   // 5. Disconnect the clients, and lift the pause. Never disconnect before the Service has moved (law 4 in
   // docs/principles.md). If the patch failed, the policy `route` tries again and then disconnects.
-  const disconnect = async (returned: boolean): Promise<number> => {
-    if (routed.outcome === "done") return await disconnectAndUnpause(context, { link: old.link, ...addresses, returned }, moved);
-    await callWithRetry(old.link, ["CLIENT", "UNPAUSE"]);
-    return 0;
-  };
+  // Not async: a waiting async function would keep the facts of this round in memory for minutes.
+  const disconnect = (returned: boolean): Promise<number> =>
+    routed.outcome === "done"
+      ? disconnectAndUnpause(context, { link: old.link, ...addresses, returned }, moved)
+      : callWithRetry(old.link, ["CLIENT", "UNPAUSE"]).then(() => 0);
   if (late !== undefined) context.background(late.then((end) => (isDemoted(end) ? disconnect(true) : 0)));
   const disconnected = demoted ? disconnect(false) : Promise.resolve(0);
   if (moved && demoted) watch.mark("cut");

@@ -30,6 +30,7 @@ export class CarryOut {
   readonly #notifier: GroupNotifier;
   readonly #recordTimeline: (timeline: Timeline) => void;
   readonly #inFlight = new Set<string>();
+  #newestFacts: GroupFacts | undefined;
 
   constructor(parts: {
     options: GroupOptions;
@@ -44,7 +45,8 @@ export class CarryOut {
   }
 
   async run(actions: readonly Action[], facts: GroupFacts, before: Memory): Promise<CarriedOut> {
-    const context = this.#context(facts);
+    this.#newestFacts = facts;
+    const context = this.#context();
     const urgent = actions.filter(({ kind }) => ACTIONS[kind].phase === "first");
     const outcomes: ActResult["outcome"][] = [];
     for (const action of urgent) outcomes.push(await this.#one(context, action));
@@ -82,7 +84,7 @@ export class CarryOut {
     return result.outcome;
   }
 
-  #context(facts: GroupFacts): ActContext {
+  #context(): ActContext {
     const { kube, group, source, log } = this.#options;
     const background = (work: Promise<unknown>): void => {
       work.catch((error: unknown) =>
@@ -90,17 +92,28 @@ export class CarryOut {
       );
     };
     const term = source.term();
+    const newestFacts = (): GroupFacts => {
+      if (this.#newestFacts === undefined) throw new Error("an action ran before the first round");
+      return this.#newestFacts;
+    };
     return {
       kube,
       group,
       links: this.#links,
       log,
       endpoints: source.endpoints,
-      facts,
+      get facts() {
+        return newestFacts();
+      },
       leading: () => source.leading() && source.term() === term,
-      say: (reason, message, fields) => this.#notifier.report(reason, message, fields),
+      say: (reason, message, fields) => {
+        // A report about a stopped group would create its metrics again, and nothing would remove them.
+        if (this.#links.isClosed) log.warn({ ...fields, ...group, reason }, message);
+        else this.#notifier.report(reason, message, fields);
+      },
       learnService: (service) => source.learnService(service),
       recordTimeline: (timeline) => {
+        if (this.#links.isClosed) return;
         this.#recordTimeline(timeline);
         const service = source.masterServiceName();
         if (source.service(service) !== undefined) background(keepTimeline(kube, group, service, timeline));

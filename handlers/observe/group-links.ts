@@ -43,6 +43,7 @@ export class GroupLinks {
   #password: string | undefined;
   #passwords: readonly string[] = [];
   #own: readonly UserCredential[] = [];
+  #closed = false;
 
   constructor(options: Options) {
     this.#options = options;
@@ -110,6 +111,7 @@ export class GroupLinks {
 
   /** Reads the plain pods, and opens and closes their links. Rejects if the namespace has no memory for a link. */
   async readOutsiders(pods: readonly OutsiderPod[]): Promise<OutsiderFact[]> {
+    if (this.#closed) return [];
     // A pod gets another address when its node restarts.
     const present = new Map(pods.map(({ uid, address }) => [uid, address]));
     for (const [uid, { link, address }] of this.#outsiders) {
@@ -183,7 +185,13 @@ export class GroupLinks {
     return this.#own[0];
   }
 
+  /** Whether the group was stopped. */
+  get isClosed(): boolean {
+    return this.#closed;
+  }
+
   close(): void {
+    this.#closed = true;
     for (const [uid, member] of this.#members) this.#drop(uid, member);
     for (const { link } of this.#outsiders.values()) link.close();
     this.#outsiders.clear();

@@ -69,6 +69,11 @@ export class Link {
     return this.#state === "invalid" ? this.#invalidReply : undefined;
   }
 
+  /** Whether `close` was called. A closed link never connects again. */
+  get isClosed(): boolean {
+    return this.#closed;
+  }
+
   /** Whether the link was ever up. If so, the server has accepted the login. */
   get everUp(): boolean {
     return this.#everUp;

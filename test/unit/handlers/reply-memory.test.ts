@@ -53,3 +53,11 @@ test("the groups of a namespace cannot open any number of connections to plain p
   expect(await read()).toHaveLength(pods.length);
   await expect(read()).rejects.toThrow("no memory");
 });
+
+test("a stopped group opens no connection to a plain pod", async () => {
+  const links = new GroupLinks({ masterName: "a", wake: vi.fn(), onEvent: vi.fn() });
+  const address = { ip: "127.0.0.1", port: 1 };
+  links.close();
+  await links.readOutsiders([{ pod: "a", uid: "a", address, createdAt: 0, terminating: false }]);
+  expect(links.outsiderLinkAt(address)).toBeUndefined();
+});
