@@ -177,7 +177,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
           askingEndpoints = false;
         });
     },
-    outsiders: () => workloads.outsiders(own(), service(master())),
+    outsiders: (signal) => workloads.outsiders(own(), service(master()), signal),
     involved: (): ObjectRef[] => {
       const found = service(master());
       const { name, uid } = found?.metadata ?? {};

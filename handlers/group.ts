@@ -115,6 +115,7 @@ export class Group {
   stop(): void {
     this.#rounds.stop();
     this.#objects.tls.forget();
+    this.#outsiders.stop();
     this.#links.close();
   }
 

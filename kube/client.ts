@@ -7,8 +7,8 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Access, inClusterAccess } from "./access.ts";
-import { errorFromAnswer, KubeError } from "./error.ts";
-import { fewAtOnce } from "./few-at-once.ts";
+import { errorFromAnswer } from "./error.ts";
+import { fewAtOnce, type Wait } from "./few-at-once.ts";
 import { LARGE, largeReadsInTurns } from "./large-reads.ts";
 import { parseList, parseObject } from "./parse.ts";
 import { type LineStream, streamLines } from "./stream.ts";
@@ -38,6 +38,8 @@ export interface RequestOptions {
   query?: Query;
   accept?: string;
   most?: number;
+  /** For a list that many groups request at once: large answers are read in turns, as those of `get` always are. */
+  inTurns?: boolean;
   timeoutMs?: number;
   signal?: AbortSignal;
 }
@@ -137,18 +139,22 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     const { method, path, timeoutMs = defaultTimeoutMs } = wanted;
     const key = options.limitValues === true ? NAMESPACE_AND_KIND.exec(path)?.[0] : undefined;
     if (key === undefined) return transport.send(rawRequest(wanted, timeoutMs));
-    const queuedAt = performance.now();
-    return (method === "PATCH" && key.endsWith("/pods") ? inPodQueue : inQueue)(key, async () => {
-      // After a long wait in the queue the request may be outdated. So fail, and let the caller plan it again.
-      if (performance.now() - queuedAt >= timeoutMs)
-        throw new KubeError({ status: 0, reason: "Timeout", message: `${method} ${path}: not sent in ${timeoutMs} ms` });
+    const sendNow = async (): Promise<RawResponse> => {
       // Serialize the body only now, so that waiting requests need little memory.
       const raw = rawRequest(wanted, timeoutMs);
       return await transport.send(method === "PATCH" ? { ...raw, dropAfter: LARGE.characters } : raw);
-    });
+    };
+    return (method === "PATCH" && key.endsWith("/pods") ? inPodQueue : inQueue)(key, sendNow, waitOf(wanted));
   }
 
-  const get: Kube["get"] = (path, rest) => inTurn(path, (limit) => request({ method: "GET", path, ...limit, ...rest }));
+  /** After a long wait in a queue a request may be outdated. So it fails, and the caller plans it again. */
+  function waitOf({ method, path, timeoutMs = defaultTimeoutMs, signal }: KubeRequest): Wait {
+    return { what: `${method} ${path}`, withinMs: timeoutMs, signal };
+  }
+
+  const readInTurn = <T>(wanted: KubeRequest, parse?: (text: string) => unknown): Promise<T> =>
+    inTurn(wanted.path, (limit) => request<T>({ ...wanted, ...limit }, parse), waitOf(wanted));
+  const get: Kube["get"] = (path, rest) => readInTurn({ method: "GET", path, ...rest });
 
   async function request<T>(wanted: KubeRequest, parseLimited: (text: string) => unknown = parseObject): Promise<T> {
     const startedAt = performance.now();
@@ -182,7 +188,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   return {
     request,
     get,
-    list: (path, rest) => request({ method: "GET", path, ...rest }, parseList),
+    list: (path, rest) => (rest?.inTurns === true ? readInTurn : request)({ method: "GET", path, ...rest }, parseList),
     create: (path, body, rest) => request({ method: "POST", path, body, ...rest }),
     replace: (path, body, rest) => request({ method: "PUT", path, body, ...rest }),
     jsonPatch: (path, body, rest) =>

@@ -1,20 +1,49 @@
 /** Limits concurrent requests, so that one tenant's pods cannot occupy the API server and all connections to it. */
+import { KubeError } from "./error.ts";
+
+/** When a waiting task leaves the queue. The task then never runs, and its promise rejects. */
+export interface Wait {
+  /** names the task in the error */
+  readonly what: string;
+  readonly withinMs?: number;
+  readonly signal?: AbortSignal | undefined;
+}
 
 /** Returns a function that runs at most `most` tasks with the same key at once. The others wait in their order. */
-export function fewAtOnce(most: number): <T>(key: string, task: () => Promise<T>) => Promise<T> {
-  const queues = new Map<string, { running: number; readonly waiting: (() => void)[] }>();
-  return async (key, task) => {
-    const queue = queues.get(key) ?? { running: 0, waiting: [] };
+export function fewAtOnce(most: number): <T>(key: string, task: () => Promise<T>, wait: Wait) => Promise<T> {
+  const queues = new Map<string, { running: number; readonly waiting: Set<() => void> }>();
+  return async (key, task, wait) => {
+    const queue = queues.get(key) ?? { running: 0, waiting: new Set() };
     queues.set(key, queue);
     if (queue.running < most) queue.running += 1;
-    else await new Promise<void>((begin) => queue.waiting.push(begin));
+    else await turnIn(queue.waiting, wait);
     try {
       return await task();
     } finally {
-      const next = queue.waiting.shift();
+      const [next] = queue.waiting;
       if (next === undefined) queue.running -= 1;
       else next();
       if (queue.running === 0) queues.delete(key);
     }
   };
+}
+
+function turnIn(waiting: Set<() => void>, { what, withinMs, signal }: Wait): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const leave = (error?: KubeError): void => {
+      waiting.delete(begin);
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", abort);
+      if (error === undefined) resolve();
+      else reject(error);
+    };
+    const begin = (): void => leave();
+    const abort = (): void => leave(new KubeError({ status: 0, reason: "Stopped", message: `${what}: stopped` }));
+    const expire = (): void =>
+      leave(new KubeError({ status: 0, reason: "Timeout", message: `${what}: not sent in ${withinMs} ms` }));
+    const timer = withinMs === undefined ? undefined : setTimeout(expire, withinMs);
+    waiting.add(begin);
+    signal?.addEventListener("abort", abort);
+    if (signal?.aborted === true) abort();
+  });
 }

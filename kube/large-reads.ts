@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { KubeError, TOO_LARGE } from "./error.ts";
+import { fewAtOnce, type Wait } from "./few-at-once.ts";
 
 /** An answer longer than `characters` is large. After a large read, the next one in that namespace waits `pauseMs`. */
 export const LARGE = { characters: 128 * 1024, pauseMs: 100 } as const;
@@ -14,21 +15,21 @@ type Read<T> = (limit: { readonly most?: number }) => Promise<T>;
  * Returns a function that first reads an object with a size limit. If the object is large, the function reads it again
  * without the limit, one object at a time in each namespace.
  */
-export function largeReadsInTurns(): <T>(path: string, read: Read<T>) => Promise<T> {
-  const turns = new Map<string, Promise<void>>();
-  const pause = (): Promise<void> => sleep(LARGE.pauseMs);
-  return async (path, read) => {
+export function largeReadsInTurns(): <T>(path: string, read: Read<T>, wait: Wait) => Promise<T> {
+  const inTurn = fewAtOnce(1);
+  return async (path, read, wait) => {
     try {
       return await read({ most: LARGE.characters });
     } catch (error) {
       if (!(error instanceof KubeError && error.reason === TOO_LARGE)) throw error;
     }
     const namespace = /\/namespaces\/([^/]+)/.exec(path)?.[1] ?? "";
-    const answer = Promise.resolve(turns.get(namespace)).then(() => read({}));
-    const turn: Promise<void> = answer.then(pause, pause).then(() => {
-      if (turns.get(namespace) === turn) turns.delete(namespace);
+    return await new Promise((resolve, reject) => {
+      const readAndPause = async (): Promise<void> => {
+        await read({}).then(resolve, reject);
+        await sleep(LARGE.pauseMs);
+      };
+      inTurn(namespace, readAndPause, wait).catch(reject);
     });
-    turns.set(namespace, turn);
-    return answer;
   };
 }

@@ -15,12 +15,18 @@ type Found = Pick<GroupFacts, "outsiders" | "outsiderSelector" | "outsidersUnrea
 export class Outsiders {
   readonly #options: Pick<GroupOptions, "source" | "log" | "group">;
   readonly #links: GroupLinks;
+  readonly #stopped = new AbortController();
   /** the last problem, so that it is logged once */
   #lastProblem: string | undefined;
 
   constructor(options: Pick<GroupOptions, "source" | "log" | "group">, links: GroupLinks) {
     this.#options = options;
     this.#links = links;
+  }
+
+  /** Ends a search that runs or waits, so that it does not keep a stopped group in memory. */
+  stop(): void {
+    this.#stopped.abort();
   }
 
   /**
@@ -35,10 +41,12 @@ export class Outsiders {
     const allTerminating = redis.length > 0 && redis.every(({ terminating }) => terminating);
     const matters = record === undefined || isClaim(record) || allTerminating || wouldStartEmpty(record, before);
     try {
-      const found = matters && redis.length > 0 ? await source.outsiders() : { pods: [], selector: undefined };
+      const found =
+        matters && redis.length > 0 ? await source.outsiders(this.#stopped.signal) : { pods: [], selector: undefined };
       const outsiders = await this.#links.readOutsiders(found.pods);
       return { outsiders, outsiderSelector: found.selector, outsidersUnread: !matters || found.isOneStarting === true };
     } catch (error) {
+      if (this.#stopped.signal.aborted) return undefined;
       const why = messageOf(error);
       if (this.#lastProblem !== why)
         log.warn({ ...group, reason: REASON.ActFailed, err: why }, "un-injected pods of the workload could not be listed");

@@ -38,7 +38,7 @@ export interface GroupSource {
   /** stores a master Service that the API server returned; `masterService` returns no older version after that */
   learnService(service: Service): void;
   /** pods of the same workloads that run without redis-ha, and the labels by which the workloads select their pods */
-  outsiders(): Promise<PlainPods>;
+  outsiders(signal: AbortSignal): Promise<PlainPods>;
   settings(): GroupSettings;
   leading(): boolean;
   /** how many times this process has become the leader */

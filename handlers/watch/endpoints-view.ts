@@ -23,7 +23,7 @@ export async function askSlices(kube: Kube, namespace: string, service: string):
   const slices: EndpointSlice[] = [];
   let bytes = 0;
   try {
-    const pages = pagesOf<EndpointSlice>(kube, PATH.endpointSlices(namespace), PAGE, { query, timeoutMs: ASK_MS });
+    const pages = pagesOf<EndpointSlice>(kube, PATH.endpointSlices(namespace), PAGE, { query, timeoutMs: ASK_MS, inTurns: true });
     for await (const { items } of pages)
       for (const slice of items.map(usedOfSlice)) {
         slices.push(slice);

@@ -3,7 +3,7 @@
  * which run without redis-ha, may have data.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Kube } from "../../kube/client.ts";
+import type { Kube, RequestOptions } from "../../kube/client.ts";
 import { fewAtOnce } from "../../kube/few-at-once.ts";
 import { sizeOf } from "../../kube/memory-budget.ts";
 import { pagesOf } from "../../kube/pages.ts";
@@ -20,6 +20,9 @@ type Labels = Readonly<Record<string, string>>;
  * owner names and selectors of up to a megabyte.
  */
 const MOST = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: 253, selector: 8192 } as const;
+
+/** The most different selectors among the Deployments of one group. Each selector needs its own list of pods. */
+const MOST_SELECTORS = 32;
 
 /** Pods are listed in small pages, because each can be a megabyte large. The pause leaves time for other groups. */
 const PAGE = { size: 10, pauseMs: 100 } as const;
@@ -40,6 +43,10 @@ interface Owner {
   readonly ref: ObjectRef;
   /** the labels by which the Deployment selects its pods; absent: it selects them only by expressions */
   selector?: Labels;
+  /** the selector as the parameter of a list */
+  text?: string;
+  /** the selector is too long to keep. It is immutable, so another lookup would not help */
+  isTooLong?: true;
 }
 
 export class WorkloadRefs {
@@ -80,19 +87,34 @@ export class WorkloadRefs {
   /**
    * Running plain pods of the same Deployments, and those that `service` selected before redis-ha took it over. Rejects
    * if the API server does not answer: an empty list would mean that there are none.
+   * @param signal ends the search, also while it waits for the lists of other groups
    */
-  async outsiders(pods: readonly Pod[], service: Service | undefined): Promise<PlainPods> {
+  outsiders(pods: readonly Pod[], service: Service | undefined, signal?: AbortSignal): Promise<PlainPods> {
     const namespace = pods[0]?.metadata?.namespace;
-    if (namespace === undefined) return { pods: [], selector: undefined };
-    const selectors: Labels[] = [];
-    for (const { uid, name } of replicaSetsOf(pods)) {
-      const selector = (await this.#deployment(uid, namespace, name))?.selector;
-      if (selector !== undefined && !selectors.some((one) => asText(one) === asText(selector))) selectors.push(selector);
-    }
-    const own = selectors[0];
+    if (namespace === undefined) return Promise.resolve({ pods: [], selector: undefined });
     const original = service === undefined ? undefined : serviceFact(service)?.originalSelector;
+    // Not async: a waiting async function would keep the pods and the Service in memory after their deletion.
+    return this.#search(namespace, replicaSetsOf(pods), asText(original ?? {}), signal);
+  }
+
+  async #search(
+    namespace: string,
+    replicaSets: readonly { uid: string; name: string }[],
+    original: string,
+    signal: AbortSignal | undefined,
+  ): Promise<PlainPods> {
+    const selectors = new Set<string>();
+    let own: Labels | undefined;
+    for (const { uid, name } of replicaSets) {
+      signal?.throwIfAborted();
+      const owner = await this.#deployment(uid, namespace, name);
+      if (owner?.isTooLong) throw new Error(`the selector of Deployment ${owner.ref.name} is too long`);
+      own ??= owner?.selector;
+      if (owner?.text !== undefined) selectors.add(owner.text);
+      if (selectors.size > MOST_SELECTORS) throw new Error(`the group has more than ${MOST_SELECTORS} Deployments`);
+    }
     // An empty selector would select every pod of the namespace.
-    if (original !== undefined && Object.keys(original).length > 0) selectors.push(original);
+    if (original !== "") selectors.add(original);
     const found = new Map<string, OutsiderPod>();
     let isOneStarting = false;
     const add = (pod: Pod): void => {
@@ -100,12 +122,14 @@ export class WorkloadRefs {
       if (outsider !== undefined) found.set(outsider.uid, outsider);
       isOneStarting ||= isStartingPlain(pod);
     };
-    for (const selector of selectors) await this.#inTurn(namespace, () => this.#eachPod(namespace, selector, add));
+    for (const labelSelector of selectors) {
+      const options = { query: { labelSelector }, ...(signal === undefined ? {} : { signal }) };
+      await this.#inTurn(namespace, () => this.#eachPod(namespace, options, add), { what: "the list of plain pods", signal });
+    }
     return { pods: [...found.values()], selector: own, isOneStarting };
   }
 
-  async #eachPod(namespace: string, selector: Labels, visit: (pod: Pod) => void): Promise<void> {
-    const options = { query: { labelSelector: asText(selector) } };
+  async #eachPod(namespace: string, options: RequestOptions, visit: (pod: Pod) => void): Promise<void> {
     for await (const { items, metadata } of pagesOf<Pod>(this.#kube, PATH.pods(namespace), PAGE.size, options)) {
       for (const pod of items) visit(pod);
       if (metadata?.continue) await sleep(PAGE.pauseMs);
@@ -152,8 +176,7 @@ export class WorkloadRefs {
     const deployment = await this.#kube.get<Deployment>(PATH.deployments(namespace, ref.name));
     const selector = deployment.spec?.selector.matchLabels;
     if (selector === undefined) return { ref };
-    if (JSON.stringify(selector).length > MOST.selector) throw new Error(`the selector of Deployment ${ref.name} is too long`);
-    return { ref, selector };
+    return JSON.stringify(selector).length > MOST.selector ? { ref, isTooLong: true } : { ref, selector, text: asText(selector) };
   }
 }
 

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { WorkloadRefs } from "../../../handlers/watch/workloads.ts";
 import type { Kube } from "../../../kube/client.ts";
 import type { Pod } from "../../../kube/types.ts";
-import { LABEL } from "../../../model/names.ts";
+import { LABEL, MARK } from "../../../model/names.ts";
 
 /** An API server with one Deployment and its ReplicaSet. */
 function newRefs(labels: Record<string, string> = { app: "cache" }, items: readonly Pod[] = [], uid = "d1") {
@@ -68,8 +68,10 @@ test("of hundreds of owners with long selectors only the newest are kept", async
 });
 
 test("a selector of many kilobytes counts as unknown, not as none", async () => {
-  const { refs } = newRefs(Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`label-${at}`, "x"])));
+  const { refs, asked } = newRefs(Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`label-${at}`, "x"])));
   await expect(refs.outsiders([podOf("r1")], undefined)).rejects.toThrow("too long");
+  await expect(refs.outsiders([podOf("r1")], undefined)).rejects.toThrow("too long");
+  expect(asked).toHaveLength(2);
 });
 
 test.for([
@@ -92,4 +94,29 @@ test("a pod with the owner UID of another namespace does not get that namespace'
   await turn();
   expect(refs.of([podOf("r1")])).toMatchObject([{ namespace: "shop" }]);
   expect(refs.of([forged])).toMatchObject([{ namespace: "other" }]);
+});
+
+test("a group with hundreds of different selectors counts as unknown", async () => {
+  let count = 0;
+  const { refs } = newRefs({
+    get app() {
+      return String(count++);
+    },
+  });
+  const pods = Array.from({ length: 200 }, (_, at) => podOf(`r${at}`));
+  await expect(refs.outsiders(pods, undefined)).rejects.toThrow("more than 32 Deployments");
+});
+
+test("the search of a stopped group ends while the list of another group still runs", async () => {
+  const refs = new WorkloadRefs({ list: () => new Promise(() => undefined) } as unknown as Kube);
+  const service = {
+    metadata: { name: "master", uid: "u", resourceVersion: "1", annotations: { [MARK.originalSelector]: '{"a":"b"}' } },
+    spec: {},
+  };
+  const stopped = new AbortController();
+  const searches = [undefined, stopped.signal].map((signal) =>
+    refs.outsiders([{ metadata: { namespace: "shop" } }], service, signal),
+  );
+  stopped.abort();
+  await expect(Promise.race(searches)).rejects.toThrow("stopped");
 });
