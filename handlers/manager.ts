@@ -96,9 +96,11 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     return entry;
   };
 
+  const deletedGroups = new DeletedGroups(kube);
   const forget = (key: string, { group }: Entry): void => {
     group.stop();
     entries.delete(key);
+    deletedGroups.forget(key);
     const id = group.view().group;
     forgetGroup(metrics, id);
     memory.stopped(id.namespace, id.cluster);
@@ -253,7 +255,6 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   });
   options.onReady?.();
 
-  const deletedGroups = new DeletedGroups(kube);
   const housekeeping = setInterval(() => {
     const states = new Map<string, number>();
     const withGroups = new Set<string>();

@@ -11,6 +11,8 @@ import type { Pod, ReplicaSet } from "../../kube/types.ts";
 const FORGET_MS = { deleted: 5000, empty: 600_000 } as const;
 /** How often to check whether the Deployments of a group without pods still exist. */
 const ASK_MS = 15_000;
+/** No ReplicaSet has a longer name. A tenant can write any name into the owner of a pod. */
+const LONGEST_NAME = 253;
 
 interface Known {
   /** the ReplicaSets of its last pods; undefined: a pod belonged to something else */
@@ -52,6 +54,11 @@ export class DeletedGroups {
     return over;
   }
 
+  /** Call this when a group stops, whatever the reason. */
+  forget(group: string): void {
+    this.#known.delete(group);
+  }
+
   /**
    * Checks whether the workload is gone. Reads its ReplicaSets, which still exist if a Deployment is only scaled to 0.
    * StatefulSets are not checked, because redis-ha has no right to read them. Never rejects.
@@ -67,6 +74,8 @@ export class DeletedGroups {
 
 function replicaSetsOf(pods: readonly Pod[]): string[] | undefined {
   const owners = pods.map(({ metadata }) => metadata?.ownerReferences?.find(({ controller }) => controller === true));
-  const names = owners.flatMap((owner) => (owner?.kind === "ReplicaSet" ? [owner.name] : []));
+  const names = owners.flatMap((owner) =>
+    owner?.kind === "ReplicaSet" && owner.name.length <= LONGEST_NAME ? [owner.name] : [],
+  );
   return names.length === pods.length ? [...new Set(names)] : undefined;
 }

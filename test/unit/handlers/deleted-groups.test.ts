@@ -1,12 +1,12 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { DeletedGroups } from "../../../handlers/watch/deleted-groups.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { createMetrics, forgetGroup } from "../../../report/metrics.ts";
 
 const CACHE = "shop/cache";
-const podOf = (kind: string): Pod =>
-  ({ metadata: { ownerReferences: [{ apiVersion: "apps/v1", kind, name: "cache-1", uid: "u", controller: true }] } }) as Pod;
+const podOf = (kind: string, name = "cache-1"): Pod =>
+  ({ metadata: { ownerReferences: [{ apiVersion: "apps/v1", kind, name, uid: "u", controller: true }] } }) as Pod;
 
 /** `DeletedGroups` with an API server that has the group's workload, or does not have it. */
 function deletedGroups(workloadExists: boolean): DeletedGroups {
@@ -49,4 +49,17 @@ test("no metric names a group that was deleted", async () => {
   const text = await metrics.registry.metrics();
   expect(text).not.toContain('group="cache"');
   expect(text).toContain('group="carts"');
+});
+
+test.each([
+  ["a usual owner is kept", "cache-1", false, 1],
+  ["the owners of a stopped group are not kept", "cache-1", true, 0],
+  ["an owner with a name of kilobytes is not kept", "x".repeat(4096), false, 0],
+])("%s", (_, name, isStopped, requests) => {
+  const get = vi.fn().mockResolvedValue({});
+  const groups = new DeletedGroups({ get });
+  groups.has(CACHE, [podOf("ReplicaSet", name)], true, 1_000_000);
+  if (isStopped) groups.forget(CACHE);
+  groups.has(CACHE, [], true, 1_005_000);
+  expect(get).toHaveBeenCalledTimes(requests);
 });
