@@ -32,6 +32,7 @@ export class GroupSecret {
   /** the last known password, and the `keyOf` of its settings; undefined: not known yet */
   #known: { readonly value: string | undefined; readonly key: string; readonly readAt: number } | undefined;
   #checkedAt = 0;
+  #isChecking = false;
   /** this process was the leader in the previous round */
   #led = false;
   #readAgain = false;
@@ -88,12 +89,17 @@ export class GroupSecret {
       this.#failedAt = 0;
       this.#readAgain = false;
       this.#checkedAt = steadyNow();
-    } else if (steadyNow() - this.#checkedAt > secretPeriodMs(this.#options.schedule)) {
+    } else if (!this.#isChecking && steadyNow() - this.#checkedAt > secretPeriodMs(this.#options.schedule)) {
       this.#checkedAt = steadyNow();
+      this.#isChecking = true;
       // In the background: a hanging API server must not delay a failover.
-      this.#check(settings).catch((error: unknown) =>
-        log.debug({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the Secret could not be read"),
-      );
+      this.#check(settings)
+        .catch((error: unknown) =>
+          log.debug({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the Secret could not be read"),
+        )
+        .finally(() => {
+          this.#isChecking = false;
+        });
     }
     return true;
   }

@@ -18,6 +18,8 @@ import type { GroupOptions } from "./source.ts";
 
 /** When servers refuse the password, the Secret is read again at most this often. */
 const DENIED_MS = 5000;
+/** The most logins to keep. A tenant can replace the Secret any number of times. */
+const MOST_LOGINS = 16;
 
 export class SystemSecret {
   readonly #options: GroupOptions;
@@ -25,6 +27,7 @@ export class SystemSecret {
   /** the logins of redis-ha, the newest first; if the Secret was replaced, also those with its former passwords */
   #logins: readonly UserCredential[] = [];
   #readAt = 0;
+  #isReading = false;
   #halted: Notice | undefined;
 
   constructor(options: GroupOptions, notifier: GroupNotifier) {
@@ -61,12 +64,17 @@ export class SystemSecret {
       return true;
     }
     if (this.#logins.length === 0) return await this.#read(separate);
-    if (steadyNow() - this.#readAt > (denied ? DENIED_MS : secretPeriodMs(this.#options.schedule))) {
+    if (!this.#isReading && steadyNow() - this.#readAt > (denied ? DENIED_MS : secretPeriodMs(this.#options.schedule))) {
       const { log, group } = this.#options;
+      this.#isReading = true;
       // In the background: a hanging API server must not delay a failover.
-      this.#read(separate).catch((error: unknown) =>
-        log.debug({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the Secret could not be read"),
-      );
+      this.#read(separate)
+        .catch((error: unknown) =>
+          log.debug({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the Secret could not be read"),
+        )
+        .finally(() => {
+          this.#isReading = false;
+        });
     }
     return true;
   }
@@ -91,7 +99,10 @@ export class SystemSecret {
     }
     this.#halted = undefined;
     if (this.#logins[0]?.password !== password)
-      this.#logins = [{ username: USER.system, password }, ...this.#logins.filter((one) => one.password !== password)];
+      this.#logins = [{ username: USER.system, password }, ...this.#logins.filter((one) => one.password !== password)].slice(
+        0,
+        MOST_LOGINS,
+      );
     return true;
   }
 

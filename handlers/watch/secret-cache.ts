@@ -7,6 +7,8 @@ import type { ObjectWatch } from "../../kube/watch.ts";
 const SECRET = /^\/api\/v1\/namespaces\/([^/]+)\/secrets\/([^/]+)$/;
 /** A larger Secret is not cached: a tenant can make each Secret a megabyte large. */
 const MOST_BYTES = 16 * 1024;
+/** The limit for all cached Secrets together. The oldest ones leave the cache, and are requested again. */
+const ALL_BYTES = 8 * 1024 * 1024;
 /** After this silence the cache is not used. A working watch gets a bookmark about once a minute. */
 const SILENT_MS = 65_000;
 
@@ -22,18 +24,33 @@ export function withSecretCache(
   term: () => number,
   isComplete: (namespace: string) => boolean,
 ): Kube {
-  // The key is the watched object. The watch makes a new object for each version, so a changed Secret has no entry.
-  const kept = new WeakMap<KubeObject, { readonly secret: KubeObject; readonly term: number }>();
+  // By path. The watch makes a new object for each version, so `watched` shows whether the Secret has changed.
+  const kept = new Map<string, { readonly watched: KubeObject; readonly secret: KubeObject; readonly term: number }>();
+  let bytes = 0;
+  const forget = (path: string): void => {
+    const entry = kept.get(path);
+    if (entry !== undefined) bytes -= sizeOf(entry.secret);
+    kept.delete(path);
+  };
   const get = async <T>(path: string, options?: RequestOptions): Promise<T> => {
     const [, namespace, name] = SECRET.exec(path) ?? [];
     const watched = namespace === undefined || !isComplete(namespace) ? undefined : watch.items().get(`${namespace}/${name}`);
+    const [last, now] = [kept.get(path), term()];
+    if (last?.term === now && last.watched === watched && performance.now() - watch.lastEventAt < SILENT_MS)
+      return last.secret as T;
+    forget(path);
     if (watched === undefined) return await kube.get<T>(path, options);
-    const [last, now] = [kept.get(watched), term()];
-    if (last?.term === now && performance.now() - watch.lastEventAt < SILENT_MS) return last.secret as T;
-    kept.delete(watched);
     const secret = await kube.get<KubeObject>(path, options);
-    if (secret.metadata?.resourceVersion === watched.metadata?.resourceVersion && sizeOf(secret) <= MOST_BYTES)
-      kept.set(watched, { secret, term: now });
+    const size = sizeOf(secret);
+    if (secret.metadata?.resourceVersion !== watched.metadata?.resourceVersion || size > MOST_BYTES) return secret as T;
+    // Another request for this Secret may have ended meanwhile.
+    forget(path);
+    kept.set(path, { watched, secret, term: now });
+    bytes += size;
+    for (const oldest of kept.keys()) {
+      if (bytes <= ALL_BYTES) break;
+      forget(oldest);
+    }
     return secret as T;
   };
   return { ...kube, get };

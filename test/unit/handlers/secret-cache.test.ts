@@ -46,3 +46,18 @@ test.each([
   await read();
   expect(get).toHaveBeenCalledTimes(2);
 });
+
+test("of thousands of Secrets only the newest are kept", async () => {
+  const { store, read, get } = setUp({ ...version("1"), data: { key: "x".repeat(6000) } });
+  const readOther = async (name: string): Promise<unknown> => await read(() => PATH.secrets("shop", name));
+  await read();
+  for (let at = 0; at < 2000; at += 1) {
+    store.apply("ADDED", { metadata: { ...version("1").metadata, name: `s${at}` } });
+    await readOther(`s${at}`);
+  }
+  get.mockClear();
+  await readOther("s1999");
+  expect(get).not.toHaveBeenCalled();
+  await read();
+  expect(get).toHaveBeenCalledOnce();
+});

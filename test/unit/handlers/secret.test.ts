@@ -210,3 +210,16 @@ test("if the former password cannot be stored, the password is not changed, and 
   });
   expect(passwords.inUse).toBe("in-use");
 });
+
+test("the Secret is not read again while an earlier read waits", async () => {
+  put("in-use");
+  const kept = secret();
+  vi.useFakeTimers({ toFake: ["Date", "performance"] });
+  await kept.ensure(RUNNING, settings, false);
+  const get = vi.spyOn(api.kube, "get").mockReturnValue(new Promise(() => undefined));
+  for (let round = 0; round < 3; round += 1) {
+    vi.advanceTimersByTime(31_000);
+    await kept.ensure(RUNNING, settings, false);
+  }
+  expect(get).toHaveBeenCalledOnce();
+});

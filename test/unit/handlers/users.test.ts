@@ -96,6 +96,31 @@ describe("the Secret of redis-ha's own user", () => {
     await vi.waitFor(() => expect(stored()?.data).toEqual(before), { timeout: 10_000 });
   });
 
+  test("is not read again while an earlier read waits", async () => {
+    const made = secret();
+    await made.ensure(fresh, false);
+    vi.useFakeTimers({ toFake: ["Date", "performance"] });
+    const get = vi.spyOn(api.kube, "get").mockReturnValue(new Promise(() => undefined));
+    for (let round = 0; round < 3; round += 1) {
+      vi.advanceTimersByTime(31_000);
+      await made.ensure(running, false);
+    }
+    expect(get).toHaveBeenCalledOnce();
+  });
+
+  test("gives at most 16 logins, however often it is replaced", async () => {
+    const made = secret();
+    vi.useFakeTimers({ toFake: ["Date", "performance"] });
+    const get = vi.spyOn(api.kube, "get");
+    for (let at = 0; at < 20; at += 1) {
+      get.mockResolvedValue({ data: { password: btoa(`p${at}`) } });
+      vi.advanceTimersByTime(31_000);
+      await made.ensure(running, false);
+      await new Promise(setImmediate);
+    }
+    expect([made.logins.length, made.logins[0]?.password]).toEqual([16, "p19"]);
+  });
+
   test("is not made anew while pods run with an unknown password: the message has the command that restores it", async () => {
     const made = secret();
     expect(await made.ensure(running, false)).toBe(false);
