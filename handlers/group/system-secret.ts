@@ -98,11 +98,9 @@ export class SystemSecret {
       if (!password) throw new Error(`Secret ${place.name} has no password under the key ${place.key}`);
     }
     this.#halted = undefined;
-    if (this.#logins[0]?.password !== password)
-      this.#logins = [{ username: USER.system, password }, ...this.#logins.filter((one) => one.password !== password)].slice(
-        0,
-        MOST_LOGINS,
-      );
+    if (this.#logins[0]?.password === password) return true;
+    const former = this.#logins.filter((one) => one.password !== password);
+    this.#logins = [{ username: USER.system, password }, ...former].slice(0, MOST_LOGINS);
     return true;
   }
 
