@@ -51,18 +51,15 @@ test(
 );
 
 test(
-  `${FRESH} seeds that depend on the commit are reported if they break an invariant`,
+  `the invariants hold for ${FRESH} seeds that depend on the commit`,
   async () => {
     const head = spawnSync("git", ["rev-parse", "HEAD"], { cwd: import.meta.dirname, encoding: "utf8" }).stdout;
     const first = 10_000_000 + (Number.parseInt(head.slice(0, 8), 16) || 0);
     const { broken, acknowledged } = await runAll(Array.from({ length: FRESH }, (_, at) => first + at));
     expect(acknowledged).toBeGreaterThan(FRESH * 50);
-    for (const line of broken) {
-      const seed = /^seed (\d+)/.exec(line)?.[1];
-      console.log(`${line}\n  to make its plan smaller and replay it: npm run simulate -- --first ${seed} --seeds 1`);
-    }
-    // A failure of these seeds is only printed. Make it fail the test once 30,000 new seeds in a row have passed.
-    console.log(`fresh seeds ${first} to ${first + FRESH - 1}: ${broken.length} broke an invariant`);
+    const replay = (line: string): string =>
+      `${line}. To make its plan smaller and replay it: npm run simulate -- --first ${/\d+/.exec(line)?.[0]} --seeds 1`;
+    expect(broken.map(replay)).toEqual([]);
   },
   5 * 60_000,
 );
