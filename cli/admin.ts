@@ -97,7 +97,7 @@ export function mayBeRebound(hostname: string, headers: IncomingHttpHeaders): bo
 const MOST_CONNECTIONS = 100;
 /** The most requests on one connection. This limits the memory for answers that a client does not read. */
 const MOST_REQUESTS = 10;
-/** The most bytes of all answers that are not sent yet. Each slow client can keep another version of an answer. */
+/** The most bytes of all unsent answers. A slow client keeps its answer in memory after the cache has replaced it. */
 const MOST_UNSENT = 24 * 1024 * 1024;
 
 /**

@@ -214,7 +214,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   }
 
   await Promise.all([pods.synced, services.synced, slices.synced, nodes?.synced]);
-  const limit = limits.started();
+  const limit = limits.finishFirstLists();
   if (limit !== undefined) {
     for (const watch of Object.values(watched)) watch?.stop();
     for (const [key, entry] of entries) forget(key, entry);

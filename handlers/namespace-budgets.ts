@@ -18,11 +18,14 @@ const AGAIN_MS = 60_000;
 
 /** Fractions of the heap: for watched objects that a failover does not need, for Secrets, and for large replies. */
 const OF_HEAP = { others: 0.08, secrets: 0.04, replies: 0.08 } as const;
-/** The part of the heap that groups cannot use, in bytes: for the program itself and for parsing one page of a list. */
+/**
+ * The bytes of the heap that are kept for the program itself and for parsing one page of a list. In a small heap the
+ * groups get half of the heap instead.
+ */
 const OWN_BYTES = 70 * 1024 * 1024;
 /**
- * An object counts as `factor` times its size, which covers derived facts and garbage. Each pod adds `pod` bytes for
- * its connections and facts. A group's first pod reserves `group` bytes, enough for a usual group of three.
+ * `factor` multiplies the size of an object, to cover derived facts and garbage. `pod` is the additional bytes for the
+ * connections and facts of each pod. `group` is the smallest reservation of a group with pods, enough for three pods.
  */
 const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
 
@@ -43,11 +46,14 @@ export interface BudgetOptions {
   /** the pods of all groups; one pod of the namespace gets the Event */
   readonly pods: () => Iterable<Pod>;
   readonly isRunning: (namespace: string, group: string) => boolean;
-  /** must stop the group at once: the group would treat a pod that did not fit in memory as deleted */
+  /**
+   * Called when an object of a group does not fit in memory. It must stop the group at once. Otherwise the group would
+   * treat the missing pod as deleted.
+   */
   readonly onRefused: (namespace: string, group: string) => void;
   /** called when memory was found for objects that did not fit before */
   readonly onRoom: () => void;
-  /** the result of `started` in the first attempt to start */
+  /** The memory limit for each namespace, in bytes. Set only if the handlers start again (see `finishFirstLists`). */
   readonly fairLimit?: number | undefined;
 }
 
@@ -93,7 +99,7 @@ export class NamespaceBudgets {
    * namespace, and the handlers must start again with it. Lists are sorted by namespace, so without a limit the first
    * namespaces would keep all the memory.
    */
-  started(): number | undefined {
+  finishFirstLists(): number | undefined {
     const { room } = this.memory;
     const isUnfair = room.limit === undefined && this.memory.incomplete().size > 0;
     const limit = isUnfair ? room.fairLimit(this.#demands?.values() ?? []) : undefined;

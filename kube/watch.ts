@@ -55,9 +55,7 @@ export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
   stop(): void;
   /** By "namespace/name" (keyOf). This is the live map, not a copy. */
   items(): ReadonlyMap<string, T>;
-  /**
-   * How many changes (added, changed or deleted objects) this watch has seen. The items change only with this number.
-   */
+  /** Counts added, changed and deleted objects. If the count is the same, `items()` is the same. */
   readonly changes: number;
   /** Takes the server's answer to a write, so that the object is up to date before the watch shows it. */
   learn(object: T): void;

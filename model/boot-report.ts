@@ -26,15 +26,15 @@ export interface BootReport {
 }
 
 /**
- * What sets the password of the Redis user `default`: `requirepass`, set by redis-ha, or a person's own rules in an
- * `aclfile` or in a `user default` line of the configuration (`config`). See docker/boot/acl.sh.
+ * Where the password of the Redis user `default` comes from (docker/boot/acl.sh). `requirepass`: from redis-ha.
+ * `aclfile`: from the user's ACL file. `config`: from a line `user default` in the user's configuration.
  */
 export type DefaultUser = "requirepass" | "aclfile" | "config";
 
 /**
  * Reads `redis-ha uid=… boot=… rdb=MTIME:BYTES aof=MTIME:BYTES stale=yes|no aof-on=yes|no
- * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER`, with times in ms. Returns
- * undefined for any other text: the boot script did not start that process.
+ * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER`, with times in ms. Missing fields
+ * get defaults. Returns undefined if `redis-ha` or the uid is missing: the boot script did not start that process.
  */
 export function parseBootReport(text: string): BootReport | undefined {
   const [word, ...pairs] = text.trim().split(/\s+/);

@@ -61,9 +61,9 @@ export const sentinelMembers = readLast((facts: GroupFacts): readonly MemberFact
 });
 
 /**
- * Sentinels that answered and are not in TILT mode. A sentinel that monitors no master never leaves TILT (sentinel.c,
- * sentinelHandleRedisInstance), so TILT does not exclude it. Such a sentinel is excluded if its pod has ended or is
- * gone, because the answer may then come from another pod.
+ * The sentinels whose answers count. A sentinel that monitors a master does not count in TILT mode. A sentinel without
+ * a master never leaves TILT (sentinelHandleRedisInstance in sentinel.c), so it counts in that mode too. But it does
+ * not count if its pod has ended or is gone, because another pod may have answered.
  */
 export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember[] => {
   const found: SentinelMember[] = [];
@@ -195,8 +195,8 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * For how many ms enough servers have answered to choose a new master (`Memory.majority`). 0: too few servers have
- * answered, or the group has a master.
+ * The time in ms since enough servers began to answer for the choice of a new master (`Memory.majority`). Returns 0 if
+ * too few answer, or if the group has a master.
  */
 export const couldChooseForMs = (facts: GroupFacts, { majority: seen }: Memory): number => facts.at - (seen?.since ?? facts.at);
 

@@ -23,10 +23,7 @@ export const ROUTINE = {
    * so this time is longer than most waits in the policies.
    */
   calmAfterMs: 15_000,
-  /**
-   * All calm groups of a process share one queue, and all other groups share a second queue. This is the time between
-   * two routine rounds from the same queue.
-   */
+  /** The time between two routine rounds from one queue. All calm groups share a queue, and so do all other groups. */
   everyMs: { calm: 25, unsettled: 20 },
   /**
    * `atOnce` groups may open their first connections at the same time. The next group starts when one of them is `ok`,
@@ -103,14 +100,9 @@ export const FAILOVER = {
 export const GUARD = {
   /** The time between two heartbeats. */
   tickMs: 100,
-  /**
-   * After this silence, the guard of another pod makes the handlers query the master. If the master is lost, these
-   * queries have timed out by `lostMs`.
-   */
+  /** After this silence, another pod's guard makes the handlers query the master. The query times out by `lostMs`. */
   lateMs: 300,
-  /**
-   * After this silence, the master's guard pauses writes. One lost packet is not enough: TCP resends it after 200 ms.
-   */
+  /** After this silence, the master's guard pauses writes. A single lost packet causes only 200 ms of silence. */
   isolatedMs: 500,
   /**
    * After this silence, the guard of another pod shortens down-after of its own sentinel. This time is longer than

@@ -15,7 +15,7 @@ const SOON_MS = 3 * 86_400_000;
 
 type Wanted = Omit<TlsSecretSeen, "data">;
 
-/** Each Secret that running pods name, once for each group. Pure. */
+/** The TLS Secrets of all pods that have not ended, once for each group. Pure. */
 export function tlsSecretsOf(pods: readonly Pod[]): Wanted[] {
   const found = new Map<string, Wanted>();
   for (const pod of pods) {
@@ -30,7 +30,10 @@ export function tlsSecretsOf(pods: readonly Pod[]): Wanted[] {
   return [...found.values()];
 }
 
-/** @param tried awaits a read; if the read fails, returns undefined and lists the object as unread */
+/**
+ * Reads the TLS Secrets that the pods name. `tried` wraps each read: after a failure it records the Secret as unread,
+ * and returns undefined.
+ */
 export async function readTlsSecrets(
   { kube }: Pick<Target, "kube">,
   pods: readonly Pod[],

@@ -15,14 +15,14 @@ data_files() {
   aof=$value
 }
 
-# snapshot FILE: prints `BEGAN CONTENT`. BEGAN: when the snapshot began, in seconds since 1970 (0: unknown). CONTENT:
-# `keys`, `nothing`, or `other` if neither is certain (functions, commands after an empty snapshot, or no snapshot).
-# Reads the head of the file: text fields, module data, then the first key or the end (rdb.c).
+# snapshot FILE: prints `BEGAN CONTENT`, from the head of the file (rdb.c). BEGAN is the start of the snapshot, in
+# seconds since 1970 (0: unknown). CONTENT is `keys`, `nothing` for an empty snapshot, or `other`. The last value means
+# that the file has only Redis functions, has commands after an empty snapshot, or is not a snapshot.
 snapshot() {
   LC_ALL=C od -An -v -tu1 -N 8192 "$1" 2>/dev/null | awk -v size="$(wc -c <"$1")" '
     function number(bytes,   n) { n = 0; while (bytes-- > 0) n = n * 256 + byte[at++]; return n }
     function backwards(bytes,   n, i) { n = 0; for (i = bytes; i > 0; i--) n = n * 256 + byte[at + i - 1]; at += bytes; return n }
-    # reads a length; for an encoded string (integer or LZF), returns 0 and sets `special` to the encoding
+    # reads a length; for an encoded string (integer or LZF), returns 0 and sets `special` to the encoding plus 1
     function length_of(   first) {
       first = byte[at++]
       special = 0
@@ -96,9 +96,9 @@ file_times() {
     END { printf "%s:%.0f", newest == "" ? 0 : newest, bytes }'
 }
 
-# snapshot_began SECONDS: prints the start time of the snapshot $rdb, in ms. SECONDS is the time that the file records.
-# That time can come from another node's clock, so the result is never later than the file's modification time. The
-# result has ms precision if this server created the file and the file system records creation times.
+# snapshot_began SECONDS: prints when the snapshot $rdb began, in ms. SECONDS is the field `ctime` inside the file,
+# which can come from the clock of another node. The function prints the file's creation time if that matches SECONDS.
+# The result is never later than the file's modification time.
 snapshot_began() {
   changed=$(file_times "$rdb")
   changed=${changed%:*}

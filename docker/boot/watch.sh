@@ -67,7 +67,7 @@ reload_certificate() {
   fi
 }
 
-# hold FACT: sets `held` to the number of seconds for which consecutive calls have passed the same FACT
+# hold FACT: sets `held` to the number of seconds since FACT last changed
 hold() {
   if [ "$fact" != "$1" ]; then
     fact=$1
@@ -100,8 +100,9 @@ attach() {
   fact=
 }
 
-# failover_is_safe SENTINEL: true if replicas are up and each of them has data. Also true if all replicas are up, and
-# neither they nor this server have data. In any other case a failover could promote an empty server over one with data.
+# failover_is_safe SENTINEL: true if at least one replica is up, and every replica that is up has keys. Also true if no
+# replica is down, and neither the replicas nor this server have keys. In any other case a failover could promote an
+# empty server over a server with data.
 failover_is_safe() {
   with=0 without=0 absent=0
   while read -r ip port _ flags; do

@@ -16,7 +16,7 @@ export async function copySettings(context: ActContext, action: CopySettingsActi
   for (const [at, [name, value]] of entries.entries()) {
     const reply = replies[at];
     if (reply instanceof LinkError) return failed(`${member.pod.name}: ${reply.message}`);
-    if (reply instanceof Error) refuse(context, action, name, reply);
+    if (reply instanceof Error) noteRefusal(context, action, name, reply);
     else set.push(`${name} ${value === "" ? '""' : value}`);
   }
   context.links.readSettingsAgain(member.pod.uid);
@@ -25,7 +25,7 @@ export async function copySettings(context: ActContext, action: CopySettingsActi
   return DONE;
 }
 
-function refuse(context: ActContext, { from, member }: CopySettingsAction, name: string, error: Error): void {
+function noteRefusal(context: ActContext, { from, member }: CopySettingsAction, name: string, error: Error): void {
   context.links.ignoreSetting(member.pod.uid, name);
   context.say(
     REASON.SettingRefused,

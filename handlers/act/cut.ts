@@ -119,10 +119,10 @@ async function cutUnlessMaster(context: ActContext, { link, returned = false }: 
  * Disconnects the clients again after each wait, until the server is master again. Skips a repetition while this
  * process has no connection to the server; the other process of redis-ha disconnects the clients too.
  */
-async function cutAgain(link: Link, pausesMs: readonly number[], goesOn = () => true): Promise<number> {
+async function cutAgain(link: Link, waitsMs: readonly number[], goesOn = () => true): Promise<number> {
   let count = 0;
-  for (const pause of pausesMs) {
-    await sleep(pause);
+  for (const waitMs of waitsMs) {
+    await sleep(waitMs);
     if (!goesOn()) break;
     if (link.state !== "up") continue;
     if (await isMaster(link)) break;

@@ -47,7 +47,7 @@ export class Stopwatch {
     return ms;
   }
 
-  /** `voted 2, promoted 3, agreed 9 ms` */
+  /** The steps with their ms since the start, such as `voted 2, promoted 3, agreed 9 ms`. */
   text(): string {
     return `${this.timeline.steps.map(({ step, ms }) => `${step} ${ms}`).join(", ")} ms`;
   }

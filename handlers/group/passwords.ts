@@ -52,7 +52,7 @@ export class GroupPasswords {
    * this process has read the Secret since it became the leader. Until then, it may not know a change that the former
    * leader has made
    */
-  #current = false;
+  #hasReadSecret = false;
   #keeping = false;
   #keepNotBefore = 0;
   #lookedAt = 0;
@@ -107,8 +107,8 @@ export class GroupPasswords {
 
   /**
    * Accepts the value that was read from the group's Secret; undefined: the group has no password. Returns the password
-   * that the group should have: an unusable value is reported and not used. Rejects if the group's old passwords cannot
-   * be read.
+   * that the group should have. An unusable value is reported and not used, unless it is the group's first password and
+   * is not empty. Rejects if the group's old passwords cannot be read.
    */
   async take(value: string | undefined): Promise<string | undefined> {
     if (value === undefined) {
@@ -116,7 +116,7 @@ export class GroupPasswords {
       return undefined;
     }
     const wanted = await this.last();
-    this.#current = this.#options.source.leading();
+    this.#hasReadSecret = this.#options.source.leading();
     const rest = this.#all.filter((one) => one !== value);
     const problem = value === wanted ? undefined : unusable(value, this.#options);
     this.#problem = wanted === undefined && value !== "" ? undefined : problem;
@@ -137,10 +137,10 @@ export class GroupPasswords {
    */
   async carryOut(members: readonly MemberFact[], links: GroupLinks, plan: Plan | undefined): Promise<void> {
     if (!this.#options.source.leading()) {
-      [this.#readKept, this.#current] = [false, false];
+      [this.#readKept, this.#hasReadSecret] = [false, false];
       return;
     }
-    if (this.#all.length === 0 || !this.#current || lostMaster(members, links)) return;
+    if (this.#all.length === 0 || !this.#hasReadSecret || lostMaster(members, links)) return;
     const calm = plan?.state === "ok" || plan?.state === "degraded";
     if (!this.#kept.holds(this.#all)) {
       // Do not write to a new group's Service before the group has a master. The write would change the
@@ -156,7 +156,7 @@ export class GroupPasswords {
     const read = (await Promise.all(members.map((member) => readLogins(member, links, hashes)))).flat();
     // The Secret was read meanwhile and may have changed: the next round continues.
     if (read.length === 0 || this.#all !== all) return;
-    const logins = read.flatMap((one) => (one === undefined ? [] : [this.#completed(one)]));
+    const logins = read.flatMap((one) => (one === undefined ? [] : [this.#withKnownAuthPass(one)]));
     const inUse = hashOf(this.#inUse ?? "");
     const next = planPassword({ wanted, others, inUse, logins, complete: logins.length === read.length, calm });
     this.#inUse = this.#withHash(next.inUse);
@@ -193,8 +193,8 @@ export class GroupPasswords {
   }
 
   async #writeKept(): Promise<void> {
-    // If another process of redis-ha was the leader meanwhile, it stored each password before using it. So the stored
-    // list is complete, except perhaps for the password that this process has read from the Secret.
+    // If another leader has changed the stored list, use that list: it has every password that this leader used. Keep
+    // the password from the Secret in front, because it may not be stored yet.
     const kept = this.#kept.changed ? await this.#kept.read() : [];
     if (kept.length > 0) this.#all = limited([...new Set([...this.#all.slice(0, 1), ...kept])]);
     if (this.#inUse !== undefined && !this.#all.includes(this.#inUse)) [this.#inUse] = this.#all;
@@ -216,7 +216,7 @@ export class GroupPasswords {
    * Adds to a sentinel's login the password that this process has set: a sentinel does not report the password that it
    * uses for Redis.
    */
-  #completed(login: LinkedLogin): LinkedLogin {
+  #withKnownAuthPass(login: LinkedLogin): LinkedLogin {
     return login.part === "sentinel" ? { ...login, uses: login.uses ?? this.#given.get(login.link) } : login;
   }
 

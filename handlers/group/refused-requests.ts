@@ -14,7 +14,8 @@ import type { GroupOptions } from "./source.ts";
 
 /**
  * Removes the requests from the master Service and reports why they cannot be done. Only the leader does this. The
- * write is conditional, so no new request is removed unread. If it fails, the next round tries again. Never rejects.
+ * patch is conditional, so a request that was added meanwhile stays. If the patch fails, the next round tries again.
+ * Never throws.
  */
 export async function refuseRequests(options: GroupOptions, notifier: GroupNotifier, halted: Notice): Promise<void> {
   const { kube, group, source, log } = options;

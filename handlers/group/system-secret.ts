@@ -45,7 +45,7 @@ export class SystemSecret {
     return this.#halted;
   }
 
-  /** Called when the group has no pods left: its Secret may be deleted before new pods come. */
+  /** Call this when the group has no pods left. The next `ensure` reads the Secret again, because it may be deleted. */
   onEmpty(): void {
     this.#readAt = Number.NEGATIVE_INFINITY;
     this.#halted = undefined;

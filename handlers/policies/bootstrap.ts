@@ -35,11 +35,11 @@ export const bootstrap: Policy = (context): Step => {
   if (unread !== undefined) return waiting(missingFiles(unread.member.pod.name));
   if (!dataSomewhere && facts.outsidersUnread === true) return waiting(CHECKS_PLAIN_PODS);
   // The claimed pod is empty, and a pod with data came up since: choose again.
-  const overData = claimed?.redis.keys === 0 && dataSomewhere;
-  if (claimed !== undefined && !overData) return promoteFirst(context, claimed);
+  const isClaimedEmpty = claimed?.redis.keys === 0 && dataSomewhere;
+  if (claimed !== undefined && !isClaimedEmpty) return promoteFirst(context, claimed);
   const stillThere =
     claim !== undefined && facts.members.some(({ pod }) => pod.uid === claim.uid && !pod.terminating && !pod.ended);
-  if (stillThere && !overData && facts.wallTime - Date.parse(claim.since) < PATIENCE_MS) {
+  if (stillThere && !isClaimedEmpty && facts.wallTime - Date.parse(claim.since) < PATIENCE_MS) {
     return waiting(`the chosen first master ${claim.pod} does not answer yet`);
   }
 

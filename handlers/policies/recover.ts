@@ -46,8 +46,8 @@ import { fitForFailover, hasMastersData } from "./successor.ts";
 const REPORT_AFTER_MS = 5000;
 
 /**
- * How long to wait for a missing pod without a volume, in ms. If the pod may have data files (`mayHaveFiles`), only
- * `recovery-wait` limits the wait.
+ * How long to wait for a missing pod without a volume, in ms. If data files matter and the pod may have some
+ * (`filesMatter`, `mayHaveFiles`), only `recovery-wait` limits the wait.
  */
 const PENDING_PATIENCE_MS = 5000;
 
@@ -87,9 +87,8 @@ export const recover: Policy = (context): Step => {
 };
 
 /**
- * Makes unconfigured sentinels watch the last master, so that a majority can vote for the next master. Does so only if
- * a sentinel is silent. That sentinel could elect a second master together with sentinels of deleted pods, and the
- * votes for redis-ha prevent this.
+ * While a sentinel is silent, it may take part in another election. So this function makes the unconfigured sentinels
+ * watch the last master. Then redis-ha can ask a majority for votes before it promotes, which prevents a second master.
  */
 function newVoters({ facts, found }: Context): Action[] {
   if (silentSentinels(facts).length === 0 || found.kind !== "named" || found.member === undefined) return [];
@@ -107,7 +106,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
   const newest = unlessReplaced(facts, record);
   const last = lasts.find((one) => isLastMaster(one, newest) && one.redis.keys > 0 && !isFromBefore(one, record));
   const volumeAbsent = record.volume !== undefined && lasts.length === 0;
-  const best = rankForRecovery([...up, ...lastCopies(facts, up, newest)], newest)[0];
+  const best = rankForRecovery([...up, ...orphansWithMoreData(facts, up, newest)], newest)[0];
   if (best === undefined) return NOTHING;
   const service = facts.masterService?.name ?? "";
 
@@ -178,9 +177,8 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
 }
 
 /**
- * How many votes the promotion needs. If the server followed the last master and has not restarted since, Sentinel
- * could fail over at the same time. The promotion then needs a majority, if a majority can vote. Otherwise it needs
- * none.
+ * Returns how many votes the promotion needs. It needs a majority if Sentinel could fail over at the same time: the
+ * server has followed the last master since its start, and a majority can vote. In all other cases the result is 0.
  */
 function votesFor(facts: GroupFacts, best: RedisMember, record: MasterRecord): number {
   const neverFollowed = best.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
@@ -214,9 +212,8 @@ const mayHoldKeys = ({ pod, redis }: MemberFact): boolean =>
   (redis.last?.keys ?? 0) > 0;
 
 /**
- * Returns why a group without data must not start empty. undefined: it may, for example because the last master's pod
- * is back with its volume, or because no server saves data. New data files do not end a halt for missing data, because
- * empty servers also write data files when they shut down.
+ * Returns why a group without data must not start empty, or undefined if it may. It may start empty if no server saves
+ * data, or if the last master's pod is back with its volume.
  */
 function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record }: Found): string | undefined {
   const silent = missing.find(mayHoldKeys);
@@ -226,6 +223,7 @@ function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record
   if (record.volume !== undefined && lasts.length === 0) return `${lastVolume(record)} is not there`;
   if (lasts.some(({ member }) => member.pod.uid === record.uid && member.pod.volume !== undefined)) return undefined;
   if (up.every(({ redis }) => !redis.saves)) return undefined;
+  // During a halt, new data files prove nothing: an empty server also writes files when it shuts down.
   const halted = masterService?.halted?.startsWith(REASON.HaltedDataMissing) === true;
   if (!halted && lasts.some((one) => fileTime(one) > 0)) return undefined;
   const absent = missing.find(({ pod }) => pod.volume !== undefined);
@@ -240,7 +238,7 @@ function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record
  * Servers whose pods were deleted by force, and that have data which no server of `up` has. If such a server is
  * promoted, the others copy its data, and `handover` moves the role to one of them.
  */
-function lastCopies(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): RedisMember[] {
+function orphansWithMoreData(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): RedisMember[] {
   const hasMore = (orphan: RedisMember): boolean => up.every((one) => one.redis.keys === 0 || isFurther(orphan, one, record));
   return redisUp(facts).filter((one) => one.member.pod.orphan && one.redis.keys > 0 && !one.redis.loading && hasMore(one));
 }

@@ -69,9 +69,8 @@ function halted(group: GroupDetail): Advice {
 }
 
 /**
- * The advice for a missing Secret, with the restore command from `message`. Pass only a message that the serving
- * process of redis-ha made itself. A process can also read the message from the master Service, where a tenant could
- * insert a command.
+ * The advice for a missing Secret. `message` becomes a command that the user copies. So pass only a message that the
+ * handlers made themselves, and never a text from the master Service, which a tenant can edit.
  */
 function secretMissing(message: string): Advice {
   // Take the text after the last `put it back with`: the text before it contains names that a tenant chose.

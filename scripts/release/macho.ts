@@ -31,7 +31,7 @@ function segmentOf(file: Buffer, name: string): number {
   return found;
 }
 
-/** Returns the signature for the bytes before it: a list with one code directory, which has the hash of each page. */
+/** Returns the signature to append to `code`: a list with one code directory, which has the SHA-256 of each page. */
 export function signatureOf(code: Buffer, identifier: string): Buffer {
   const name = Buffer.from(`${identifier}\0`);
   const hashes = Array.from({ length: Math.ceil(code.length / BYTES.page) }, (_, page) =>

@@ -12,8 +12,8 @@ const OFF = ["--appendonly", "no"];
 const ON = ["--appendonly", "yes"];
 const NEVER_SAVES = ["--save", ""];
 /**
- * With the default `everysec`, Redis answers up to 2 s before it writes a command to the AOF, if the disk is slow
- * (aof.c: flushAppendOnlyFile). A crash then loses the command.
+ * With the default `everysec` and a slow disk, Redis may acknowledge a command and write it to the AOF up to 2 s later
+ * (flushAppendOnlyFile in aof.c). A crash then loses the command.
  */
 const AT_ONCE = ["--appendfsync", "always"];
 

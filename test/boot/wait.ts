@@ -19,6 +19,6 @@ export function pause(ms: number): Promise<void> {
 }
 
 /**
- * A step that takes longer than this, in ms, is stuck. A boot script without its time limit would take 25 s or more.
+ * Tests expect a boot script to give up within this time, in ms. If its time limit failed, it would need 25 s or more.
  */
 export const STUCK_MS = 15_000;

@@ -20,8 +20,7 @@ const LOAD_SLOWLY = ["--key-load-delay", "20000", "--loading-process-events-inte
 const NUMBER: Readonly<Record<ServerName, number>> = { r1: 1, r2: 2, s1: 3, s2: 4, s3: 5 };
 
 /**
- * @param password the password of all servers. A script must give it to the sentinels itself, as `auth-pass` of the
- * master.
+ * @param password the password of all servers. A conformance test must itself set it as `auth-pass` on the sentinels.
  */
 export async function realServers(binary: ServerBinary, password?: string): Promise<TestServers> {
   const folder = await mkdtemp(join(tmpdir(), "redis-ha-conformance-"));

@@ -88,7 +88,7 @@ async function podsThatList(group: Group, address: string): Promise<string[]> {
  * Checks both groups after the new group's pod has got the address of the first group's former master. `start` creates
  * the new group on the given node, and returns the group.
  */
-async function atTheAddress(k8s: K8s, space: Space, start: (node: string) => Promise<Group>): Promise<void> {
+async function checkAddressReuse(k8s: K8s, space: Space, start: (node: string) => Promise<Group>): Promise<void> {
   const first = space.group();
   await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
   const { master } = await waitUntil("a whole group", WHOLE_MS, async () => await first.whole(EXPECTED));
@@ -157,7 +157,7 @@ test("a new group at an address that another group of its name remembers keeps i
   space,
 }) => {
   await inOtherNamespace(k8s, async (namespace) => {
-    await atTheAddress(k8s, space, async (node) => {
+    await checkAddressReuse(k8s, space, async (node) => {
       await k8s.kubectl(["-n", namespace, "apply", "-f", "-"], { input: onePodGroup(node, "cache") });
       return new OtherNamespaceGroup(k8s, space.client, namespace);
     });
@@ -165,7 +165,7 @@ test("a new group at an address that another group of its name remembers keeps i
 });
 
 test("two groups in one namespace keep their data as well", async ({ k8s, space }) => {
-  await atTheAddress(k8s, space, async (node) => {
+  await checkAddressReuse(k8s, space, async (node) => {
     await space.apply({ yaml: onePodGroup(node, "other") });
     return space.group("other");
   });

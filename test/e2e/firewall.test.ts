@@ -17,7 +17,7 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 /** How long the firewall refuses the handlers, in ms. Longer than Sentinel's down-after (5 s). */
 const REFUSED_MS = 7000;
 /** The longest allowed gap in writes, in ms. It is twice the gap that `calm` (lib/client-pod.ts) accepts. */
-const PAUSE_MS = 1000;
+const MAX_GAP_MS = 1000;
 
 test("a firewall that blocks the handlers is no proof of death: no promotion; a second proof leads to one", {
   timeout: 300_000,
@@ -53,7 +53,7 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
     // A busy machine may delay answers, but no connection is closed or refused, and writes continue.
     const undisturbed = await space.client.window();
     expect(noticedIn(undisturbed), JSON.stringify(undisturbed)).toEqual([]);
-    expect(servedGapMs(undisturbed)).toBeLessThan(PAUSE_MS);
+    expect(servedGapMs(undisturbed)).toBeLessThan(MAX_GAP_MS);
 
     // Kill the master behind the same firewall. The replicas lose their links, which is a second proof of its death.
     await underFault(group, "kill -9 behind the firewall", EXPECTED, async (pod) => {

@@ -47,7 +47,7 @@ async function awayMs(group: Group, pod: string): Promise<number> {
 async function backInTime(group: Group, pod: string): Promise<void> {
   const away = await waitUntil(`${pod} to be back`, 20_000, async () => await awayMs(group, pod));
   say(`${pod} was back, empty, in less than ${away} ms`);
-  expect(away, "ms until the container ran again, of those until it is called down").toBeLessThanOrEqual(DOWN_AFTER_MS);
+  expect(away, "the container must run again before the sentinels consider it down").toBeLessThanOrEqual(DOWN_AFTER_MS);
 }
 
 test("a master that restarts empty is replaced by a replica with the 50,000 keys", async ({ k8s, space }) => {

@@ -20,7 +20,7 @@ const ORDERS = [
 /**
  * Throws unless the containers of at least `least` pods run. The test waits for that before it applies the next file.
  */
-async function allStarted(group: Group, least: number): Promise<void> {
+async function expectStarted(group: Group, least: number): Promise<void> {
   const pods = await group.pods();
   const started = pods.filter((pod) => pod.status?.containerStatuses?.every(({ state }) => state?.running !== undefined));
   if (started.length < least) throw new Error(`${started.length} of ${least} pods have started`);
@@ -28,7 +28,7 @@ async function allStarted(group: Group, least: number): Promise<void> {
 
 const PODS = { first: 1, sentinel: 3, replica: 2 };
 
-// This test measures no gap in writes, so two groups may start at the same time.
+// These tests do not measure how long writes stop, so two groups may start at the same time.
 describe.concurrent("three Deployments: master, sentinels, replicas", () => {
   test.for(ORDERS)("applied in the order %s, %s, %s", async (order, { space }) => {
     const group = space.group();
@@ -36,7 +36,7 @@ describe.concurrent("three Deployments: master, sentinels, replicas", () => {
     for (const part of order) {
       await space.apply({ file: join(FOLDER, `${part}.yaml`) });
       pods += PODS[part];
-      await waitUntil(`the pods of ${part}`, 30_000, async () => await allStarted(group, pods));
+      await waitUntil(`the pods of ${part}`, 30_000, async () => await expectStarted(group, pods));
     }
     const { master } = await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
     expect(master).toMatch(/^cache-first-/);

@@ -23,7 +23,7 @@ async function answers(group: Group, ...commands: readonly (readonly string[])[]
   return replies.map((one) => ("error" in one ? (one.error.startsWith("NOPERM") ? "refused" : one.error) : "served"));
 }
 
-test("a running group gets separate users, its master is killed, and it loses them again, without a lost write", async ({
+test("a running group gets separate users and loses them again without a lost write, and fails over in between", async ({
   k8s,
   space,
 }) => {

@@ -17,15 +17,15 @@ export interface Breach {
 }
 
 /**
- * How long a sentinel's vote counts for a promotion, in ms. A handler that stalls for longer after the votes has lost
- * its Lease, and must not promote.
+ * A vote counts for this many ms. If a handler stalls for longer between the votes and the promotion, its Lease has
+ * expired and it must not promote.
  */
 const VOTED_LATELY_MS = 8000;
 /**
  * The longest time in ms for which a server may stay paused. A hand-over pauses for 10 s by the server's clock, and
  * preStop extends the pause until its time limit (25 s).
  */
-const PAUSE_MS = 40_000;
+const MAX_PAUSE_MS = 40_000;
 const LOOK_MS = 500;
 /** How long a master may be busy before the guards allow a failover, in ms (docs/guard.md). */
 const BUSY_MS = 30_000;
@@ -35,8 +35,8 @@ const BUSY_MS = 30_000;
  */
 const ASTRAY_MS = 4000;
 /**
- * Time limit in ms for the end of the pause after a failed hand-over. The handlers repeat the command until the server
- * confirms it, and on a slow network the last try takes longer.
+ * Time limit in ms for the end of the pause after a failed hand-over. The handlers repeat CLIENT UNPAUSE until the
+ * server confirms it, and on a slow network the last try takes longer.
  */
 const LIFTED_MS = 3000;
 /** Faults that can delay the end of a pause for longer than LIFTED_MS. */
@@ -56,8 +56,8 @@ export class Laws {
   /** true: the plan has only planned work and changes of the selector, so the handlers always run */
   readonly #attended: boolean;
   /**
-   * true: the only faults are busy servers, and the sum of their `busyMs` is less than half of down-after. With armed
-   * guards, the limit is half of BUSY_MS
+   * true: all faults are busy servers, and the sum of their `busyMs` is below half of down-after (with armed guards:
+   * below half of BUSY_MS)
    */
   readonly #onlyBusy: boolean;
   /** true: the only fault is a cut of the network, which begins after the guards are armed (ready to pause a master) */
@@ -67,8 +67,9 @@ export class Laws {
   #astraySince: number | undefined;
   /** for each candidate: the sentinels that voted for it, with the time of the vote */
   readonly #votes = new Map<string, Map<string, number>>();
-  /** the server that each handler paused last, and how often each server was paused */
+  /** for each handler, the IP address of the server that it paused last */
   readonly #lastPaused = new Map<string, string>();
+  /** for each IP address, the number of pauses */
   readonly #pauses = new Map<string, number>();
   readonly #pausedSince = new Map<RedisServer, number>();
   /** for each server, the value of `pausedUntil` at its last promotion */
@@ -122,9 +123,9 @@ export class Laws {
   /**
    * Called when a server becomes a master, before the handlers announce the new master to the sentinels.
    * @param by the name of the client that promoted the server
-   * @param deafMs how long the server's replication link had been down
+   * @param linkDownMs how long the server's replication link had been down
    */
-  promoted(server: RedisServer, by: string, deafMs: number): void {
+  promoted(server: RedisServer, by: string, linkDownMs: number): void {
     if (this.#onlyBusy) this.#broken("KEPT", `${server.name} was promoted although the master was only busy`);
     this.#promotions += 1;
     this.#pauseAtPromotion.set(server, server.pausedUntil);
@@ -133,7 +134,7 @@ export class Laws {
     this.#fenced();
     // A replica whose link was down for long is no candidate for a failover. Only the policy `recover` can promote such
     // a replica, and that policy needs no votes.
-    if (by !== "redis-ha" || deafMs > FAILOVER.staleReplicaMs || server.following.syncing) return;
+    if (by !== "redis-ha" || linkDownMs > FAILOVER.staleReplicaMs || server.following.syncing) return;
     const { sentinelPods, world, sentinels, record, pods } = this.#group;
     // The workload is leaving the group, and a plain Redis takes over. That promotion needs no votes.
     if (pods.some(({ redis, part }) => redis === server && part.plain === true)) return;
@@ -202,14 +203,14 @@ export class Laws {
     });
   }
 
-  /** No server stays paused for longer than PAUSE_MS. A changed selector is repaired within ASTRAY_MS. */
+  /** No server stays paused for longer than MAX_PAUSE_MS. A changed selector is repaired within ASTRAY_MS. */
   #look(): void {
     const { world, running } = this.#group;
     for (const server of running) {
       if (!server.paused || server.proc.frozen) this.#pausedSince.delete(server);
       else if (!this.#pausedSince.has(server)) this.#pausedSince.set(server, world.now);
       const since = this.#pausedSince.get(server);
-      if (since !== undefined && world.now - since > PAUSE_MS)
+      if (since !== undefined && world.now - since > MAX_PAUSE_MS)
         this.#broken("PAUSE", `${server.name} has been paused for ${Math.round((world.now - since) / 1000)} s`);
     }
     this.#fenced();
@@ -222,7 +223,7 @@ export class Laws {
   #selects(selector: Readonly<Record<string, string>>): void {
     const { membership, world } = this.#group;
     const foreign = Object.keys(selector).some((key) => key !== LABEL.cluster && key !== LABEL.instance);
-    // While the workload is outside the group, the Service has the selector of its user.
+    // A workload that has not joined the group, or has left it, has the user's own selector. That is no violation.
     const isOurs = membership === undefined || selector[LABEL.instance] !== undefined;
     this.#astraySince = foreign && isOurs ? (this.#astraySince ?? world.now) : undefined;
   }

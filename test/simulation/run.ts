@@ -27,7 +27,9 @@ export interface Verdict {
 }
 
 const BOOTSTRAP_MS = 60_000;
-/** Time in ms from the end of the last early fault until the faults that still wait for a command are removed. */
+/**
+ * Some faults begin only when a certain command is sent. They are removed this many ms after the last early fault ends.
+ */
 const ARMED_MS = 10_000;
 const CONVERGE_MS = 60_000;
 /** A run ends when the group has been healthy for this time after the faults, in ms. */
@@ -59,7 +61,7 @@ class Watch {
   }
 
   /** Resets `wellMs`: a fault may have begun since the last check. */
-  doubt(): void {
+  resetWellTime(): void {
     this.#wellSince = undefined;
   }
 
@@ -77,7 +79,7 @@ class Watch {
     const addresses = endpoints.filter(({ conditions }) => conditions.ready).length;
     const selector = api.get("services", NAMESPACE, SERVICE)?.spec?.selector as Record<string, string> | undefined;
     const isRouted = selector?.[LABEL.instance] !== undefined;
-    // While the workload is outside the group, the Service has the selector of its user.
+    // Skip these checks while the workload is outside the group, because the Service then has the user's own selector.
     if (membership === undefined || isRouted) {
       if (addresses > 1) this.broken ??= `the master Service has ${addresses} endpoints`;
       if (selector !== undefined && !isRouted) this.broken ??= "the master Service selects no single pod";
@@ -160,7 +162,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   const mended = world.now;
   // In a rolling update the servers save and load their data one after the other.
   const convergeMs = CONVERGE_MS + 2 * (plan.shape.diskMs ?? 0) * plan.shape.replicas;
-  watch.doubt();
+  watch.resetWellTime();
   const isHalted = (): boolean => group.halted !== undefined;
   await world.run(mended + convergeMs, () => bad() || watch.wellMs >= CALM_MS);
   convergedMs = world.now - watch.wellMs - mended;

@@ -9,7 +9,7 @@ import type { Network } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
 
 /** A sentinel's answer about the master. It models one output line of ask_sentinel in lib.sh. */
-export interface Word {
+export interface SentinelAnswer {
   readonly from: string;
   readonly epoch: number;
   readonly ip: string;
@@ -36,9 +36,9 @@ export interface Asker {
 const ANSWER_MS = 1000;
 
 /** ask_sentinels: asks the sentinels at these addresses at once */
-export async function askSentinels(asker: Asker, addresses: readonly string[]): Promise<Word[]> {
+export async function askSentinels(asker: Asker, addresses: readonly string[]): Promise<SentinelAnswer[]> {
   const words = await Promise.all(
-    addresses.map(async (from): Promise<Word | undefined> => {
+    addresses.map(async (from): Promise<SentinelAnswer | undefined> => {
       const replies = await call(asker, from, SENTINEL_PORT, [["SENTINEL", "MASTER", asker.group]]);
       const fields = flatFields(replies?.[0]);
       const ip = (await promoted(asker, from, fields)) ?? fields.get("ip");
@@ -67,7 +67,7 @@ async function promoted(asker: Asker, from: string, fields: ReadonlyMap<string, 
 }
 
 /** best_answer: the answer with the highest config-epoch; in a tie, the most frequent answer */
-export function bestAnswer(words: readonly Word[]): Best | undefined {
+export function bestAnswer(words: readonly SentinelAnswer[]): Best | undefined {
   const epoch = Math.max(-1, ...words.map((word) => word.epoch));
   const top = words.filter((word) => word.epoch === epoch);
   const counts = new Map<string, number>();

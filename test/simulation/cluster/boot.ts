@@ -16,7 +16,7 @@ import {
   hasKeys,
   replicasOf,
   roleOf,
-  type Word,
+  type SentinelAnswer,
 } from "./answers.ts";
 
 export interface Pod extends Asker {
@@ -55,7 +55,7 @@ export class Watcher {
   #fact = "";
   #factSince = 0;
   #askedAt = Number.NEGATIVE_INFINITY;
-  #words: readonly Word[] = [];
+  #words: readonly SentinelAnswer[] = [];
   #best: Best | undefined;
 
   constructor(pod: Pod) {

@@ -139,7 +139,7 @@ describe("watchAbandoned", () => {
   test("the plain pods of earlier pages are not kept in memory, because each can have a megabyte", async () => {
     class Spec {}
     const kept: number[] = [];
-    // A spy of vitest would keep the pages.
+    // Do not use `vi.spyOn`: it stores each returned list, which would keep the pods in memory.
     api.kube.list = async <T>() => {
       kept.push(queryObjects(Spec, { format: "count" }));
       const items = Array.from({ length: 10 }, () => ({ ...plainPod(), spec: new Spec() }));

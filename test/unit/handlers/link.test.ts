@@ -140,8 +140,8 @@ test("a refused password leads to the state denied, also if the replies to the n
 });
 
 test("an address without a route fails before a listener is attached, and counts as a timeout", async () => {
-  // The kernel refuses a TCP connection to a broadcast address at once. The test connects from a timer, as a retry
-  // does, so that the error comes before any promise callback.
+  // A connection to a broadcast address fails at once. The test connects from a timer, as a retry does. Node then emits
+  // the error before it runs promise callbacks, and so before the link has attached its listener.
   const { until } = await new Promise<Watched>((resolve) => {
     setTimeout(() => resolve(watch(6379, { host: "255.255.255.255" })));
   });
