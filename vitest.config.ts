@@ -7,9 +7,12 @@ const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 /** Tests that start the real server as a process and take minutes. */
 const PROCESSES = "test/unit/**/*process.test.ts";
 
+/** Tests that make the faults of docs/simulation-findings.md on the real cluster. */
+const FINDINGS = "test/e2e/findings/*.test.ts";
+
 /**
- * `npx vitest run --project unit` runs one of these projects. `npm test` runs all except cert-manager and release, in
- * the order of scripts/test.ts.
+ * `npx vitest run --project unit` runs one of these projects. `npm test` runs all except cert-manager, release and
+ * findings, in the order of scripts/test.ts.
  */
 export default defineConfig({
   test: {
@@ -77,12 +80,25 @@ export default defineConfig({
           hookTimeout: 900_000,
         },
       },
+      {
+        // Run it with `npm run test:findings`. It is not part of `npm test`: each test needs its own group and outage.
+        test: {
+          name: "findings",
+          include: [FINDINGS],
+          globalSetup: ["test/e2e/lib/setup.ts"],
+          // Some tests stop the handlers, which all tests share.
+          fileParallelism: false,
+          testTimeout: 300_000,
+          hookTimeout: 120_000,
+        },
+      },
       "test/protocol/vitest.config.ts",
       "test/conformance/vitest.config.ts",
       {
         test: {
           name: "cluster",
           include: ["test/e2e/**/*.test.ts"],
+          exclude: [FINDINGS],
           globalSetup: ["test/e2e/lib/setup.ts"],
           // All tests share one cluster and would disturb each other's measurements.
           fileParallelism: false,

@@ -1,0 +1,49 @@
+/** A group of three is scaled to one pod, and the two deleted pods keep running. */
+import { expect } from "vitest";
+import { REASON } from "../../../model/reasons.ts";
+import { waitForEvent } from "../lib/events.ts";
+import type { Group } from "../lib/group.ts";
+import { type Space, test } from "../lib/scenario.ts";
+import { waitUntil } from "../lib/wait.ts";
+import { info, monitored, podNamed, redis, SENTINEL } from "./lib/ask.ts";
+import { signalAll, untilConfigured } from "./lib/faults.ts";
+import { A, B, C, SERVICE, startStore } from "./lib/store.ts";
+
+async function scaledToOne(space: Space): Promise<Group> {
+  const group = await startStore(space, { endsSlowly: true });
+  await waitUntil("the settings for three pods", 15_000, async () => {
+    expect([await monitored(group, A, "quorum"), await monitored(group, A, "parallel-syncs")]).toEqual(["2", "2"]);
+  });
+  await group.k8s.kubectl(["-n", space.namespace, "scale", "statefulset", "store", "--replicas=1"]);
+  // redis-ha computes parallel-syncs and the quorum together, so this value shows that it has seen a deletion.
+  await waitUntil("redis-ha to configure the smaller group", 30_000, async () => {
+    for (const pod of [B, C]) expect((await podNamed(group, pod)).metadata?.deletionTimestamp).toBeDefined();
+    expect(await monitored(group, A, "parallel-syncs")).toBe("1");
+  });
+  return group;
+}
+
+test("the quorum is lowered only when the sentinels of deleted pods have ended", async ({ space }) => {
+  const group = await scaledToOne(space);
+  await untilConfigured(group, A);
+  for (const pod of [A, B, C]) expect(await monitored(group, pod, "quorum"), `the quorum of ${pod}`).toBe("2");
+
+  await signalAll(group, [B, C], ["redis"], "SIGKILL");
+  await waitUntil("a quorum of 1", 45_000, async () => expect(await monitored(group, A, "quorum")).toBe("1"));
+});
+
+test("a second master is demoted although the sentinels of two terminating pods have ended", async ({ k8s, space }) => {
+  const group = await scaledToOne(space);
+  await signalAll(group, [B, C], [SENTINEL], "SIGKILL");
+  const expectEnded = async (): Promise<void> => {
+    for (const pod of [B, C]) await expect(monitored(group, pod, "ip")).rejects.toThrow(/refused/i);
+  };
+  await waitUntil("both sentinels to refuse connections", 10_000, expectEnded);
+
+  await redis(group, B, "REPLICAOF", "NO", "ONE");
+  // The sentinel of A would demote the server too, but later. The Event shows that redis-ha did it.
+  await waitForEvent(k8s, space.namespace, "Service", SERVICE, REASON.StaleMasterFenced, { containing: `demotes ${B}` });
+  await waitUntil(`${B} to be a replica`, 5000, async () => expect(await info(group, B, "role")).toBe("slave"));
+  await expectEnded();
+  expect((await group.master()).name).toBe(A);
+});

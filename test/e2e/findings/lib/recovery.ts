@@ -1,0 +1,41 @@
+/** The data of the tests, and the wait of a recovery. */
+import { expect } from "vitest";
+import { countOf, seed } from "../../lib/data.ts";
+import { eventsSoFar } from "../../lib/events.ts";
+import type { Group } from "../../lib/group.ts";
+import { masters } from "../../lib/outage.ts";
+import { waitUntil } from "../../lib/wait.ts";
+import { keysOf, redis } from "./ask.ts";
+import { SERVICE } from "./store.ts";
+
+export const KEYS = 1000;
+
+/** Writes KEYS keys, and waits until the replicas have them. */
+export async function write(group: Group, kind: "old" | "late", replicas = 2): Promise<void> {
+  await seed(group, kind, KEYS, "kept", replicas);
+}
+
+export async function expectKept(group: Group, kind: "old" | "late"): Promise<void> {
+  const found = await waitUntil("an answer through the Service", 15_000, async () => await countOf(group, kind, KEYS, "kept"));
+  expect(found, `the ${kind} keys`).toBe(KEYS);
+}
+
+export async function save(group: Group, pods: readonly string[]): Promise<void> {
+  for (const pod of pods) await redis(group, pod, "SAVE");
+}
+
+/** Checks that the server has the old keys, but not the late keys. */
+export async function expectStale(group: Group, pod: string): Promise<void> {
+  expect(Math.floor((await keysOf(group, pod)) / KEYS), `thousands of keys in ${pod}`).toBe(1);
+}
+
+/** Waits until an Event of the master Service contains the text. Fails at once if a server becomes the master. */
+export async function untilWaiting(group: Group, text: string): Promise<void> {
+  const promoted = await waitUntil(`an Event with "${text}"`, 45_000, async () => {
+    const events = await eventsSoFar(group.k8s, group.namespace, "Service", SERVICE);
+    const found = await masters(group);
+    if (found.length > 0 || events.some(({ message }) => message.includes(text))) return found;
+    throw new Error(`the last Event is: ${events.at(-1)?.message}`);
+  });
+  expect(promoted, "the masters while the group must wait").toEqual([]);
+}

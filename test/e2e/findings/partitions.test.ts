@@ -1,0 +1,73 @@
+/** Both replicas are cut off from the master and the handlers, and elect another master. */
+import { expect } from "vitest";
+import { IN_SYNC_GATE } from "../../../model/names.ts";
+import type { Group } from "../lib/group.ts";
+import { withoutHandlers } from "../lib/handlers.ts";
+import { groupStatuses } from "../lib/handlers-view.ts";
+import { type Space, test } from "../lib/scenario.ts";
+import { waitUntil } from "../lib/wait.ts";
+import { parameter, podNamed, redis } from "./lib/ask.ts";
+import { allExcept, drop, untilConfigured } from "./lib/faults.ts";
+import { A, B, C, startStore, untilWhole } from "./lib/store.ts";
+
+const MIN_REPLICAS = "min-replicas-to-write";
+
+async function startProtected(space: Space): Promise<Group> {
+  const group = await startStore(space, { endsSlowly: true });
+  await waitUntil("the master to need a replica", 15_000, async () => expect(await parameter(group, A, MIN_REPLICAS)).toBe("1"));
+  return group;
+}
+
+/** The client still reaches all pods, so that it can write on both sides. */
+async function cutOffReplicas(group: Group): Promise<void> {
+  const others = await allExcept(group, [B, C, "client"]);
+  await Promise.all([B, C].map((pod) => drop(group, pod, [others])));
+}
+
+async function untilHandlersMissReplicas({ k8s, namespace }: Group): Promise<void> {
+  await waitUntil("the handlers to reach only the master", 30_000, async () => {
+    for (const { groups } of await groupStatuses(k8s)) {
+      const members = groups.find((one) => one.namespace === namespace)?.members ?? [];
+      const states = Object.fromEntries(members.map((member) => [member.pod, member.redis?.state]));
+      expect(states).toEqual({ [A]: "up", [B]: "timeout", [C]: "timeout" });
+    }
+  });
+}
+
+async function untilElected(group: Group): Promise<void> {
+  await waitUntil("a replica to take writes", 90_000, async () => {
+    await Promise.any([B, C].map((pod) => redis(group, pod, "SET", "side", "replicas")));
+  });
+}
+
+async function expectNoWrites(group: Group): Promise<void> {
+  await untilConfigured(group, A);
+  expect(await parameter(group, A, MIN_REPLICAS)).toBe("1");
+  await expect(redis(group, A, "SET", "side", "master")).rejects.toThrow("NOREPLICAS");
+}
+
+test("a master that is cut off takes no writes while its pod and that of a replica are deleted", async ({ k8s, space }) => {
+  const group = await startProtected(space);
+  await cutOffReplicas(group);
+  await untilHandlersMissReplicas(group);
+  await k8s.kubectl(["-n", space.namespace, "delete", "pods", A, B, "--wait=false"]);
+  await untilElected(group);
+  await expectNoWrites(group);
+  for (const pod of [A, B]) expect((await podNamed(group, pod)).metadata?.deletionTimestamp).toBeDefined();
+});
+
+test("a master that is cut off takes no writes after the handlers have restarted on its side", async ({ k8s, space }) => {
+  const group = await startProtected(space);
+  await withoutHandlers(k8s, async () => await cutOffReplicas(group));
+  await untilHandlersMissReplicas(group);
+  for (const pod of [B, C]) {
+    const gate = (await podNamed(group, pod)).status?.conditions?.find(({ type }) => type === IN_SYNC_GATE);
+    expect(gate?.status).toBe("True");
+  }
+  await untilElected(group);
+  await expectNoWrites(group);
+
+  for (const pod of [B, C]) await drop(group, pod, []);
+  await untilWhole(group);
+  expect(await redis(group, A, "GET", "side")).toBe("replicas");
+});

@@ -1,0 +1,114 @@
+/** The password in the Secret changes while a server is silent, or while the group has no master. */
+import { expect } from "vitest";
+import { PATH } from "../../../kube/paths.ts";
+import { ANNOTATION, MARK, secretName } from "../../../model/names.ts";
+import type { Group } from "../lib/group.ts";
+import { withoutHandlers } from "../lib/handlers.ts";
+import { type Space, test } from "../lib/scenario.ts";
+import { waitUntil } from "../lib/wait.ts";
+import { info, monitored, parameter, SENTINEL, SENTINEL_FILE } from "./lib/ask.ts";
+import { crash, drop, handlerAddresses, release, restart, shell, signalAll } from "./lib/faults.ts";
+import { expectKept, untilWaiting, write } from "./lib/recovery.ts";
+import { A, B, C, request, type Store, startStore, untilWhole } from "./lib/store.ts";
+
+const NEW = "another-one-123";
+/** The handlers read the Secret every 30 s. */
+const READ_MS = 60_000;
+/** Half of LOOK_MS in handlers/group/passwords.ts, the period of the routine check of the passwords. */
+const AT_ONCE_MS = 5000;
+
+async function startWithPassword(space: Space, store: Store): Promise<Group> {
+  const group = await startStore(space, store);
+  await write(group, "old");
+  await waitUntil("the password to be stored", 15_000, async () => {
+    expect((await group.service()).metadata?.annotations).toHaveProperty([MARK.passwords]);
+  });
+  return group;
+}
+
+/** Changes the Secret, and returns the group as a client with the new password sees it. */
+async function changePassword({ k8s }: Group, space: Space): Promise<Group> {
+  await k8s.kube.mergePatch(PATH.secrets(space.namespace, secretName("store")), { stringData: { password: NEW } });
+  return space.group("store", { anew: true });
+}
+
+/** The password with which the sentinel logs in to Redis. Only its file shows that password. */
+async function authPass(group: Group, pod: string): Promise<string | undefined> {
+  return /^sentinel auth-pass \S+ "?([^"\n]+)/m.exec(await shell(group, pod, SENTINEL, `cat ${SENTINEL_FILE}`))?.[1];
+}
+
+async function startedWith(group: Group, pod: string, container: string): Promise<string> {
+  return (await shell(group, pod, container, "printenv REDIS_HA_PASSWORD")).trim();
+}
+
+test("all sentinels use the former password while the handlers cannot reach the master", async ({ k8s, space }) => {
+  // On a busy machine, the restarted sentinel may get the former password later than the default down-after.
+  const former = await startWithPassword(space, { annotations: { [ANNOTATION.downAfter]: "20s" } });
+  const [password, history] = [await former.password(), await former.history()];
+  await drop(former, A, [`ip saddr { ${await handlerAddresses(k8s)} } tcp dport 6379`]);
+  const group = await changePassword(former, space);
+  await waitUntil("the replicas to accept the new password", READ_MS, async () => {
+    for (const pod of [B, C]) await parameter(group, pod, "masterauth");
+  });
+  await expect(parameter(group, A, "masterauth")).rejects.toThrow(/WRONGPASS/);
+
+  await restart(group, [C], [SENTINEL]);
+  expect(await startedWith(group, C, SENTINEL)).toBe(NEW);
+  await waitUntil("all sentinels to reach the master with the former password", 20_000, async () => {
+    for (const pod of [C, B, A]) {
+      expect(await authPass(group, pod), `the password of ${pod}`).toBe(password);
+      expect(await monitored(group, pod, "flags")).toBe("master");
+      expect(Number(await monitored(group, pod, "last-ok-ping-reply"))).toBeLessThan(1500);
+    }
+  });
+
+  await drop(group, A, []);
+  await waitUntil("all sentinels to use the new password", READ_MS, async () => {
+    for (const pod of [A, B, C]) expect(await authPass(group, pod)).toBe(NEW);
+  });
+  expect(await untilWhole(group)).toBe(A);
+  expect(await group.history()).toEqual(history);
+});
+
+test("restarted pods keep the new password if only a silent pod accepts the former one", async ({ k8s, space }) => {
+  const former = await startWithPassword(space, { files: "aof" });
+  // A running handler would make the first restarted container accept the former password too.
+  const group = await withoutHandlers(k8s, async () => {
+    const changed = await changePassword(former, space);
+    await signalAll(changed, [C], ["redis", SENTINEL], "SIGSTOP");
+    await crash(changed, [B, A], ["redis", SENTINEL]);
+    await release(changed, [A, B]);
+    for (const pod of [A, B]) {
+      expect(await info(changed, pod, "role")).toBe("slave");
+      expect(await startedWith(changed, pod, SENTINEL)).toBe(NEW);
+      await expect(parameter(former, pod, "masterauth")).rejects.toThrow(/WRONGPASS/);
+    }
+    return changed;
+  });
+
+  await write(group, "late", 1);
+  for (const pod of [A, B]) expect([await authPass(group, pod), await parameter(group, pod, "masterauth")]).toEqual([NEW, NEW]);
+  await signalAll(group, [C], ["redis", SENTINEL], "SIGCONT");
+  await untilWhole(group);
+  await expectKept(group, "old");
+});
+
+test("a password that changed during an outage is used as soon as the group has a master", async ({ space }) => {
+  const former = await startWithPassword(space, { files: "aof", annotations: { [ANNOTATION.recovery]: "manual" } });
+  await crash(former, [B, C, A]);
+  await release(former, [A, B, C]);
+  for (const pod of [A, B, C]) expect(await info(former, pod, "role")).toBe("slave");
+  await untilWaiting(former, "recovery is manual");
+  const group = await changePassword(former, space);
+  await waitUntil("all servers to accept the new password, and to use the former one", READ_MS, async () => {
+    for (const pod of [A, B, C]) expect(await parameter(group, pod, "masterauth")).toBe(await former.password());
+  });
+
+  await request(group, "promote", A);
+  await waitUntil("the promotion", 15_000, async () => expect(await info(group, A, "role")).toBe("master"));
+  await waitUntil("all servers to use the new password", AT_ONCE_MS, async () => {
+    for (const pod of [A, B, C]) expect(await parameter(group, pod, "masterauth")).toBe(NEW);
+  });
+  await untilWhole(group);
+  await expectKept(group, "old");
+});
