@@ -1,7 +1,7 @@
 /** A group of three is scaled to one pod, and the two deleted pods keep running. */
 import { expect } from "vitest";
 import { REASON } from "../../../model/reasons.ts";
-import { waitForEvent } from "../lib/events.ts";
+import { eventsSoFar, waitForEvent } from "../lib/events.ts";
 import type { Group } from "../lib/group.ts";
 import { type Space, test } from "../lib/scenario.ts";
 import { waitUntil } from "../lib/wait.ts";
@@ -19,6 +19,11 @@ async function scaledToOne(space: Space): Promise<Group> {
   await waitUntil("redis-ha to configure the smaller group", 30_000, async () => {
     for (const pod of [B, C]) expect((await podNamed(group, pod)).metadata?.deletionTimestamp).toBeDefined();
     expect(await monitored(group, A, "parallel-syncs")).toBe("1");
+  });
+  // A kubelet that has not seen the deletion yet would restart a killed container.
+  await waitUntil("the kubelets to stop both pods", 30_000, async () => {
+    for (const pod of [B, C])
+      expect((await eventsSoFar(group.k8s, space.namespace, "Pod", pod)).map(({ reason }) => reason)).toContain("Killing");
   });
   return group;
 }

@@ -6,7 +6,7 @@ import { withoutHandlers } from "../lib/handlers.ts";
 import { groupStatuses } from "../lib/handlers-view.ts";
 import { type Space, test } from "../lib/scenario.ts";
 import { waitUntil } from "../lib/wait.ts";
-import { parameter, podNamed, redis } from "./lib/ask.ts";
+import { monitored, parameter, podNamed, redis } from "./lib/ask.ts";
 import { allExcept, drop, untilConfigured } from "./lib/faults.ts";
 import { A, B, C, startStore, untilWhole } from "./lib/store.ts";
 
@@ -18,7 +18,16 @@ async function startProtected(space: Space): Promise<Group> {
   return group;
 }
 
-/** The client still reaches all pods, so that it can write on both sides. */
+/**
+ * The first stage: the handlers lose only the Redis servers of the replicas. While sentinels are silent too, another
+ * rule keeps min-replicas-to-write (ADR 0079), and would hide a wrong count of the pods.
+ */
+async function hideReplicas(group: Group): Promise<void> {
+  const others = await allExcept(group, [A, B, C, "client"]);
+  await Promise.all([B, C].map((pod) => drop(group, pod, [`${others} tcp dport 6379`])));
+}
+
+/** The second stage. The client still reaches all pods, so that it can write on both sides. */
 async function cutOffReplicas(group: Group): Promise<void> {
   const others = await allExcept(group, [B, C, "client"]);
   await Promise.all([B, C].map((pod) => drop(group, pod, [others])));
@@ -40,17 +49,28 @@ async function untilElected(group: Group): Promise<void> {
   });
 }
 
-async function expectNoWrites(group: Group): Promise<void> {
+async function expectReplicaNeeded(group: Group): Promise<void> {
   await untilConfigured(group, A);
-  expect(await parameter(group, A, MIN_REPLICAS)).toBe("1");
+  expect(await parameter(group, A, MIN_REPLICAS), MIN_REPLICAS).toBe("1");
+}
+
+async function expectNoWrites(group: Group): Promise<void> {
+  await expectReplicaNeeded(group);
   await expect(redis(group, A, "SET", "side", "master")).rejects.toThrow("NOREPLICAS");
 }
 
 test("a master that is cut off takes no writes while its pod and that of a replica are deleted", async ({ k8s, space }) => {
   const group = await startProtected(space);
-  await cutOffReplicas(group);
+  await hideReplicas(group);
   await untilHandlersMissReplicas(group);
-  await k8s.kubectl(["-n", space.namespace, "delete", "pods", A, B, "--wait=false"]);
+  await k8s.kubectl(["-n", space.namespace, "delete", "pod", B, "--wait=false"]);
+  await waitUntil("redis-ha to see the deletion", 30_000, async () =>
+    expect(await monitored(group, A, "parallel-syncs")).toBe("1"),
+  );
+  await expectReplicaNeeded(group);
+
+  await cutOffReplicas(group);
+  await k8s.kubectl(["-n", space.namespace, "delete", "pod", A, "--wait=false"]);
   await untilElected(group);
   await expectNoWrites(group);
   for (const pod of [A, B]) expect((await podNamed(group, pod)).metadata?.deletionTimestamp).toBeDefined();
@@ -58,12 +78,15 @@ test("a master that is cut off takes no writes while its pod and that of a repli
 
 test("a master that is cut off takes no writes after the handlers have restarted on its side", async ({ k8s, space }) => {
   const group = await startProtected(space);
-  await withoutHandlers(k8s, async () => await cutOffReplicas(group));
+  await withoutHandlers(k8s, async () => await hideReplicas(group));
   await untilHandlersMissReplicas(group);
   for (const pod of [B, C]) {
     const gate = (await podNamed(group, pod)).status?.conditions?.find(({ type }) => type === IN_SYNC_GATE);
     expect(gate?.status).toBe("True");
   }
+  await expectReplicaNeeded(group);
+
+  await cutOffReplicas(group);
   await untilElected(group);
   await expectNoWrites(group);
 

@@ -50,7 +50,8 @@ test("the only sentinel that answers is not asked for its vote", async ({ space 
 });
 
 test("new sentinels vote on the promotion while the only old sentinel is silent", async ({ space }) => {
-  const group = await startStore(space);
+  // With data files, a recovery would wait for the crashed master, and could not promote a replica without votes.
+  const group = await startStore(space, { files: "none" });
   await write(group, "old");
   await signalAll(group, [A, B, C], [SENTINEL], "SIGSTOP");
   await crash(group, [A]);
