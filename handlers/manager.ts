@@ -252,6 +252,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
         memory.isComplete(metadata?.namespace ?? "", metadata?.labels?.[LABEL.cluster]),
       ),
     pods: () => pods.items().values(),
+    budgetsOf: (namespace) => limits.forGroupIn(namespace),
   });
   options.onReady?.();
 

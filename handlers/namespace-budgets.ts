@@ -126,7 +126,8 @@ export class NamespaceBudgets {
   /** Reports exceeded budgets, and forgets the namespaces without groups. Call it every few seconds. */
   review(withGroups: ReadonlySet<string>): void {
     const now = steadyNow();
-    for (const namespace of this.#cpu.keys()) if (!withGroups.has(namespace)) this.#cpu.delete(namespace);
+    for (const [namespace, cpu] of this.#cpu)
+      if (!withGroups.has(namespace) && cpu.connections === 0 && cpu.waitMs() === 0) this.#cpu.delete(namespace);
     for (const [namespace, at] of this.#reportedAt) if (now - at > AGAIN_MS) this.#reportedAt.delete(namespace);
     for (const namespace of this.others.incomplete()) if (withGroups.has(namespace)) this.#exceeded.set(namespace, "others");
     for (const namespace of this.memory.incomplete()) this.#exceeded.set(namespace, "memory");

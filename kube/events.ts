@@ -183,7 +183,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
 
 function keyOf({ involved, type, reason, message }: EventInput): string {
   const object = involved.uid ?? `${involved.kind}/${involved.namespace}/${involved.name}`;
-  return createHash("sha256").update([object, type, reason, message].join("\n")).digest("base64");
+  return createHash("sha256").update([involved.namespace, object, type, reason, message].join("\n")).digest("base64");
 }
 
 const nameFor = (involved: ObjectRef): string => `${involved.name.slice(0, 200)}.${randomBytes(8).toString("hex")}`;

@@ -3,8 +3,12 @@
  * release is interrupted after the copy: it has the data, but refuses writes.
  */
 import type { Address } from "../../model/facts.ts";
-import { Link } from "../observe/link.ts";
+import { parseCharged } from "../observe/cpu-budget.ts";
+import { Link, type LinkOptions } from "../observe/link.ts";
 import { redisFact } from "../observe/replies.ts";
+
+/** The budgets of a namespace, which pay for the replies of its servers. */
+export type Budgets = Pick<LinkOptions, "cpu" | "replies">;
 
 /** How long to wait for the connection, in ms. */
 const CONNECT_MS = 2000;
@@ -22,10 +26,12 @@ export async function promotePlainReplica(
   lastMaster: string,
   passwords: readonly string[],
   leading: () => boolean,
+  budgets: Budgets,
 ): Promise<boolean> {
-  const link = await connected(ip, port, passwords);
+  const link = await connected(ip, port, passwords, budgets);
   try {
-    const redis = redisFact(await link.call(["INFO"]).catch(() => undefined), []);
+    const info = await link.call(["INFO"]).catch(() => undefined);
+    const redis = parseCharged(budgets.cpu, () => redisFact(info, []));
     if (redis?.role !== "replica" || !leading()) return false;
     if ((redis.linkUp || redis.syncing) && redis.master?.ip !== lastMaster) return false;
     await link.call(["REPLICAOF", "NO", "ONE"]);
@@ -36,11 +42,13 @@ export async function promotePlainReplica(
 }
 
 /** Resolves when the connection is open, or after CONNECT_MS. */
-async function connected(host: string, port: number, passwords: readonly string[]): Promise<Link> {
+async function connected(host: string, port: number, passwords: readonly string[], { cpu, replies }: Budgets): Promise<Link> {
   return await new Promise((resolve) => {
     const link: Link = new Link({
       host,
       port,
+      cpu,
+      replies,
       passwords: () => passwords,
       name: "redis-ha",
       onChange: () => {

@@ -23,7 +23,10 @@ interface Outsider {
   open: boolean;
 }
 
-/** How long a Redis is still watched after its pod object is gone: after a forced deletion it runs for a while. */
+/**
+ * How long a Redis is still watched after its pod has ended or is gone. After a forced deletion the server runs for a
+ * while. The object of an ended pod can stay for ever, and no quota on `pods` counts it.
+ */
 const ORPHAN_MS = 60_000;
 
 interface Options extends Pick<LinkOptions, "cpu" | "replies"> {
@@ -52,7 +55,7 @@ export class GroupLinks {
 
   /**
    * Opens connections to new pods. Closes the connections to a removed pod when its Redis does not answer, when another
-   * pod has its address, or after ORPHAN_MS.
+   * pod has its address, or after ORPHAN_MS. Also closes them ORPHAN_MS after a pod has ended.
    * @param password the password with which servers and sentinels log in to each other; undefined: the group has none
    * @param others other passwords that a server may accept while the group's password is being changed
    * @param own the logins of redis-ha's own user, for pods with separate users
@@ -82,8 +85,10 @@ export class GroupLinks {
       const known = this.#members.get(pod.uid);
       // After a reboot of its node a pod keeps its UID but gets another address.
       const moved = known !== undefined && pod.ip !== undefined && pod.ip !== known.ip;
-      if (known !== undefined && moved) this.#drop(pod.uid, known);
-      if (known !== undefined && !moved) known.pod = pod;
+      if (known !== undefined && pod.ended) known.endedSince ??= steadyNow();
+      const isOver = moved || steadyNow() - (known?.endedSince ?? Number.POSITIVE_INFINITY) > ORPHAN_MS;
+      if (known !== undefined && isOver) this.#drop(pod.uid, known);
+      if (known !== undefined && !isOver) known.pod = pod;
       else if (pod.ip !== undefined && !pod.ended) this.#members.set(pod.uid, this.#open(pod, pod.ip));
     }
   }

@@ -16,6 +16,8 @@ export interface Member {
   readonly settings: SettingsReader;
   lastRedis: RedisUp | undefined;
   orphanSince: number | undefined;
+  /** since when its pod has the phase Succeeded or Failed */
+  endedSince?: number;
 }
 
 const CONFIG_NAMES = [BOOT_REPORT_PARAMETER, "min-replicas-to-write", "min-replicas-max-lag", ...SAVING];

@@ -76,19 +76,24 @@ export function infoFields(reply: unknown, unused?: RegExp): Map<string, string>
   return fields;
 }
 
+/** The beginning of a scalar reply. A long text is copied, because a substring would keep all of it in memory. */
+function limited(reply: unknown): string {
+  const whole = text(reply);
+  return whole.length <= MOST.text ? whole : Buffer.from(whole.slice(0, MOST.text)).toString();
+}
+
 /** Converts a flat reply of keys and values (RESP2) to a map. */
 export function flatFields(reply: unknown): Map<string, string> {
   const fields = new Map<string, string>();
   if (!Array.isArray(reply)) return fields;
-  for (let at = 0; at + 1 < reply.length; at += 2)
-    fields.set(text(reply[at]).slice(0, MOST.text), text(reply[at + 1]).slice(0, MOST.text));
+  for (let at = 0; at + 1 < reply.length; at += 2) fields.set(limited(reply[at]), limited(reply[at + 1]));
   return fields;
 }
 
 /** One value of a flat reply; empty if it is missing. Faster than `flatFields` if few values are needed. */
 function flatField(reply: unknown, key: string): string {
   if (!Array.isArray(reply)) return "";
-  for (let at = 0; at + 1 < reply.length; at += 2) if (reply[at] === key) return text(reply[at + 1]).slice(0, MOST.text);
+  for (let at = 0; at + 1 < reply.length; at += 2) if (reply[at] === key) return limited(reply[at + 1]);
   return "";
 }
 

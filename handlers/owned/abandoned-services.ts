@@ -16,7 +16,7 @@ import { isClaim, REASON } from "../../model/reasons.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Reporter } from "../../report/report.ts";
 import { givenBack, originalOf } from "../act/give-back.ts";
-import { promotePlainReplica } from "../act/left-replica.ts";
+import { type Budgets, promotePlainReplica } from "../act/left-replica.ts";
 import { passwordsOn } from "../group/kept-passwords.ts";
 import { masterRecord } from "../watch/service-fact.ts";
 import { outsiderOf } from "../watch/workloads.ts";
@@ -29,6 +29,7 @@ export interface AbandonedOptions {
   /** the Services with the group label, and the injected pods, from the watches */
   readonly services: () => Iterable<Service>;
   readonly pods: () => Iterable<Pod>;
+  readonly budgetsOf: (namespace: string) => Budgets;
   /** default 5 s */
   readonly everyMs?: number;
   /** how long a group must have been without pods; default 10 s */
@@ -175,10 +176,11 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   async function promotePlainReplicas(service: Service, lastMaster: string, plain: readonly PlainPod[]): Promise<void> {
     const { namespace = "", labels = {} } = service.metadata ?? {};
     const passwords = await passwordsOn(kube, { namespace, cluster: labels[LABEL.cluster] ?? "" }, service);
+    const budgets = options.budgetsOf(namespace);
     await Promise.all(
       plain.map(async ({ name, address }) => {
         if (address === undefined) return;
-        await promotePlainReplica(address, lastMaster, passwords, leading).catch((error: unknown) => {
+        await promotePlainReplica(address, lastMaster, passwords, leading, budgets).catch((error: unknown) => {
           log.warn({ err: error, pod: name }, "a Redis without redis-ha could not be promoted");
         });
       }),

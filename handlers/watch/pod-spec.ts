@@ -3,6 +3,7 @@
  * annotations alone do not decide these, because they can be changed on a running pod.
  */
 import type { Pod } from "../../kube/types.ts";
+import { sentinelMasterName } from "../../model/annotation-values.ts";
 import { ANNOTATION, ENV, INJECTED, LABEL, SECRET_KEY, secretName } from "../../model/names.ts";
 import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 
@@ -30,11 +31,13 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
   const secretOf = (volume: string): string | undefined =>
     pod.spec?.volumes?.find(({ name }) => name === volume)?.secret?.secretName;
   const [tlsSecret, usersFromSecret] = [secretOf(INJECTED.tlsVolume), secretOf(INJECTED.usersVolume)];
-  const masterName = variables(pod).find(({ name }) => name === ENV.chosenMasterName)?.value ?? "";
+  // Any container can set this variable. With the name of another group, redis-ha could change that group's sentinels.
+  const chosen = variables(pod).find(({ name }) => name === ENV.chosenMasterName)?.value ?? "";
+  const masterName = auth.kind === "none" ? undefined : sentinelMasterName(chosen);
   return {
     ...others,
     auth,
-    ...(masterName === "" ? {} : { masterName }),
+    ...(masterName === undefined ? {} : { masterName }),
     ...(hasSystemPassword(pod) ? { users: "separate" as const } : {}),
     ...(tlsSecret === undefined ? {} : { tlsSecret }),
     ...(usersFromSecret === undefined ? {} : { usersFromSecret }),

@@ -119,6 +119,7 @@ describe("watchAbandoned", () => {
       leading: () => leading,
       services: () => [stored()],
       pods: () => pods,
+      budgetsOf: () => ({}),
       everyMs: 20,
       patienceMs,
     }).stop;

@@ -1,7 +1,7 @@
 /** Another pod, perhaps of another tenant, can get the address of an ended pod at once. */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { expand } from "../../scenarios/expand.ts";
@@ -37,4 +37,24 @@ test("a server at the address of an ended pod gets no password", async () => {
     links.close();
     server.close();
   }
+});
+
+test("the connections to an ended pod are closed after a minute, although its object stays", () => {
+  vi.useFakeTimers({ toFake: ["Date", "performance"] });
+  const links = new GroupLinks({ masterName: "shop.cache", wake: () => undefined, onEvent: () => undefined });
+  onTestFinished(() => {
+    links.close();
+    vi.useRealTimers();
+  });
+  const [member] = expand({ redis: { a: "master 1000" } }).members;
+  const pod = { ...member?.pod, ip: "127.0.0.1", port: 1, hasSentinel: false } as PodFact;
+  links.sync([pod], PASSWORD);
+  const link = links.redisLink(pod.uid);
+  const closed = [0, 59_000, 2000].map((ms) => {
+    vi.advanceTimersByTime(ms);
+    links.sync([{ ...pod, ended: true }], PASSWORD);
+    return link?.isClosed;
+  });
+  expect(closed).toEqual([false, false, true]);
+  expect(links.redisLink(pod.uid)).toBeUndefined();
 });

@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { Redis } from "ioredis";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { promotePlainReplica } from "../../../handlers/act/left-replica.ts";
+import { CpuBudget } from "../../../handlers/observe/cpu-budget.ts";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import type { Address, OutsiderFact } from "../../../model/facts.ts";
 import { expand } from "../../scenarios/expand.ts";
@@ -42,7 +43,15 @@ async function masterWithoutCopy(): Promise<number> {
 }
 
 const promote = async (address: Address, lastMaster: string): Promise<boolean> =>
-  await promotePlainReplica(address, lastMaster, [], () => true);
+  await promotePlainReplica(address, lastMaster, [], () => true, {});
+
+test("the replies of a plain replica count against the CPU budget of its namespace", async () => {
+  const { address } = await replicaOf(await freePort(), "master_link_status:down");
+  const cpu = new CpuBudget();
+  const charge = vi.spyOn(cpu, "charge");
+  expect(await promotePlainReplica(address, "10.0.0.1", [], () => true, { cpu })).toBe(true);
+  expect(charge).toHaveBeenCalled();
+});
 
 test("a plain replica whose master has ended becomes a master", async () => {
   const { address, client } = await replicaOf(await freePort(), "master_link_status:down");

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { podFact } from "../../../handlers/watch/pod-fact.ts";
 import type { Pod } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
-import { ANNOTATION, LABEL } from "../../../model/names.ts";
+import { ANNOTATION, ENV, LABEL } from "../../../model/names.ts";
 import { injected, redisPod } from "../webhook/support.ts";
 
 interface Changes {
@@ -54,6 +54,17 @@ test("a changed annotation `master-name` does not change the name in Sentinel", 
   const later = { annotations: { [ANNOTATION.masterName]: "other" } };
   expect(factOf({ "master-name": "mymaster" }, later)?.settings.masterName).toBe("mymaster");
   expect(factOf({}, later)?.settings.masterName).toBeUndefined();
+});
+
+test.each([
+  ["the default name of another group", "generated", "shop.cache"],
+  ["a name for a group without a password", "none", "mymaster"],
+])("another container cannot set the name in Sentinel to %s", (_, auth, value) => {
+  const pod = injected(redisPod({ cluster: "cache", auth })) as unknown as Pod;
+  const containers = [{ name: "side", env: [{ name: ENV.chosenMasterName, value }] }, ...(pod.spec?.containers ?? [])];
+  const fact = podFact({ metadata: { ...pod.metadata, name: "a", uid: "a" }, spec: { ...pod.spec, containers } });
+  expect(fact?.settings.cluster).toBe("cache");
+  expect(fact?.settings.masterName).toBeUndefined();
 });
 
 test("a running pod does not become a member when it gets the labels of a group", () => {

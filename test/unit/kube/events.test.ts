@@ -42,6 +42,15 @@ beforeEach(async () => {
 afterEach(() => api.close());
 
 describe("createEventRecorder", () => {
+  test("an owner with the UID of an object in another namespace gets its own Event", async () => {
+    const events = recorder();
+    for (const namespace of ["hostile", "ns"]) {
+      events.record({ ...event(), involved: { ...event().involved, namespace } });
+      await events.flush();
+    }
+    expect(written().map(({ metadata }) => metadata?.namespace)).toEqual(["hostile", "ns"]);
+  });
+
   test("writes an Event that kubectl describe shows", async () => {
     const events = recorder();
     events.record(event());
