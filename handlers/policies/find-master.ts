@@ -2,7 +2,7 @@
  * Finds the master: the address that the highest epoch names, confirmed only if the server there reports the role of a
  * master. Pure.
  */
-import type { Address, GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
+import type { Address, GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../model/facts.ts";
 import { majority, memberAt, monitoring, redisUp, sameAddress } from "../../model/members.ts";
 
 /**
@@ -28,18 +28,29 @@ interface NamedAddress {
 }
 
 /**
- * The addresses that sentinels or the master record name as master. The record counts only while no majority of the
- * sentinels watches the group. It then overrules a sentinel with an outdated configuration file. It must not overrule a
+ * The addresses that sentinels or the master record name as master. The record counts while no majority of the sentinels
+ * watches the group, or if the sentinels have missed the promotion of its server. Otherwise it must not overrule a
  * majority, whose epoch may be lower only because SENTINEL MONITOR has reset it to 0.
  */
 function mastersNamed(facts: GroupFacts): NamedAddress[] {
   const named: NamedAddress[] = monitoring(facts).map(({ master }) => ({ address: master.address, epoch: master.configEpoch }));
   const record = facts.masterService?.record;
-  if (record !== undefined && record.ip !== "" && named.length < majority(facts)) {
+  if (record !== undefined && record.ip !== "" && (named.length < majority(facts) || wasPromotedFrom(facts, record, named))) {
     const member = facts.members.find(({ pod }) => pod.uid === record.uid);
     named.push({ address: { ip: record.ip, port: member?.pod.port ?? facts.settings.port }, epoch: record.epoch });
   }
   return named;
+}
+
+/**
+ * Whether the recorded server is a master that was promoted from one of these masters. The Service already sends writes
+ * to that server, but the only sentinel that knows the promotion may be silent.
+ */
+function wasPromotedFrom(facts: GroupFacts, record: MasterRecord, named: readonly NamedAddress[]): boolean {
+  const masters = redisUp(facts).filter(({ redis }) => redis.role === "master");
+  const formerId = masters.find(({ member }) => member.pod.uid === record.uid)?.redis.replid2;
+  const former = masters.find(({ redis }) => redis.replid === formerId);
+  return former !== undefined && named.some(({ address }) => memberAt(facts, address) === former.member);
 }
 
 function confirm(facts: GroupFacts, { address, epoch }: NamedAddress): FoundMaster {

@@ -79,6 +79,14 @@ a hand-over that stopped after a sentinel got the hello is completed:
       service: { selects: a, record: a epoch 7 }
       plan: ["route b epoch 8 MasterRouted, cut a", fence a below b]
 
+the Service stays with a promoted server while the only sentinel that knows it is silent:
+  about: the leader ended during a hand-over, and the other handler has moved the Service (found by simulation, seed 8313605)
+  rounds:
+    - redis: { a: master 1000, b: master 1200 replid=history-2 replid2=history-1, c: replica b 1200 replid=history-2 }
+      sentinels: { a: a 7, b: timeout, c: a 7 }
+      service: { selects: b, record: b epoch 8 replid=history-2 }
+      plan: [fence a below b]
+
 a server at the address of an ended pod is not a member:
   about: an evicted pod stays listed for long; a server that gets its address, and needs no password, has the data of another application
   rounds:

@@ -245,14 +245,18 @@ export class SimGroup {
     return this.servers.filter(({ proc }) => proc.alive);
   }
 
-  /** The pod that most sentinels name as the master; else the first pod whose ROLE is master, if there is one. */
+  /**
+   * The pod that most sentinels name as the master; else the first pod whose ROLE is master, if there is one. In a tie the
+   * higher epoch wins, because the other sentinels accept it with the next hello (sentinelProcessHelloMessage).
+   */
   get master(): SimPod | undefined {
-    const votes = new Map<string, number>();
-    for (const { sentinel } of this.sentinelPods) {
-      const ip = sentinel?.master?.failover.currentAddress.ip;
-      if (ip !== undefined) votes.set(ip, (votes.get(ip) ?? 0) + 1);
-    }
-    const ip = [...votes].sort((a, b) => b[1] - a[1])[0]?.[0];
+    const named = this.sentinelPods.flatMap(({ sentinel }) =>
+      sentinel?.master === undefined
+        ? []
+        : [{ ip: sentinel.master.failover.currentAddress.ip, epoch: sentinel.master.configEpoch }],
+    );
+    const count = (one: { ip: string }): number => named.filter(({ ip }) => ip === one.ip).length;
+    const ip = named.toSorted((a, b) => count(b) - count(a) || b.epoch - a.epoch)[0]?.ip;
     return (
       this.pods.find(({ site }) => ip !== undefined && site?.ip === ip) ?? this.pods.find(({ redis }) => redis?.isMaster === true)
     );

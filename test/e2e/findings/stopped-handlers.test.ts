@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { handlerPods } from "../../../cli/handlers.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Lease } from "../../../kube/types.ts";
-import { ANNOTATION, LEASE, MARK } from "../../../model/names.ts";
+import { ANNOTATION, LABEL, LEASE, MARK, REQUEST } from "../../../model/names.ts";
 import { LEADERSHIP } from "../../../model/timing.ts";
 import { verdict } from "../lib/fault.ts";
 import { leader, leadingProcess } from "../lib/handlers.ts";
@@ -12,10 +12,10 @@ import { masters } from "../lib/outage.ts";
 import { test } from "../lib/scenario.ts";
 import { type Breakpoint, type Moment, stopAt } from "../lib/stop-at.ts";
 import { waitUntil } from "../lib/wait.ts";
-import { ipOf, monitored, votedEpoch } from "./lib/ask.ts";
+import { info, ipOf, monitored, podNamed, SENTINEL, votedEpoch } from "./lib/ask.ts";
 import { hold, release, signalAll } from "./lib/faults.ts";
 import { expectKept, write } from "./lib/recovery.ts";
-import { A, B, C, request, startStore, untilReplaced, untilWhole } from "./lib/store.ts";
+import { A, B, C, request, SERVICE, startStore, untilReplaced, untilWhole } from "./lib/store.ts";
 
 async function leaseAgeMs(k8s: K8s): Promise<number> {
   const { spec } = await k8s.kube.get<Lease>(PATH.leases(SYSTEM, LEASE));
@@ -89,5 +89,31 @@ test("a leader that lost the Lease and got it back asks for new votes", async ({
   await signalAll(group, [C], ["redis"], "SIGCONT");
   await release(group, [A]);
   await untilWhole(group);
+  await expectKept(group, "old");
+});
+
+test("the Service stays with a promoted server that the answering sentinels do not know", async ({ k8s, space }) => {
+  const group = await startStore(space);
+  await write(group, "old");
+  const [{ metadata }, former] = [await podNamed(group, B), await ipOf(group, A)];
+  const before = JSON.parse((await group.service()).metadata?.annotations?.[MARK.master] ?? "{}");
+  await withOneHandler(k8s, { kind: "handover", step: "promoted" }, async (stop) => {
+    await request(group, "handover", B);
+    await stop.reached(15_000);
+    // A test cannot stop the leader between two hellos. So it moves the Service as the other handler does after the first.
+    const instance = metadata?.labels?.[LABEL.instance];
+    const [ip, replid, epoch] = [await ipOf(group, B), await info(group, B, "master_replid"), await votedEpoch(group, B)];
+    await signalAll(group, [B], [SENTINEL], "SIGSTOP");
+    const record = JSON.stringify({ ...before, pod: B, uid: metadata?.uid, instance, ip, replid, epoch });
+    await k8s.kube.mergePatch(PATH.services(group.namespace, SERVICE), {
+      metadata: { annotations: { [MARK.master]: record, [REQUEST.handover]: null } },
+      spec: { selector: { [LABEL.instance]: instance } },
+    });
+    expect([await monitored(group, A, "ip"), await monitored(group, C, "ip")]).toEqual([former, former]);
+    stop.kill();
+  });
+  await waitUntil("one master", 30_000, async () => expect(await masters(group)).toHaveLength(1));
+  await signalAll(group, [B], [SENTINEL], "SIGCONT");
+  expect(await untilWhole(group)).toBe(B);
   await expectKept(group, "old");
 });
