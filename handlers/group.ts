@@ -152,7 +152,8 @@ export class Group {
     this.#hasBegun = true;
     const pods = source.pods();
     const settings = source.settings();
-    if (!(await this.#prepared(pods, settings)) || this.#rounds.isStopped) return;
+    // A halted group must not keep its connections to pods that are gone.
+    if (!(await this.#prepared(pods, settings)) || this.#rounds.isStopped) return this.#links.closeUnused(pods);
     const { passwords, users } = this.#objects;
     await passwords.carryOut(this.#facts?.members ?? [], this.#links, this.#plan);
     // A group that was stopped meanwhile must not open connections, or act on what it has read.

@@ -10,7 +10,7 @@ const MOST_CHARACTERS = 32_768;
 
 /** The longest text to keep outside of the annotations. What redis-ha writes or reads there is shorter. */
 const LONGEST_TEXT = 4096;
-/** The most JSON values to keep of an object, at all levels together. Usual objects have a few hundred. */
+/** The most JSON values to keep of an object, and again of its status. Usual objects have a few hundred. */
 const MOST_VALUES = 10_000;
 
 /**
@@ -41,6 +41,8 @@ function shorten(object: object): void {
     for (const [key, value] of Object.entries(parent)) {
       if (typeof value === "string" && value.length > LONGEST_TEXT) parent[key] = "";
       if (typeof value !== "object" || value === null) continue;
+      // Many labels or containers must not displace the status, which says whether a pod has ended.
+      if (parent === object && key === "status") remaining = MOST_VALUES;
       const size = Object.keys(value).length;
       if (size > remaining) parent[key] = Array.isArray(value) ? [] : {};
       else {

@@ -54,8 +54,7 @@ export class GroupLinks {
   }
 
   /**
-   * Opens connections to new pods. Closes the connections to a removed pod when its Redis does not answer, when another
-   * pod has its address, or after ORPHAN_MS. Also closes them ORPHAN_MS after a pod has ended.
+   * Opens connections to new pods, and closes unused connections (`closeUnused`).
    * @param password the password with which servers and sentinels log in to each other; undefined: the group has none
    * @param others other passwords that a server may accept while the group's password is being changed
    * @param own the logins of redis-ha's own user, for pods with separate users
@@ -73,6 +72,16 @@ export class GroupLinks {
     // the name of the oldest pod.
     const [oldest] = pods.filter(({ ended }) => !ended).sort((a, b) => a.createdAt - b.createdAt);
     if (oldest !== undefined) this.#masterName = oldest.settings.masterName ?? this.#options.masterName;
+    this.closeUnused(pods);
+    for (const pod of pods)
+      if (!this.#members.has(pod.uid) && pod.ip !== undefined && !pod.ended) this.#members.set(pod.uid, this.#open(pod, pod.ip));
+  }
+
+  /**
+   * Closes the connections to a removed pod when its Redis does not answer, when another pod has its address, or after
+   * ORPHAN_MS. Also closes them ORPHAN_MS after a pod has ended.
+   */
+  closeUnused(pods: readonly PodFact[]): void {
     const present = new Set(pods.map((pod) => pod.uid));
     for (const [uid, member] of this.#members) {
       if (present.has(uid)) continue;
@@ -83,13 +92,12 @@ export class GroupLinks {
     }
     for (const pod of pods) {
       const known = this.#members.get(pod.uid);
+      if (known === undefined) continue;
       // After a reboot of its node a pod keeps its UID but gets another address.
-      const moved = known !== undefined && pod.ip !== undefined && pod.ip !== known.ip;
-      if (known !== undefined && pod.ended) known.endedSince ??= steadyNow();
-      const isOver = moved || steadyNow() - (known?.endedSince ?? Number.POSITIVE_INFINITY) > ORPHAN_MS;
-      if (known !== undefined && isOver) this.#drop(pod.uid, known);
-      if (known !== undefined && !isOver) known.pod = pod;
-      else if (pod.ip !== undefined && !pod.ended) this.#members.set(pod.uid, this.#open(pod, pod.ip));
+      const moved = pod.ip !== undefined && pod.ip !== known.ip;
+      if (pod.ended) known.endedSince ??= steadyNow();
+      if (moved || steadyNow() - (known.endedSince ?? steadyNow()) > ORPHAN_MS) this.#drop(pod.uid, known);
+      else known.pod = pod;
     }
   }
 

@@ -57,3 +57,11 @@ test("long texts, lists and maps of the spec are emptied, and all others stay", 
     ],
   });
 });
+
+test.each([9990, 9993, 9995])("the status of a pod stays beside %i labels", (count) => {
+  const labels = Object.fromEntries(Array.from({ length: count }, (_, at) => [`label-${at}`, ""]));
+  const status = { phase: "Succeeded", podIP: "10.0.0.1", hostIP: "10.0.1.1", qosClass: "Burstable", startTime: "", reason: "" };
+  const pod = { metadata: { name: "a", labels }, spec: { nodeName: "n", hostname: "a", subdomain: "b" }, status: { ...status } };
+  trim(pod, { keepManagedFields: false });
+  expect(pod.status).toEqual(status);
+});
