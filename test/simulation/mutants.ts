@@ -258,7 +258,7 @@ export const MUTANTS: readonly Mutant[] = [
     changes: [
       change(
         "handlers/policies/bootstrap.ts",
-        "if (claimed !== undefined && !overData) return promoteFirst(context, claimed);",
+        "if (claimed !== undefined && !isClaimedEmpty) return promoteFirst(context, claimed);",
         "if (up[0] !== undefined) return promoteFirst(context, up[facts.at % up.length] ?? up[0]);",
       ),
     ],
