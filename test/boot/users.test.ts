@@ -182,9 +182,10 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
       master.redis.kill();
       await until("another master", async () => handlers.master !== undefined && handlers.master !== master, 30_000);
       await start(handlers, master);
-      await whole(handlers);
-      // The application changes a setting that redis-ha manages. redis-ha must restore the setting.
-      const [pod] = handlers.pods;
+      const newMaster = await whole(handlers);
+      // The application changes a setting that redis-ha manages. redis-ha must restore the setting. Use a replica: on
+      // the master, redis-ha first lowers the number to that of its replicas, and to 1 after a minute (ADR 0070).
+      const pod = handlers.pods.find((one) => one !== newMaster);
       await pod?.call("config", "set", "min-replicas-to-write", "7");
       await until(
         "the setting is restored",
