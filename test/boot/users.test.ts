@@ -177,6 +177,10 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
       await handlers.untilNotice("UsersChanged");
       expect(await rights(handlers)).not.toContain(true);
 
+      // The sentinels of the former pods count for the majority until redis-ha has reset the lists of their peers.
+      const listsTwoPeers = async (one: Pod): Promise<boolean> => (await one.monitored())["num-other-sentinels"] === "2";
+      await until("two peers each", async () => (await Promise.all(handlers.pods.map(listsTwoPeers))).every(Boolean), 90_000);
+
       // The master dies: the replicas, the sentinels and redis-ha must be able to log in as the new users.
       const master = await whole(handlers);
       master.redis.kill();
