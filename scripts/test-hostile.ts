@@ -9,6 +9,8 @@ import { join } from "node:path";
 const ROOT = join(import.meta.dirname, "..");
 const named = readFileSync(join(ROOT, "docs", "security.md"), "utf8").matchAll(/\]\(\.\.\/(test\/\S+\.test\.ts)\)/g);
 const files = new Set(["test/hostile/", ...[...named].flatMap(([, file]) => file ?? [])]);
-const projects = ["unit", "process", "hostile", "boot", "cluster"].flatMap((name) => ["--project", name]);
-const command = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", ...projects, ...files];
-process.exitCode = spawnSync(process.execPath, command, { cwd: ROOT, stdio: "inherit" }).status ?? 1;
+// One project at a time: vitest refuses to run projects with different numbers of workers together.
+for (const project of ["unit", "process", "hostile", "boot", "cluster"]) {
+  const command = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--project", project, ...files];
+  if (spawnSync(process.execPath, command, { cwd: ROOT, stdio: "inherit" }).status !== 0) process.exitCode = 1;
+}
