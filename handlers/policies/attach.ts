@@ -1,9 +1,10 @@
 /** Makes replicas follow the confirmed master, and keeps run-time parameters such as min-replicas-to-write. */
-import type { GroupFacts, MemberFact } from "../../model/facts.ts";
+import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
 import {
   addressOf,
   mayBeReplaced,
   memberAt,
+  ownRedis,
   type RedisMember,
   redisMembers,
   redisUp,
@@ -72,6 +73,23 @@ function counts(member: MemberFact, master: MemberFact): boolean {
 }
 
 /**
+ * Whether the master keeps this pod as a replica. A missing answer does not show the opposite: the repeated
+ * `CLIENT KILL` after a change of master also closes the connections of the other process of redis-ha.
+ */
+function staysReplica(member: MemberFact, master: RedisMember): boolean {
+  const { pod, redis } = member;
+  if (pod.terminating || pod.orphan) return false;
+  if (redis?.state === "unknown") return true;
+  const own = ownRedis(member);
+  if (own === undefined) return master.redis.replicas.some(({ ip, online }) => online && ip === pod.ip);
+  // A replica without a link counts too: the master may be cut off from it, and must then keep refusing writes.
+  return follows(own, master) && !own.syncing;
+}
+
+const follows = (redis: RedisUp, master: RedisMember): boolean =>
+  redis.role === "replica" && sameAddress(redis.master, addressOf(master.member)) && !redis.loading;
+
+/**
  * Returns the next value of min-replicas-to-write (ADR 0070). It rises only when `wanted` replicas are in sync. It
  * drops to `wanted` after REPLACED_MS, and before that at most to the number of remaining replicas. It never drops
  * while the sentinels may be replacing the master, because pods behind a partition may look deleted.
@@ -83,15 +101,11 @@ function nextMinReplicas(
   wanted: number,
   smallerSince: number | undefined,
 ): number {
-  const address = addressOf(master.member);
-  const replicas = redisUp(facts).filter(
-    ({ redis }) => redis.role === "replica" && sameAddress(redis.master, address) && !redis.loading,
-  );
-  if (wanted > present) return replicas.filter(({ redis }) => redis.linkUp).length >= wanted ? wanted : present;
-  // Count replicas without a link too: the master may be cut off from them, and must then keep refusing writes.
-  const staying = replicas.filter(({ member, redis }) => !member.pod.terminating && !member.pod.orphan && !redis.syncing);
+  const inSync = redisUp(facts).filter(({ redis }) => follows(redis, master) && redis.linkUp);
+  if (wanted > present) return inSync.length >= wanted ? wanted : present;
   if (wanted === present || mayBeReplaced(facts)) return present;
   if (facts.at - (smallerSince ?? facts.at) >= REPLACED_MS) return wanted;
+  const staying = redisMembers(facts).filter((member) => staysReplica(member, master));
   return Math.max(wanted, Math.min(present, staying.length));
 }
 

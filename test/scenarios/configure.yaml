@@ -270,3 +270,21 @@ a new handler counts replicas that it never reached, although the sentinels answ
       pods: { b: gate in-sync, c: gate in-sync }
       service: { selects: a, record: a epoch 7 }
       plan: []
+
+a replica that does not answer redis-ha for a moment still counts while another pod leaves:
+  about: after a hand-over the other process of redis-ha closes all connections to the former master (found on the real cluster)
+  show: [configure-redis]
+  rounds:
+    - redis: { a: master 1000 min=1, b: unknown followed=a, c: replica a 1000 min=1 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      pods: { c: terminating }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 1s
+      when: only redis-ha cannot reach the replica
+      redis: { b: timeout followed=a linked=a }
+      plan: []
+    - at: 2s
+      when: the master has lost the replica too, and would refuse writes
+      redis: { b: refused followed=a }
+      plan: [configure a min-replicas-to-write=0, configure c min-replicas-to-write=0]
