@@ -97,17 +97,20 @@ export const monitoring = readLast((facts: GroupFacts): readonly MonitoringMembe
 });
 
 /**
- * Sentinels that can vote on replacing the master at `address`: those in `monitoring`, and those in TILT mode that name
- * this master. TILT stops a sentinel from acting for 30 s. The sentinel still votes and accepts a new configuration
- * (sentinel.c, is-master-down-by-addr, sentinelProcessHelloMessage).
+ * Sentinels that answered, watch this group and are in TILT mode. TILT stops a sentinel from acting for 30 s. The sentinel
+ * still votes and accepts a new configuration (sentinel.c, is-master-down-by-addr, sentinelProcessHelloMessage).
  */
-export function electors(facts: GroupFacts, address: Address): MonitoringMember[] {
-  const tilted = facts.members.flatMap((member): MonitoringMember[] => {
+export function sentinelsInTilt(facts: GroupFacts): MonitoringMember[] {
+  return facts.members.flatMap((member): MonitoringMember[] => {
     const { sentinel } = member;
-    if (sentinel?.state !== "up" || !sentinel.tilt || !sameAddress(sentinel.master?.address, address)) return [];
-    return sentinel.master === undefined ? [] : [{ member, sentinel, master: sentinel.master }];
+    if (sentinel?.state !== "up" || !sentinel.tilt || sentinel.master === undefined) return [];
+    return [{ member, sentinel, master: sentinel.master }];
   });
-  return [...monitoring(facts), ...tilted];
+}
+
+/** Sentinels that can vote on replacing the master at `address`: those in `monitoring`, and those in TILT mode that name it. */
+export function electors(facts: GroupFacts, address: Address): MonitoringMember[] {
+  return [...monitoring(facts), ...sentinelsInTilt(facts).filter(({ master }) => sameAddress(master.address, address))];
 }
 
 /**
@@ -140,7 +143,7 @@ export function livingMajority(facts: GroupFacts): number {
 
 /**
  * Whether a majority of the living sentinels answers. Any two majorities overlap, so redis-ha then learns of every
- * election. redis-ha demotes a master only if this is true. Always true in a group without sentinels, where the master
+ * election. Always true in a group without sentinels, where the master
  * record decides.
  */
 export function majorityAnswers(facts: GroupFacts): boolean {

@@ -2,8 +2,18 @@
  * Handles a second writable server. The master with the highest epoch stays. The other server is paused and demoted,
  * and its clients are disconnected.
  */
-import type { MemberFact } from "../../model/facts.ts";
-import { addressOf, majorityAnswers, nameOf, redisUp, sameAddress, sentinelElecting } from "../../model/members.ts";
+import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
+import {
+  addressOf,
+  livingMajority,
+  majorityAnswers,
+  nameOf,
+  redisUp,
+  sameAddress,
+  sentinelElecting,
+  sentinelsInTilt,
+  sentinelsUp,
+} from "../../model/members.ts";
 import { REASON } from "../../model/reasons.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 
@@ -21,7 +31,7 @@ export const fence: Policy = ({ facts, found }): Step => {
   const isElecting = sentinelElecting(facts) || elected !== undefined;
   // During an election, demote only the former master. Its replication ID is the confirmed master's previous ID.
   const second = isElecting ? others.filter(({ redis }) => redis.replid === found.redis.replid2) : others;
-  if (!majorityAnswers(facts) || second.length === 0) return { actions: [], state: "degraded", stop: true };
+  if (!majorityAllows(facts, found) || second.length === 0) return { actions: [], state: "degraded", stop: true };
   const message = (member: MemberFact): string =>
     `${nameOf(member)} is a master too, although ${nameOf(found.member)} is the master of epoch ${found.epoch}. redis-ha demotes ${member.pod.name} and disconnects its clients`;
   return {
@@ -39,6 +49,21 @@ export const fence: Policy = ({ facts, found }): Step => {
     stop: true,
   };
 };
+
+/**
+ * Whether enough sentinels answer to demote a second master. Sentinels in TILT mode count too, because they still accept
+ * a new configuration. They do not count if any of them leads a failover or may know a newer master.
+ */
+function majorityAllows(facts: GroupFacts, confirmed: { readonly address: Address; readonly epoch: number }): boolean {
+  if (majorityAnswers(facts)) return true;
+  const inTilt = sentinelsInTilt(facts);
+  const mayBeOutdated = inTilt.some(
+    ({ master }) =>
+      master.flags.includes("failover_in_progress") ||
+      (master.configEpoch >= confirmed.epoch && !sameAddress(master.address, confirmed.address)),
+  );
+  return !mayBeOutdated && sentinelsUp(facts).length + inTilt.length >= livingMajority(facts);
+}
 
 /**
  * Pauses the old master, whose new writes would be lost. No demotion yet: Sentinel may abort its failover (ADR 0084).

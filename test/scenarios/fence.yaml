@@ -139,3 +139,25 @@ a sentinel that has ended in a terminating pod does not prevent the demotion of 
       sentinels: { a: refused, b: idle }
       service: { selects: a, record: a epoch 7 }
       plan: [fence b below a]
+
+sentinels in TILT mode count for the demotion of a second master:
+  about: the former master stayed writable until the TILT mode ended after 30 s (found by simulation, seed 412579069)
+  rounds:
+    - redis: { a: master 1500, b: master 5000 replid=history-2 replid2=history-1 }
+      sentinels: { a: a 7 tilt, b: b 8 }
+      service: { selects: b, record: b epoch 8 replid=history-2 }
+      plan: [fence a below b]
+    - when: all sentinels are in TILT mode
+      sentinels: { a: b 8 tilt, b: b 8 tilt }
+      plan: [fence a below b]
+
+sentinels in TILT mode do not count if one of them may know a newer master:
+  about: the second master may be the elected server
+  rounds:
+    - redis: { a: master 1000, b: master 1000 replid=history-2 replid2=history-1, c: replica a 1000 }
+      sentinels: { a: a 7 tilt, b: b 8 tilt, c: a 7 tilt }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - when: that sentinel has not finished its failover
+      sentinels: { b: a 7 tilt electing }
+      plan: []

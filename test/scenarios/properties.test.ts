@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import { ACTIONS } from "../../handlers/act/actions.ts";
 import { decide } from "../../handlers/policies/decide.ts";
 import { findMaster } from "../../handlers/policies/find-master.ts";
-import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
-import { memberAt } from "../../model/members.ts";
+import type { GroupFacts, MemberFact, RedisUp, SentinelUp } from "../../model/facts.ts";
+import { memberAt, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Action, Plan } from "../../model/plan.ts";
 import { facts, memory } from "./arbitrary.ts";
@@ -262,9 +262,14 @@ describe("no facts lead to a plan that", () => {
     always((plan, given) => {
       const found = findMaster(given);
       const sentinels = livingSentinels(given);
-      // A sentinel in TILT mode counts as answering only if it monitors no master.
+      // A sentinel in TILT mode counts as answering unless it may know a newer master.
+      const knowsNewer = ({ master }: SentinelUp): boolean =>
+        found.kind === "confirmed" &&
+        master !== undefined &&
+        master.configEpoch >= found.epoch &&
+        !sameAddress(master.address, found.address);
       const answering = given.members.filter(
-        ({ sentinel }) => sentinel?.state === "up" && (!sentinel.tilt || sentinel.master === undefined),
+        ({ sentinel }) => sentinel?.state === "up" && !(sentinel.tilt && knowsNewer(sentinel)),
       );
       for (const action of plan.actions) {
         if (action.kind !== "fence") continue;

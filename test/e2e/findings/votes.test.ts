@@ -1,11 +1,12 @@
-/** The master is lost while sentinels are silent, new or outdated. */
+/** The master is lost, or a second master appears, while sentinels are silent, new, outdated or in TILT mode. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { masterName } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { WHOLE_MS } from "../lib/group.ts";
 import { test } from "../lib/scenario.ts";
 import { waitUntil } from "../lib/wait.ts";
-import { ipOf, monitored, SENTINEL, SENTINEL_FILE, sentinelLog, votedEpoch } from "./lib/ask.ts";
+import { info, ipOf, monitored, redis, SENTINEL, SENTINEL_FILE, sentinelLog, votedEpoch } from "./lib/ask.ts";
 import { crash, drop, handlerAddresses, restart, shell, signalAll } from "./lib/faults.ts";
 import { expectKept, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, handOver, startStore, untilReplaced, untilWhole } from "./lib/store.ts";
@@ -87,4 +88,19 @@ test("sentinels that restart with an older master get the address of the lost ma
   });
   await untilReplaced(group, B);
   await expectKept(group, "old");
+});
+
+test("a second master is demoted while all sentinels are in TILT mode", async ({ space }) => {
+  const group = await startStore(space);
+  const tilts = async () => (await group.sentinels()).map(({ tilt }) => tilt);
+  await signalAll(group, [A, B, C], [SENTINEL], "SIGSTOP");
+  // A sentinel enters TILT mode after a stop of more than 2 s (SENTINEL_TILT_TRIGGER in sentinel.c).
+  await sleep(2500);
+  await signalAll(group, [A, B, C], [SENTINEL], "SIGCONT");
+  await waitUntil("all sentinels to be in TILT mode", 10_000, async () => expect(await tilts()).toEqual([true, true, true]));
+
+  await redis(group, B, "REPLICAOF", "NO", "ONE");
+  await waitUntil(`${B} to be a replica again`, 45_000, async () => expect(await info(group, B, "role")).toBe("slave"));
+  expect(await tilts(), "the TILT modes after the demotion").toEqual([true, true, true]);
+  expect((await group.master()).name).toBe(A);
 });
