@@ -1,5 +1,5 @@
 import { defineConfig } from "vitest/config";
-import { RightsLast } from "./test/e2e/lib/file-order.ts";
+import { AloneLast } from "./test/e2e/lib/file-order.ts";
 
 /** Simulates thousands of groups on all processors, so it is a separate stage. */
 const SEEDS = "test/simulation/{seeds,growth}.test.ts";
@@ -18,7 +18,7 @@ export default defineConfig({
   test: {
     // Unit tests mostly wait, so three can run in parallel. Most other projects run one file at a time.
     maxWorkers: 3,
-    sequence: { sequencer: RightsLast },
+    sequence: { sequencer: AloneLast },
     projects: [
       {
         test: {
@@ -100,8 +100,9 @@ export default defineConfig({
           include: ["test/e2e/**/*.test.ts"],
           exclude: [FINDINGS],
           globalSetup: ["test/e2e/lib/setup.ts"],
-          // All tests share one cluster and would disturb each other's measurements.
-          fileParallelism: false,
+          setupFiles: ["test/e2e/lib/file-lock.ts"],
+          // Each worker has its own cluster, because tests stop nodes and the handlers (ADR 0097).
+          maxWorkers: 2,
           // Applies only to tests that are marked with `concurrent`.
           maxConcurrency: 2,
           testTimeout: 180_000,

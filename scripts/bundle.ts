@@ -1,5 +1,6 @@
 /** Bundles the program into one file, dist/redis-ha.cjs, which docker/Dockerfile copies into the image. */
-import { chmod, stat } from "node:fs/promises";
+import { randomUUID } from "node:crypto";
+import { mkdir, rename, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { build, type Metafile } from "esbuild";
 import { pageInBundle } from "../page/build.ts";
@@ -21,10 +22,11 @@ export async function bundle(): Promise<string> {
  */
 export async function buildProgram(folder: string, images?: Images): Promise<Metafile> {
   const out = join(folder, PROGRAM);
-  const { metafile } = await build({
+  const { metafile, outputFiles } = await build({
     absWorkingDir: ROOT,
     entryPoints: ["cli/main.ts"],
     outfile: out,
+    write: false,
     bundle: true,
     platform: "node",
     // With "esm", Node would compile the program more slowly. It would also read all exports of each built-in module,
@@ -43,7 +45,15 @@ export async function buildProgram(folder: string, images?: Images): Promise<Met
     logLevel: "warning",
     plugins: [pageInBundle, manifestsInBundle(images)],
   });
-  await chmod(out, 0o755);
+  // Replace the file in one step, because another test may be starting the program.
+  const draft = `${out}.${randomUUID()}`;
+  await mkdir(folder, { recursive: true });
+  await writeFile(
+    draft,
+    outputFiles.map(({ contents }) => contents),
+    { mode: 0o755 },
+  );
+  await rename(draft, out);
   return metafile;
 }
 

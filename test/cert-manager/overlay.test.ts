@@ -138,7 +138,7 @@ test("cert-manager makes the certificate, and no admission fails while it is ren
     // Check only the new replicas. The old replicas managed their own certificate, and the overlay removed their right
     // to do so while they were still running.
     const pods = replicas.map(({ name }) => name);
-    const asked = await askedBy(SYSTEM, cluster, { name: "redis-ha-webhook", pods });
+    const asked = await askedBy(SYSTEM, [cluster], { name: "redis-ha-webhook", pods });
     expect([...asked.used.keys(), ...asked.denied.keys()], "the webhook needs no rights").toEqual([]);
   });
 });

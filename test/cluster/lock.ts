@@ -4,12 +4,17 @@ import { dirname } from "node:path";
 import { say } from "./progress.ts";
 
 /**
- * Holds an exclusive lock on a file while `work` runs. flock(1) keeps the lock until its input closes, so the lock is
+ * Holds a lock on a file while `work` runs. flock(1) keeps the lock until its input closes, so the lock is
  * released even if this process is killed.
  */
-export async function withLock<T>(file: string, what: string, work: () => Promise<T>): Promise<T> {
+export async function withLock<T>(
+  file: string,
+  what: string,
+  work: () => Promise<T>,
+  mode: "exclusive" | "shared" = "exclusive",
+): Promise<T> {
   mkdirSync(dirname(file), { recursive: true });
-  const holder = spawn("flock", ["--exclusive", file, "sh", "-c", "echo locked; cat"], { stdio: ["pipe", "pipe", "inherit"] });
+  const holder = spawn("flock", [`--${mode}`, file, "sh", "-c", "echo locked; cat"], { stdio: ["pipe", "pipe", "inherit"] });
   const ended = new Promise<void>((resolve) => holder.once("close", () => resolve()));
   const notice = setTimeout(() => say(`waiting for another process to finish: ${what}`), 1000);
   try {

@@ -3,7 +3,7 @@
  * the rights and enforces Pod Security. The webhook gets no object of another namespace.
  */
 import { join } from "node:path";
-import { expect, inject } from "vitest";
+import { expect } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { manifests } from "../../cli/install/manifests.ts";
 import { secretsBinding } from "../../handlers/owned/secret-rights.ts";
@@ -13,6 +13,7 @@ import { ANNOTATION, LABEL, POD_SECURITY } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { comparable } from "../../scripts/comparable.ts";
 import { type CommandLine, commandLine } from "./lib/cli.ts";
+import { ownCluster } from "./lib/clusters.ts";
 import { WHOLE_MS } from "./lib/group.ts";
 import { EXAMPLES, type K8s, PROJECT, SYSTEM } from "./lib/k8s.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
@@ -57,7 +58,7 @@ async function runCommandOfEvent(k8s: K8s, namespace: string): Promise<void> {
 test("with --only-namespaces a group without all rights gets no master, until the command in the Event grants them", {
   timeout: 240_000,
 }, async ({ k8s, space }) => {
-  const cli = await commandLine(inject("cluster"));
+  const cli = await commandLine(ownCluster());
   const doctor = async (): Promise<string> => (await cli.run("doctor", "-n", space.namespace)).stdout;
   expect(await doctor()).toContain("can read Secrets in each namespace that gets a group");
   try {
@@ -95,7 +96,7 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
   k8s,
   space: { namespace, apply },
 }) => {
-  const cli = await commandLine(inject("cluster"));
+  const cli = await commandLine(ownCluster());
   const account = `${SYSTEM}:redis-ha`;
   const asHandlers = (...words: string[]): Promise<string> =>
     k8s.kubectl([`--as=system:serviceaccount:${account}`, "-n", namespace, ...words]).then(({ stdout }) => stdout, messageOf);
@@ -183,7 +184,7 @@ async function expectLabelsRefused(k8s: K8s, namespace: string, policy: string):
 test("the webhook gets only objects of chosen namespaces with Pod Security; elsewhere a group is refused with a command", async ({
   k8s,
 }) => {
-  const cli = await commandLine(inject("cluster"));
+  const cli = await commandLine(ownCluster());
   const enforce = (namespace: string, level: string) =>
     k8s.kubectl(["label", "namespace", namespace, `${POD_SECURITY.label}=${level}`, "--overwrite"]);
   await inOtherNamespace(k8s, (chosen) =>

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { env } from "node:process";
-import { afterAll, expect, inject } from "vitest";
+import { afterAll, expect } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { EXIT } from "../../cli/exit.ts";
 import type { KubeObject } from "../../kube/types.ts";
@@ -12,6 +12,7 @@ import { installObjects } from "../../scripts/manifests.ts";
 import { kubectlCommand } from "../cluster/operate.ts";
 import { run } from "../cluster/process.ts";
 import { commandLine } from "./lib/cli.ts";
+import { ownCluster } from "./lib/clusters.ts";
 import { WHOLE_MS } from "./lib/group.ts";
 import { EXAMPLES, PROJECT } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
@@ -28,7 +29,7 @@ test("status, explain, doctor, switchover and history of a real group; without t
   const group = space.group();
   await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
-  const { program, run: cli, atTerminal } = await commandLine(inject("cluster"));
+  const { program, run: cli, atTerminal } = await commandLine(ownCluster());
   const name = `${space.namespace}/cache`;
   const { master } = await group.whole(EXPECTED);
 
@@ -91,7 +92,7 @@ test("status, explain, doctor, switchover and history of a real group; without t
   expect(withoutHandlers.stdout).toContain(`cache-master → ${target}`);
 
   symlinkSync(program, join(folder, "kubectl-redis_ha"));
-  const kubectl = await kubectlCommand(["redis-ha", "status", "-n", space.namespace], { name: inject("cluster") });
+  const kubectl = await kubectlCommand(["redis-ha", "status", "-n", space.namespace], { name: ownCluster() });
   const path = `${folder}:${join(PROJECT, "node_modules", ".bin")}:${env.PATH}`;
   const plugin = await run(kubectl.command, kubectl.args, { env: { ...kubectl.env, PATH: path }, timeoutMs: 30_000 });
   expect(plugin.stdout).toContain("cache");
@@ -105,7 +106,7 @@ test("install applies the same objects as kustomize, and changes nothing in an e
     (await k8s.kubectl(["-n", "redis-ha-system", "get", "deployment", "redis-ha", "-o", "jsonpath={.metadata.generation}"]))
       .stdout;
   const before = await generation();
-  const installed = await (await commandLine(inject("cluster"))).run("install");
+  const installed = await (await commandLine(ownCluster())).run("install");
   expect(installed.code, installed.stderr).toBe(EXIT.ok);
   expect(installed.stdout).toContain("installed: redis-ha");
   expect(await generation()).toBe(before);

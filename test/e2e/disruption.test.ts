@@ -3,13 +3,14 @@
  * budget selects no pod while a user's budget exists. The client connects through a NodePort and a load balancer, like
  * a client outside the cluster.
  */
-import { expect, inject } from "vitest";
+import { expect } from "vitest";
 import { NO_ADDRESS } from "../../handlers/watch/service-fact.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Node, Pod, PodDisruptionBudget } from "../../kube/types.ts";
 import { ANNOTATION, budgetName, LABEL, REDIS_PORT, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { commandLine } from "./lib/cli.ts";
+import { ownCluster } from "./lib/clusters.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { underFault, verdict } from "./lib/fault.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
@@ -44,7 +45,7 @@ const internalIp = ({ status }: Node): string => status?.addresses?.find(({ type
  * kube-proxy does the rest.
  */
 async function loadBalanced({ k8s, group, space }: { k8s: K8s; group: Group; space: Space }): Promise<void> {
-  const { run } = await commandLine(inject("cluster"));
+  const { run } = await commandLine(ownCluster());
   const status = async (): Promise<string> => (await run("status", `${space.namespace}/cache`)).stdout;
   await waitUntil("a load balancer to be asked for", 60_000, async () => expect(await status()).toContain(NO_ADDRESS));
   await k8s.kube.mergePatch(`${PATH.services(space.namespace, "cache-master")}/status`, {

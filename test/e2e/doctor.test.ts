@@ -3,7 +3,7 @@
  * advises, and doctor finds nothing more than hints.
  */
 import { join } from "node:path";
-import { expect, inject } from "vitest";
+import { expect } from "vitest";
 import { makeAuthority } from "../../certs/authority.ts";
 import type { Finding, Level } from "../../cli/doctor/findings.ts";
 import { EXIT } from "../../cli/exit.ts";
@@ -11,6 +11,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { MutatingWebhookConfiguration, PatchOperation, Pod, Service } from "../../kube/types.ts";
 import { ANNOTATION, LABEL, MARK, POD_SECURITY, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { type CommandLine, commandLine } from "./lib/cli.ts";
+import { ownCluster } from "./lib/clusters.ts";
 import { WHOLE_MS } from "./lib/group.ts";
 import { scaleRedisHa } from "./lib/installation.ts";
 import { EXAMPLES, type K8s, SYSTEM } from "./lib/k8s.ts";
@@ -157,7 +158,7 @@ test("doctor finds every problem and the command that fixes it; after the repair
   k8s,
   space,
 }) => {
-  const cli = await commandLine(inject("cluster"));
+  const cli = await commandLine(ownCluster());
   const group = space.group();
   const inside = ["-n", space.namespace];
   // Doctor warns about a namespace without this label (chosen-namespaces.test.ts).

@@ -1,14 +1,15 @@
 /** Runs the commands of the guides for quickstart, upgrade and removal. All guides: `npm run guides`. */
-import { expect, inject } from "vitest";
+import { expect } from "vitest";
 import { IN_EVERY_TEST } from "../guides/guides.ts";
 import { runGuide } from "../guides/run.ts";
 import { commandLine } from "./lib/cli.ts";
+import { ownCluster } from "./lib/clusters.ts";
 import { makeNamespace, removeNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";
 import { say } from "./lib/wait.ts";
 
 test.for(IN_EVERY_TEST)("%s", { timeout: 300_000 }, async (file, { k8s }) => {
-  const cluster = inject("cluster");
+  const cluster = ownCluster();
   const namespace = await makeNamespace(k8s);
   try {
     const { run, notRun } = await runGuide(file, { cluster, namespace });

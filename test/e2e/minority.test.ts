@@ -1,7 +1,8 @@
 /** In a group of five pods, the node with the master and one replica is cut off (ADR 0069, simulator seed 750268). */
-import { expect, inject } from "vitest";
+import { expect } from "vitest";
 import { ANNOTATION, REDIS_PORT } from "../../model/names.ts";
 import { heal, nodeExec, nodeNames, partition } from "../cluster/cluster.ts";
+import { ownCluster } from "./lib/clusters.ts";
 import { WHOLE_MS } from "./lib/group.ts";
 import { test } from "./lib/scenario.ts";
 import { waitUntil } from "./lib/wait.ts";
@@ -20,13 +21,13 @@ function deploymentOn(nodeName: string, replicas: number): { yaml: string } {
 /** The reply to a write from the network of a node. The client pod cannot be asked while its node is cut off. */
 async function writeFrom(node: string, ip: string, password: string): Promise<string> {
   const script = `exec 3<>/dev/tcp/${ip}/${REDIS_PORT}; printf 'AUTH ${password}\\nSET side ${node}\\n' >&3; sed -n '2{p;q}' <&3`;
-  return (await nodeExec(node, ["bash", "-c", script], { name: inject("cluster"), timeoutMs: 5000 })).stdout.trim();
+  return (await nodeExec(node, ["bash", "-c", script], { name: ownCluster(), timeoutMs: 5000 })).stdout.trim();
 }
 
 test("two of five pods are cut off: their master refuses writes, and the other three go on", { timeout: 300_000 }, async ({
   space,
 }) => {
-  const cluster = { name: inject("cluster") };
+  const cluster = { name: ownCluster() };
   const [small = "", large = ""] = nodeNames(cluster);
   const group = space.group();
   await space.apply(deploymentOn(small, 2));

@@ -92,7 +92,7 @@ test("overlays/namespaced: a group runs and fails over with Roles only, and othe
       { [LABEL.injection]: "disabled" },
     );
 
-    const asked = await askedBy(namespace, k8s.where.cluster);
+    const asked = await askedBy(namespace, [k8s.where.cluster]);
     expect([...asked.denied].map(([right, example]) => `${right} was denied: ${example}`)).toEqual([]);
     const granted = grantedBy("overlays/namespaced/role.yaml").filter(({ right }) => !RARE.includes(right));
     expect(unusedOf(granted, asked)).toEqual([]);

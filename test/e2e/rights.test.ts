@@ -1,12 +1,12 @@
 /**
- * Compares the rights in the manifests with the requests of the whole run, from the API server's audit log. This file
+ * Compares the rights in the manifests with the requests of the whole run, from the audit logs of all clusters. This file
  * runs after all others (lib/file-order.ts). Run alone, it covers only what a kept cluster (REDIS_HA_KEEP=1) has
  * logged.
  */
-import { expect } from "vitest";
+import { expect, test } from "vitest";
+import { allClusters } from "./lib/clusters.ts";
 import { SYSTEM } from "./lib/k8s.ts";
 import { askedBy, grantedBy, unusedOf } from "./lib/rights.ts";
-import { test } from "./lib/scenario.ts";
 import { say } from "./lib/wait.ts";
 
 test.for([
@@ -20,25 +20,21 @@ test.for([
     former: ["base/webhook-rights.yaml"],
   },
   { name: "redis-ha-webhook", roles: ["base/webhook-rights.yaml"], unbound: [], former: [] },
-])(
-  "the account $name was denied nothing, and uses every right of its roles",
-  async ({ name, roles, unbound, former }, { k8s }) => {
-    if (!("cluster" in k8s.where)) throw new Error("only a cluster of the cluster tool has an audit log");
-    const asked = await askedBy(SYSTEM, k8s.where.cluster, { name });
-    const requests = [...asked.used.values()].reduce((sum, count) => sum + count, 0);
-    say(`${requests} requests of the account ${name} with ${asked.used.size} rights`);
-    expect(requests).toBeGreaterThan(0);
-    const granted = grantedBy(...roles);
-    const isGranted = new Set(granted.map(({ right }) => right));
-    for (const { right } of grantedBy(...unbound)) asked.denied.delete(right);
-    for (const { right } of grantedBy(...former)) if (!isGranted.has(right)) asked.denied.delete(right);
-    expect([...asked.denied].map(([right, example]) => `${right} was denied: ${example}; add it to a role`)).toEqual([]);
-    // `bind` is checked within the request that creates a RoleBinding, so the log does not show it.
-    expect(
-      unusedOf(
-        granted.filter(({ right }) => !right.startsWith("bind ")),
-        asked,
-      ),
-    ).toEqual([]);
-  },
-);
+])("the account $name was denied nothing, and uses every right of its roles", async ({ name, roles, unbound, former }) => {
+  const asked = await askedBy(SYSTEM, allClusters(), { name });
+  const requests = [...asked.used.values()].reduce((sum, count) => sum + count, 0);
+  say(`${requests} requests of the account ${name} with ${asked.used.size} rights`);
+  expect(requests).toBeGreaterThan(0);
+  const granted = grantedBy(...roles);
+  const isGranted = new Set(granted.map(({ right }) => right));
+  for (const { right } of grantedBy(...unbound)) asked.denied.delete(right);
+  for (const { right } of grantedBy(...former)) if (!isGranted.has(right)) asked.denied.delete(right);
+  expect([...asked.denied].map(([right, example]) => `${right} was denied: ${example}; add it to a role`)).toEqual([]);
+  // `bind` is checked within the request that creates a RoleBinding, so the log does not show it.
+  expect(
+    unusedOf(
+      granted.filter(({ right }) => !right.startsWith("bind ")),
+      asked,
+    ),
+  ).toEqual([]);
+});

@@ -3,11 +3,12 @@
  * last writes and must not become the master. In these two tests the master is alone on its node, which stays cordoned
  * until the test uncordons it.
  */
-import { describe, expect, inject } from "vitest";
+import { describe, expect } from "vitest";
 import { EXIT } from "../../cli/exit.ts";
 import { MARK, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { commandLine } from "./lib/cli.ts";
+import { ownCluster } from "./lib/clusters.ts";
 import { countOf, seed } from "./lib/data.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { type Group, isReady, WHOLE_MS } from "./lib/group.ts";
@@ -172,7 +173,7 @@ describe("all pods of a StatefulSet are deleted at once", () => {
     const event = await waitForEvent(k8s, space.namespace, "Service", "store-master", REASON.HaltedManualRecovery);
     expect(event.type).toBe("Warning");
     // `redis-ha promote` makes the request that the halt message on the Service describes.
-    const { run, atTerminal } = await commandLine(inject("cluster"));
+    const { run, atTerminal } = await commandLine(ownCluster());
     const name = `${space.namespace}/store`;
     await waitUntil("status to show the halt", 30_000, async () => {
       const seen = await run("status", name);

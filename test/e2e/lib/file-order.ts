@@ -1,13 +1,20 @@
-/** Vitest's order of test files, but rights.test.ts comes last, because it checks the requests of the whole run. */
+/** Vitest's order of test files, but the cluster tests that must run alone come last. */
 import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
 
-const LAST = /\/test\/e2e\/rights\.test\.ts$/;
+/**
+ * These files of test/e2e run in this order, while no other file runs. The last one checks the requests of the whole run.
+ * The others have time limits that the load of a second cluster could break.
+ */
+const ALONE = ["quickstart", "rights"];
 
-export class RightsLast extends BaseSequencer {
+/** The position in ALONE; -1 for a file that runs beside others. */
+const positionOf = (path: string): number => ALONE.findIndex((name) => path.endsWith(`/test/e2e/${name}.test.ts`));
+
+export const runsAlone = (path: string): boolean => positionOf(path) >= 0;
+
+export class AloneLast extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const isLast = ({ moduleId }: TestSpecification): boolean => LAST.test(moduleId);
-    return [...sorted.filter((file) => !isLast(file)), ...sorted.filter(isLast)];
+    return (await super.sort(files)).toSorted((a, b) => positionOf(a.moduleId) - positionOf(b.moduleId));
   }
 }

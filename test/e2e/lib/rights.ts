@@ -49,19 +49,19 @@ interface Rule {
 const POD_NAME = "authentication.kubernetes.io/pod-name";
 
 /**
- * Reads the requests of a service account in `namespace` from the audit log of a cluster of test/cluster.
+ * Reads the requests of a service account in `namespace` from the audit logs of clusters of test/cluster.
  * @param name the account; default: the handlers' account
  * @param pods only the requests of these pods; default: all pods with the account
  */
 export async function askedBy(
   namespace: string,
-  cluster: string,
+  clusters: readonly string[],
   { name = HANDLERS_ACCOUNT, pods }: { name?: string; pods?: readonly string[] } = {},
 ): Promise<Asked> {
   const account = `system:serviceaccount:${namespace}:${name}`;
   const used = new Map<string, number>();
   const denied = new Map<string, string>();
-  for await (const line of linesOf(auditLogPaths({ name: cluster }))) {
+  for await (const line of linesOf(clusters.flatMap((cluster) => auditLogPaths({ name: cluster })))) {
     if (!line.includes(account)) continue;
     const event = eventOf(line);
     if (event?.user?.username !== account || event.objectRef?.resource === undefined) continue;

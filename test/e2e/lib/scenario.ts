@@ -3,8 +3,9 @@
  * diagnostics.
  */
 import { env } from "node:process";
-import { test as base, inject } from "vitest";
+import { test as base } from "vitest";
 import { ClientPod } from "./client-pod.ts";
+import { ownCluster } from "./clusters.ts";
 import { diagnose } from "./diagnose.ts";
 import { Group } from "./group.ts";
 import { connectK8s, type K8s } from "./k8s.ts";
@@ -30,7 +31,7 @@ interface Fixtures {
 export const test = base.extend<Fixtures>({
   // biome-ignore lint/correctness/noEmptyPattern: the test runner reads the names from this very pattern
   k8s: async ({}, use) => {
-    const k8s = connectK8s({ cluster: inject("cluster") });
+    const k8s = connectK8s({ cluster: ownCluster() });
     await use(k8s);
     k8s.close();
   },

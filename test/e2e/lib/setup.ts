@@ -1,4 +1,4 @@
-/** Runs before all tests of the real cluster: starts the cluster and installs redis-ha from this checkout. */
+/** Runs before all tests of the real cluster: starts the clusters and installs redis-ha from this checkout. */
 import { env } from "node:process";
 import type { TestProject } from "vitest/node";
 import { PATH } from "../../../kube/paths.ts";
@@ -8,31 +8,30 @@ import { step } from "../../cluster/progress.ts";
 import { IMAGES } from "./images.ts";
 import { connectK8s, installFromSources, type K8s } from "./k8s.ts";
 
-declare module "vitest" {
-  interface ProvidedContext {
-    /** the name of the cluster */
-    cluster: string;
-  }
-}
-
 /**
- * REDIS_HA_KEEP=1 keeps the cluster running, so that the next run starts at once. REDIS_HA_KEEP=all also keeps the
+ * REDIS_HA_KEEP=1 keeps the clusters running, so that the next run starts at once. REDIS_HA_KEEP=all also keeps the
  * namespaces of failed tests.
  */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
-  const cluster = env.REDIS_HA_E2E_CLUSTER ?? "e2e";
+  const first = env.REDIS_HA_E2E_CLUSTER ?? "e2e";
+  const count = Math.min(project.config.maxWorkers, project.vitest.state.getPaths().length);
+  const clusters = Array.from({ length: count }, (_, at) => (at === 0 ? first : `${first}-${at + 1}`));
+  await Promise.all(clusters.map(start));
+  project.provide("clusters", clusters);
+  return async () => {
+    if (env.REDIS_HA_KEEP === undefined) for (const name of clusters) await down({ name });
+  };
+}
+
+async function start(cluster: string): Promise<void> {
   // rights.test.ts reads the audit log.
   await up({ name: cluster, images: IMAGES, auditLog: true });
   const k8s = connectK8s({ cluster });
   // Remove what an interrupted run or a kept failed test has left.
   await k8s.kubectl(["delete", "namespaces", "-l", "redis-ha-test=true", "--wait=false"]);
   await loadMissing(k8s, cluster);
-  await step("install redis-ha from this checkout", async () => await installFromSources(k8s, cluster));
+  await step(`install redis-ha from this checkout in ${cluster}`, async () => await installFromSources(k8s, cluster));
   k8s.close();
-  project.provide("cluster", cluster);
-  return async () => {
-    if (env.REDIS_HA_KEEP === undefined) await down({ name: cluster });
-  };
 }
 
 /** Loads the images that a node does not list in its status. */

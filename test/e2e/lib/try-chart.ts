@@ -3,10 +3,11 @@
  * and installs it again.
  */
 import { env } from "node:process";
-import { expect, inject } from "vitest";
+import { expect } from "vitest";
 import { buildHelm } from "../../cluster/build/helm.ts";
 import { kubeconfigPath } from "../../cluster/cluster.ts";
 import { run } from "../../cluster/process.ts";
+import { ownCluster } from "./clusters.ts";
 import { underFault, verdict } from "./fault.ts";
 import { type Group, WHOLE_MS } from "./group.ts";
 import { type K8s, signal } from "./k8s.ts";
@@ -50,7 +51,7 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
   group.own = { service: chart.service, password: chart.password };
   const program = await buildHelm();
   const helm = async (command: string, ...args: string[]): Promise<void> => {
-    const options = { env: { ...env, KUBECONFIG: kubeconfigPath({ name: inject("cluster") }) }, timeoutMs: 120_000 };
+    const options = { env: { ...env, KUBECONFIG: kubeconfigPath({ name: ownCluster() }) }, timeoutMs: 120_000 };
     await run(program, [command, RELEASE, "-n", namespace, ...args], options);
   };
   const release = (value: string): string[] => [

@@ -1,8 +1,9 @@
 /** Faults of single containers and pods. */
-import { expect, inject } from "vitest";
+import { expect } from "vitest";
 import { handlerPods } from "../../../../cli/handlers.ts";
 import { containerPid } from "../../../cluster/cluster.ts";
 import { run } from "../../../cluster/process.ts";
+import { ownCluster } from "../../lib/clusters.ts";
 import type { Group } from "../../lib/group.ts";
 import { type K8s, SYSTEM } from "../../lib/k8s.ts";
 import { waitUntil } from "../../lib/wait.ts";
@@ -18,7 +19,7 @@ export async function shell({ k8s, namespace }: Group, pod: string, container: s
 }
 
 async function pidOf({ namespace }: Group, pod: string, container: string): Promise<number> {
-  return await containerPid(namespace, pod, container, { name: inject("cluster") });
+  return await containerPid(namespace, pod, container, { name: ownCluster() });
 }
 
 /** Sends the signal to these containers of all these pods at the same moment. */
