@@ -8,7 +8,7 @@ import { beforeAll, expect, test } from "vitest";
 import { type ServerBinary, serverBinaries } from "../servers/install.ts";
 import { GROUP, type Pod } from "./pod.ts";
 import { PASSWORD, Sandbox, type Shell } from "./sandbox.ts";
-import { pause, until } from "./wait.ts";
+import { pause, until, untilKey } from "./wait.ts";
 
 let servers: readonly ServerBinary[] = [];
 beforeAll(async () => {
@@ -56,7 +56,7 @@ test.concurrent.each([
       await until("the annotation's priority", async () => (await priority(empty)) === "70");
       for (const pod of pods) await until("all replicas known", async () => (await pod.monitored())["num-slaves"] === "2");
       for (let key = 0; key < 100; key++) await master.call("set", `key${key}`, "value");
-      await master.call("wait", "2", "3000");
+      await untilKey(pods, "key99");
 
       for (const pod of pods) pod.redis.kill();
       for (const pod of pods) await pod.redis.ended;

@@ -6,7 +6,7 @@ import { PLACEHOLDER } from "../../model/names.ts";
 import { serverBinary } from "../servers/supported.ts";
 import { GROUP, type Pod } from "./pod.ts";
 import { PASSWORD, Sandbox, type Shell } from "./sandbox.ts";
-import { pause, until } from "./wait.ts";
+import { pause, until, untilKey } from "./wait.ts";
 
 /**
  * The default grace period of a pod, in ms. preStop must end within this time. If there is nothing to hand over,
@@ -98,7 +98,7 @@ async function bootstraps([first, second, third]: readonly [Pod, Pod, Pod]): Pro
 async function restartOfAnEmptyMaster(pods: readonly [Pod, Pod, Pod]): Promise<Pod> {
   const [first] = pods;
   for (let key = 0; key < 100; key++) await first.call("set", `key${key}`, "value");
-  expect(await first.call("wait", "2", "3000")).toBeDefined();
+  await untilKey(pods, "key99");
   const setDownAfter = (ms: string): Promise<string[][]> =>
     Promise.all(pods.map((pod) => pod.callSentinel("sentinel", "set", GROUP, "down-after-milliseconds", ms)));
   await setDownAfter("60000");

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { serverBinary } from "../servers/supported.ts";
 import { Handlers } from "./handlers.ts";
 import { PASSWORD, Sandbox } from "./sandbox.ts";
-import { until } from "./wait.ts";
+import { until, untilKey } from "./wait.ts";
 
 test.skipIf(!existsSync("/proc/net/if_inet6")).each([
   ["redis 7.0", "dash"],
@@ -32,7 +32,7 @@ test.skipIf(!existsSync("/proc/net/if_inet6")).each([
     await until("both replicas", async () => await follow(master.ip, 2), 30_000);
     await until("all sentinels", async () => (await master.monitored())["num-other-sentinels"] === "2", 30_000);
     await until("a write", async () => (await master.call("set", "key", "value"))[0] === "OK");
-    expect(await master.call("wait", "2", "5000")).toEqual(["2"]);
+    await untilKey(replicas, "key");
 
     master.redis.kill();
     const next = await until("another master", async () => (handlers.master === master ? undefined : handlers.master), 30_000);

@@ -147,7 +147,8 @@ async function start(handlers: Handlers, pod: Pod, more: Variables = {}): Promis
     ? await until("the Secret of redis-ha's user", async () => handlers.systemPassword)
     : undefined;
   const env = { ...more, ...(password === undefined ? {} : { [ENV.systemPassword]: password }) };
-  pod.startSentinel(env);
+  // After a crash of Redis, the sentinel of the pod still runs.
+  if (!pod.started || pod.sentinel.code !== undefined) pod.startSentinel(env);
   pod.startRedis([], { env });
 }
 

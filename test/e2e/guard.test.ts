@@ -11,6 +11,7 @@ import { guardLines, LONG_SCRIPT, untilArmed } from "./lib/guard.ts";
 import { signal } from "./lib/k8s.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { type Space, test } from "./lib/scenario.ts";
+import { untilSettled } from "./lib/settled.ts";
 import { waitUntil } from "./lib/wait.ts";
 
 const THREE = { replicas: 2, sentinels: 3 };
@@ -23,7 +24,7 @@ async function guardedGroup(space: Space, downAfterMs: number): Promise<Group> {
   await space.apply({
     yaml: annotatedQuickstart(ANNOTATION.guard, `enabled\n        ${ANNOTATION.downAfter}: ${downAfterMs}ms`),
   });
-  await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(THREE));
+  await untilSettled(group, THREE);
   await untilArmed(group);
   return group;
 }
@@ -67,6 +68,7 @@ test("a master that is cut off or stopped is replaced before down-after", { time
     await withoutPackets(group, "", () => Promise.all([untilPaused(group, name), untilReplaced(group, name)]));
   });
   await untilDownAfter(group, NEVER_MS);
+  await untilSettled(group, THREE);
   await untilArmed(group);
   await underFault(group, "SIGSTOP", THREE, async (name) => {
     await signal(k8s, space.namespace, name, "redis", "SIGSTOP");

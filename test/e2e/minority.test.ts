@@ -20,7 +20,9 @@ function deploymentOn(nodeName: string, replicas: number): { yaml: string } {
 
 /** The reply to a write from the network of a node. The client pod cannot be asked while its node is cut off. */
 async function writeFrom(node: string, ip: string, password: string): Promise<string> {
-  const script = `exec 3<>/dev/tcp/${ip}/${REDIS_PORT}; printf 'AUTH ${password}\\nSET side ${node}\\n' >&3; sed -n '2{p;q}' <&3`;
+  const send = `exec 3<>/dev/tcp/${ip}/${REDIS_PORT}; printf 'AUTH ${password}\\nSET side ${node}\\n' >&3`;
+  // A write gets no reply while the guard pauses the server.
+  const script = `${send}; timeout 1 sed -n '2{p;q}' <&3 || true`;
   return (await nodeExec(node, ["bash", "-c", script], { name: ownCluster(), timeoutMs: 5000 })).stdout.trim();
 }
 
@@ -47,12 +49,18 @@ test("two of five pods are cut off: their master refuses writes, and the other t
     await waitUntil("a master among the three", WHOLE_MS, async () => {
       expect(await Promise.all(others.map((ip) => writeFrom(large, ip, password)))).toContain("+OK");
     });
-    await waitUntil("the old master to refuse writes", 5000, async () => {
+    await waitUntil("the old master to refuse writes", 15_000, async () => {
       expect(await writeFrom(small, old.ip, password)).toMatch(/^-NOREPLICAS/);
     });
   } finally {
     await heal(small, cluster);
   }
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(FIVE));
-  expect(await space.client.command(await group.at(old.ip), "GET", "side")).toBe(large);
+  // redis-ha closes the connections to a former master several times.
+  const side = await waitUntil(
+    "an answer",
+    10_000,
+    async () => await space.client.command(await group.at(old.ip), "GET", "side"),
+  );
+  expect(side).toBe(large);
 });
