@@ -124,6 +124,8 @@ export interface RedisDown {
   readonly state: "refused" | "timeout" | "denied" | "invalid" | "unknown";
   /** how long it has been in this state */
   readonly forMs: number;
+  /** the time since the first of the reads in a row that got no usable answer; absent: the same as `forMs` */
+  readonly missedMs?: number;
   /** for "invalid": what was wrong with the reply */
   readonly invalidReply?: string;
   /** its last good answer */
@@ -168,6 +170,8 @@ export interface SentinelUp {
 export interface SentinelDown {
   readonly state: "refused" | "timeout" | "denied" | "invalid" | "unknown";
   readonly forMs: number;
+  /** as in `RedisDown` */
+  readonly missedMs?: number;
   /** for "invalid": what was wrong with the reply */
   readonly invalidReply?: string;
 }

@@ -1,7 +1,18 @@
 /** Which members of a group answer, how many votes they have, and what they are called. Pure functions on the facts. */
 import { readLast } from "./derived.ts";
-import type { Address, GroupFacts, MemberFact, Monitored, PodFact, RedisUp, SentinelUp } from "./facts.ts";
+import type {
+  Address,
+  GroupFacts,
+  MemberFact,
+  Monitored,
+  PodFact,
+  RedisFact,
+  RedisUp,
+  SentinelFact,
+  SentinelUp,
+} from "./facts.ts";
 import type { Memory } from "./memory.ts";
+import { FAILOVER } from "./timing.ts";
 
 export interface RedisMember {
   readonly member: MemberFact;
@@ -81,6 +92,16 @@ export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember
  */
 export const isConnecting = (facts: GroupFacts): boolean =>
   facts.members.some(({ redis, sentinel }) => redis?.state === "unknown" || sentinel?.state === "unknown");
+
+/**
+ * Whether a server has been without an answer for less than FAILOVER.reportMs. That also happens to healthy servers, for
+ * example after `CLIENT KILL`. So a policy must take no irreversible step because of such a server (ADR 0098).
+ */
+export const missedAnswer = (server: RedisFact | SentinelFact | undefined): boolean =>
+  (server?.state === "unknown" || server?.state === "timeout") && (server.missedMs ?? server.forMs) < FAILOVER.reportMs;
+
+/** The present answer of a member's Redis, or else its last one; undefined: it never answered this process. */
+export const lastAnswer = ({ redis }: MemberFact): RedisUp | undefined => (redis?.state === "up" ? redis : redis?.last);
 
 /** Sentinels that do not answer redis-ha but may still run. They may vote, and may elect a master. */
 export function silentSentinels(facts: GroupFacts): MemberFact[] {

@@ -141,7 +141,7 @@ export async function cutAfterRouting(context: ActContext, to: string, previous:
   if (!moved && !goesOn()) return false;
   const link = context.links.redisLinkAt(previous);
   // If the old server is still a master, the policy `fence` demotes it and disconnects its clients.
-  if (link === undefined || link.state !== "up" || (await isMaster(link))) return false;
+  if (link === undefined || !["up", "connecting"].includes(link.state) || (await isMaster(link))) return false;
   const former = { link, from: previous.ip, to };
   const count = moved ? await cutUnlessMaster(context, former) : await cutLate(context, former);
   if (count > 0)

@@ -5,6 +5,7 @@
 import { createHash } from "node:crypto";
 import type { MemberFact } from "../../model/facts.ts";
 import type { Login } from "../../model/login.ts";
+import { lastAnswer } from "../../model/members.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import type { Link } from "../observe/link.ts";
 import { flatFields } from "../observe/replies.ts";
@@ -22,12 +23,13 @@ export interface LinkedLogin extends Login {
  * @param groupHashes the hashes of the group's passwords; a user without a password accepts all of them
  */
 export async function readLogins(
-  { pod, redis }: MemberFact,
+  member: MemberFact,
   links: GroupLinks,
   groupHashes: readonly string[],
 ): Promise<(LinkedLogin | undefined)[]> {
+  const { pod } = member;
   if (pod.ended) return [];
-  const report = redis?.state === "up" ? redis.report : undefined;
+  const report = lastAnswer(member)?.report;
   const userDecides = (report?.defaultUser ?? "requirepass") !== "requirepass";
   const where = { pod: pod.name, hasOwnUser: pod.settings.users !== undefined };
   return await Promise.all([

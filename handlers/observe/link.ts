@@ -38,6 +38,8 @@ export class Link {
   /** detects that the present connection has stopped answering */
   #silence: SilenceWatch | undefined;
   #everUp = false;
+  /** a connection that the server accepts and closes without an answer is tried once more; set when the link is up */
+  #mayTryAgain = false;
   /** the password of the newest connection, and the passwords refused since the server last accepted one */
   #password: Credential | undefined;
   readonly #refused = new Set<Credential>();
@@ -188,7 +190,9 @@ export class Link {
   /** Reports the end of the present connection, with its cause. */
   #watch(redis: Redis, handshake?: NodeJS.Timeout): void {
     let outcome: ConnectionFault = "refused";
+    let wasAccepted = true;
     redis.on("error", (error: NodeJS.ErrnoException) => {
+      if (error.code === "ECONNREFUSED") wasAccepted = false;
       // The errors that follow only say that the connection is closed.
       if (outcome === "invalid") return;
       outcome = faultOf(error);
@@ -196,14 +200,24 @@ export class Link {
     });
     redis.on("end", () => {
       clearTimeout(handshake);
-      if (this.#redis === redis) this.#lost(outcome);
+      if (this.#redis !== redis) return;
+      // A repeated CLIENT KILL also closes the new connection. A process that has ended refuses the next attempt.
+      if (outcome === "refused" && wasAccepted && this.#state === "connecting" && this.#mayTryAgain) this.#tryAgain();
+      else this.#lost(outcome);
     });
+  }
+
+  #tryAgain(): void {
+    this.#mayTryAgain = false;
+    this.#drop();
+    this.#connect();
   }
 
   #up(redis: Redis): void {
     if (this.#redis !== redis || this.#closed) return;
     this.#pause.answered();
     this.#everUp = true;
+    this.#mayTryAgain = true;
     this.#refused.clear();
     this.options.onUp?.(redis);
     this.#set("up");

@@ -1,4 +1,5 @@
 /** Reads the Redis and the sentinel of one pod into facts. */
+import { steadyNow } from "../../model/clock.ts";
 import type { PodFact, RedisFact, RedisUp, SentinelDown, SentinelFact } from "../../model/facts.ts";
 import { BOOT_REPORT_PARAMETER, TLS_REPLICATION } from "../../model/names.ts";
 import { LinkError } from "./calls.ts";
@@ -15,6 +16,9 @@ export interface Member {
   readonly events: Link | undefined;
   readonly settings: SettingsReader;
   lastRedis: RedisUp | undefined;
+  /** for each server: when the first of the reads in a row failed; undefined: the last read got an answer */
+  redisMissedAt?: number | undefined;
+  sentinelMissedAt?: number | undefined;
   orphanSince: number | undefined;
   /** since when its pod has the phase Succeeded or Failed */
   endedSince?: number;
@@ -34,6 +38,7 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
     const incomplete = info instanceof Error || config instanceof LinkError;
     const fact = incomplete ? undefined : parseCharged(link.options.cpu, () => redisFact(info, config));
     if (fact !== undefined) {
+      member.redisMissedAt = undefined;
       if (isDue) member.settings.take(all, fact.runId);
       member.lastRedis = { ...fact, settings: withSettings ? member.settings.of(fact.runId) : undefined };
       return member.lastRedis;
@@ -41,7 +46,8 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
     if (info instanceof Error && /^(NOAUTH|NOPERM|WRONGPASS)/.test(info.message))
       return { state: "denied", forMs: link.forMs, last: member.lastRedis };
   }
-  return { ...downFact(link), last: member.lastRedis };
+  member.redisMissedAt ??= steadyNow();
+  return { ...downFact(link), missedMs: steadyNow() - member.redisMissedAt, last: member.lastRedis };
 }
 
 /** Never rejects. undefined: the pod has no sentinel. @param name the name of the group in Sentinel */
@@ -65,9 +71,13 @@ export async function readSentinel(member: Member, name: string): Promise<Sentin
     const idle = master instanceof Error && /No such master/i.test(master.message);
     const read = (idle ? [myId, info] : replies).every((reply) => !(reply instanceof Error));
     const parse = (): SentinelFact => sentinelFact(myId, info, master, sentinels, replicas, debug, current, name);
-    if (read) return parseCharged(link.options.cpu, parse);
+    if (read) {
+      member.sentinelMissedAt = undefined;
+      return parseCharged(link.options.cpu, parse);
+    }
   }
-  return downFact(link);
+  member.sentinelMissedAt ??= steadyNow();
+  return { ...downFact(link), missedMs: steadyNow() - member.sentinelMissedAt };
 }
 
 /** Why a server gave no usable answer. */

@@ -81,7 +81,8 @@ function staysReplica(member: MemberFact, master: RedisMember): boolean {
   if (pod.terminating || pod.orphan) return false;
   if (redis?.state === "unknown") return true;
   const own = ownRedis(member);
-  if (own === undefined) return master.redis.replicas.some(({ ip, online }) => online && ip === pod.ip);
+  const seen = master.redis.replicas.find(({ ip, online }) => online && ip === pod.ip);
+  if (own === undefined) return seen !== undefined && seen.lagS <= master.member.pod.settings.minReplicasMaxLagS;
   // A replica without a link counts too: the master may be cut off from it, and must then keep refusing writes.
   return follows(own, master) && !own.syncing;
 }

@@ -4,7 +4,7 @@ import { firstMaster, highestEpoch, nameOf, type RedisMember, redisMembers, redi
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { CHECKS_PLAIN_PODS } from "./adopt.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
-import { missesItsFiles, missingFiles, rankForRecovery } from "./rank-for-recovery.ts";
+import { isLateWithKeys, missesItsFiles, missingFiles, rankForRecovery } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./recover.ts";
 
 /** How long to wait for the preferred first master before another pod is chosen. */
@@ -30,6 +30,8 @@ export const bootstrap: Policy = (context): Step => {
     claim === undefined ? undefined : up.find(({ member }) => member.pod.uid === claim.uid && !member.pod.terminating);
   const loading = up.filter(({ redis }) => redis.loading);
   if (loading.length > 0) return waiting(`${loading.map(({ member }) => nameOf(member)).join(", ")} is loading its data`);
+  const late = redisMembers(facts).find(isLateWithKeys);
+  if (late !== undefined) return waiting(`${nameOf(late)} has data, and does not answer at the moment`);
   const dataSomewhere = up.some(({ redis }) => redis.keys > 0);
   const unread = dataSomewhere ? undefined : up.find(missesItsFiles);
   if (unread !== undefined) return waiting(missingFiles(unread.member.pod.name));

@@ -31,7 +31,7 @@ export const fence: Policy = ({ facts, found }): Step => {
   const isElecting = sentinelElecting(facts) || elected !== undefined;
   // During an election, demote only the former master. Its replication ID is the confirmed master's previous ID.
   const second = isElecting ? others.filter(({ redis }) => redis.replid === found.redis.replid2) : others;
-  if (!majorityAllows(facts, found) || second.length === 0) return { actions: [], state: "degraded", stop: true };
+  if (!majorityAllows(facts, found.address) || second.length === 0) return { actions: [], state: "degraded", stop: true };
   const message = (member: MemberFact): string =>
     `${nameOf(member)} is a master too, although ${nameOf(found.member)} is the master of epoch ${found.epoch}. redis-ha demotes ${member.pod.name} and disconnects its clients`;
   return {
@@ -51,18 +51,15 @@ export const fence: Policy = ({ facts, found }): Step => {
 };
 
 /**
- * Whether enough sentinels answer to demote a second master. Sentinels in TILT mode count too, because they still accept
- * a new configuration. They do not count if any of them leads a failover or may know a newer master.
+ * Whether enough sentinels answer to demote a second master. Sentinels in TILT mode still accept a new configuration. So
+ * they count too, if all of them name the confirmed master and none of them leads a failover.
  */
-function majorityAllows(facts: GroupFacts, confirmed: { readonly address: Address; readonly epoch: number }): boolean {
-  if (majorityAnswers(facts)) return true;
+function majorityAllows(facts: GroupFacts, confirmed: Address): boolean {
   const inTilt = sentinelsInTilt(facts);
-  const mayBeOutdated = inTilt.some(
-    ({ master }) =>
-      master.flags.includes("failover_in_progress") ||
-      (master.configEpoch >= confirmed.epoch && !sameAddress(master.address, confirmed.address)),
+  const agree = inTilt.every(
+    ({ master }) => sameAddress(master.address, confirmed) && !master.flags.includes("failover_in_progress"),
   );
-  return !mayBeOutdated && sentinelsUp(facts).length + inTilt.length >= livingMajority(facts);
+  return majorityAnswers(facts) || (agree && sentinelsUp(facts).length + inTilt.length >= livingMajority(facts));
 }
 
 /**

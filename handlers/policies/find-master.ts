@@ -3,7 +3,7 @@
  * master. Pure.
  */
 import type { Address, GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../model/facts.ts";
-import { majority, memberAt, monitoring, redisUp, sameAddress } from "../../model/members.ts";
+import { lastAnswer, majority, memberAt, missedAnswer, monitoring, ownRedis, redisUp, sameAddress } from "../../model/members.ts";
 
 /**
  * confirmed: a sentinel or the master record names an address, and the server there reports the role of a master.
@@ -48,8 +48,9 @@ function mastersNamed(facts: GroupFacts): NamedAddress[] {
  */
 function wasPromotedFrom(facts: GroupFacts, record: MasterRecord, named: readonly NamedAddress[]): boolean {
   const masters = redisUp(facts).filter(({ redis }) => redis.role === "master");
-  const formerId = masters.find(({ member }) => member.pod.uid === record.uid)?.redis.replid2;
-  const former = masters.find(({ redis }) => redis.replid === formerId);
+  const recorded = facts.members.find(({ pod }) => pod.uid === record.uid);
+  const answer = recorded && (missedAnswer(recorded.redis) ? lastAnswer(recorded) : ownRedis(recorded));
+  const former = answer?.role === "master" ? masters.find(({ redis }) => redis.replid === answer.replid2) : undefined;
   return former !== undefined && named.some(({ address }) => memberAt(facts, address) === former.member);
 }
 

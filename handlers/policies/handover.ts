@@ -10,6 +10,7 @@ import {
   isConnecting,
   type MonitoringMember,
   majority,
+  missedAnswer,
   monitoring,
   nameOf,
   type RedisMember,
@@ -173,12 +174,13 @@ export const handover: Policy = (context): Step => {
 };
 
 /**
- * Reports why there is no hand-over. While redis-ha is still connecting to a server, reports nothing and keeps the
- * request.
+ * Reports why there is no hand-over. Reports nothing while redis-ha is still connecting to a server. Keeps a request
+ * while a server may only answer late.
  * @param clear whether to remove the request for a hand-over
  */
 function impossible({ facts }: Context, message: string, clear: boolean): Step {
-  if (isConnecting(facts)) return { actions: [], state: "handover" };
+  const mayBeLate = facts.members.some(({ redis, sentinel }) => missedAnswer(redis) || missedAnswer(sentinel));
+  if (isConnecting(facts) || (clear && mayBeLate)) return { actions: [], state: "handover" };
   return {
     actions: clear ? [{ kind: "mark-service", halted: facts.masterService?.halted, clearRequests: ["handover"] }] : [],
     notices: [{ reason: REASON.HandoverImpossible, message }],

@@ -1,7 +1,15 @@
 /**
  * Finishes what the previous leader may have left undone: lifts pauses, and disconnects the clients of a former master.
  */
-import { majorityAnswers, nameOf, redisUp, sameAddress, sentinelElecting } from "../../model/members.ts";
+import {
+  lastAnswer,
+  majorityAnswers,
+  missedAnswer,
+  nameOf,
+  redisUp,
+  sameAddress,
+  sentinelElecting,
+} from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
@@ -18,6 +26,8 @@ export const inherit: Policy = (context): Step => {
   // If the master's pod is being deleted, its preStop hook or the former leader may be promoting another server. So the
   // master stays paused. If there is no promotion, the pause ends by itself.
   if (found.member.pod.terminating) return NOTHING;
+  // This policy does not run again, so wait for a server that may need a command.
+  if (facts.members.some((member) => missedAnswer(member.redis) && lastAnswer(member) !== undefined)) return NOTHING;
   // A second master keeps its pause: `fence` demotes it.
   const paused = redisUp(facts).filter(({ member, redis }) => member === found.member || redis.role === "replica");
   const actions: Action[] = paused.map(({ member }) => ({ kind: "unpause", member }));

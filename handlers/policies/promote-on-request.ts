@@ -2,7 +2,7 @@
  * Promotes the pod that a person names with `redis-ha.io/promote: <pod>` on the master Service, in any state without a
  * master. The request is then removed.
  */
-import { highestEpoch, nameOf, redisMembers, redisUp, sentinelsUp } from "../../model/members.ts";
+import { highestEpoch, lastAnswer, missedAnswer, nameOf, redisMembers, redisUp, sentinelsUp } from "../../model/members.ts";
 import { REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
@@ -25,6 +25,9 @@ export const promoteOnRequest: Policy = (context): Step => {
       `${found.member.pod.name} is the master and works. To move the role, use ${REQUEST.handover}=${asked}`,
     );
   }
+  // A working master must not be replaced because of one missing answer.
+  const named = found.kind === "named" && found.member?.pod.containerEnded === false ? found.member : undefined;
+  if (named !== undefined && missedAnswer(named.redis) && lastAnswer(named)?.role === "master") return NOTHING;
   const chosen = redisUp(facts).find(({ member }) => member.pod.name === asked);
   if (chosen === undefined) {
     const members = redisMembers(facts);

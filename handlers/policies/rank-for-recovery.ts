@@ -1,6 +1,6 @@
 /** Finds which of several restarted servers has the freshest data (ADR 0013). Pure. */
-import type { GroupFacts, MasterRecord } from "../../model/facts.ts";
-import { monitoring, type RedisMember, redisUp } from "../../model/members.ts";
+import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
+import { missedAnswer, monitoring, type RedisMember, redisUp } from "../../model/members.ts";
 
 /** Whether this is the last confirmed master's pod, or has its volume. */
 export function isLastMaster({ member }: RedisMember, record: MasterRecord): boolean {
@@ -136,3 +136,18 @@ export function whyChosen(chosen: RedisMember, record: MasterRecord | undefined)
   if (time > 0) return `newest data files, ${keys}${age}`;
   return chosen.redis.keys > 0 ? `most keys: ${keys}` : "no pod has data";
 }
+
+/**
+ * Whether the server of a missing member had keys when it last answered, and may still run. redis-ha does not wait for
+ * a pod that is being deleted.
+ */
+export const mayHoldKeys = ({ pod, redis }: MemberFact): boolean =>
+  !pod.terminating &&
+  !pod.containerEnded &&
+  redis !== undefined &&
+  redis.state !== "up" &&
+  redis.state !== "refused" &&
+  (redis.last?.keys ?? 0) > 0;
+
+/** Whether a server with keys has only missed an answer. The choice of a master waits for such a server (ADR 0098). */
+export const isLateWithKeys = (member: MemberFact): boolean => missedAnswer(member.redis) && mayHoldKeys(member);

@@ -33,6 +33,8 @@ import {
   isFromBefore,
   isFurther,
   isLastMaster,
+  isLateWithKeys,
+  mayHoldKeys,
   missesItsFiles,
   missingFiles,
   rankForRecovery,
@@ -99,7 +101,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
   const waitedMs = couldChooseForMs(facts, memory);
   const loading = up.filter(({ redis }) => redis.loading);
   if (loading.length > 0) return waitFor(`${loading.map(({ member }) => nameOf(member)).join(", ")} is loading its data`);
-  const connecting = redisMembers(facts).filter(({ redis }) => redis?.state === "unknown");
+  const connecting = redisMembers(facts).filter((one) => one.redis?.state === "unknown" || isLateWithKeys(one));
   if (connecting.length > 0) return waitFor(`${connecting.map(nameOf).join(", ")} has not answered yet`);
   const missing = redisMembers(facts).filter((member) => !member.pod.orphan && !up.some((one) => one.member === member));
   const lasts = up.filter((one) => isLastMaster(one, record));
@@ -198,18 +200,6 @@ interface Found {
   readonly missing: readonly MemberFact[];
   readonly record: MasterRecord;
 }
-
-/**
- * Whether the server of a missing member had keys when it last answered, and may still run. redis-ha does not wait for
- * a pod that is being deleted.
- */
-const mayHoldKeys = ({ pod, redis }: MemberFact): boolean =>
-  !pod.terminating &&
-  !pod.containerEnded &&
-  redis !== undefined &&
-  redis.state !== "up" &&
-  redis.state !== "refused" &&
-  (redis.last?.keys ?? 0) > 0;
 
 /**
  * Returns why a group without data must not start empty, or undefined if it may. It may start empty if no server saves

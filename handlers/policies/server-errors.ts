@@ -1,6 +1,6 @@
 /** Reports what is wrong with a single server: it ends right after its start, or it cannot save. Changes nothing. */
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
-import { redisUp } from "../../model/members.ts";
+import { missedAnswer, redisUp } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { NOTHING, type Policy } from "./policy.ts";
@@ -11,7 +11,11 @@ export const serverErrors: Policy = ({ facts }) => {
 };
 
 /** Whether the last error of a pod's container still matters. A server that answers has started since. */
-const errorMatters = ({ pod, redis }: MemberFact): boolean => !pod.terminating && !pod.orphan && redis?.state !== "up";
+function errorMatters({ pod, redis, sentinel }: MemberFact): boolean {
+  const server = pod.hasRedis ? redis : sentinel;
+  if (pod.terminating || pod.orphan || server?.state === "up") return false;
+  return pod.containerEnded || !missedAnswer(server);
+}
 
 function stopped({ members }: GroupFacts): Notice | undefined {
   const [first, ...others] = members.filter((member) => errorMatters(member) && (member.pod.lastError ?? "") !== "");

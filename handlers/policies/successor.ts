@@ -3,7 +3,15 @@
  * offsets again before the promotion, and takes the replica with the highest offset (`freshest` in act/promote.ts).
  */
 import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
-import { addressOf, couldChooseForMs, lostForMs, type RedisMember, redisUp, sameAddress } from "../../model/members.ts";
+import {
+  addressOf,
+  couldChooseForMs,
+  lastAnswer,
+  lostForMs,
+  type RedisMember,
+  redisUp,
+  sameAddress,
+} from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { isAheadOf } from "./rank-for-recovery.ts";
@@ -72,7 +80,8 @@ export function silentCandidates(facts: GroupFacts, replid: string, memory: Memo
     // The state is `unknown` while a closed connection is opened again, for example after CLIENT KILL in a hand-over.
     const isRecent = redis.state === "unknown" || redis.forMs < lostFor + FAILOVER.silentReplicaMs;
     // A server with more data gets the whole wait, even if it becomes silent late in the failover (ADR 0052).
-    const isAhead = redis.forMs < FAILOVER.silentReplicaMs && answering.every((other) => isAheadOf(last, other));
+    const isAhead =
+      (redis.state === "unknown" || redis.forMs < FAILOVER.silentReplicaMs) && answering.every((other) => isAheadOf(last, other));
     const isFormerMaster = redis.last.role === "master" && member !== lost && !pod.orphan;
     return ((isEarly && isRecent) || isAhead) && (isFormerMaster || isFit(last, replid, lostFor));
   });
@@ -90,9 +99,8 @@ function isEligible(one: RedisMember, replid: string): boolean {
 const DEFAULT_PRIORITY = 100;
 
 /** The priority of a replica, from its annotation or else from the user's configuration. 0: it must not be promoted. */
-export function priorityOf({ pod, redis }: MemberFact): number {
-  const lastAnswer = redis?.state === "up" ? redis : redis?.last;
-  return pod.settings.priority ?? lastAnswer?.report?.priority ?? DEFAULT_PRIORITY;
+export function priorityOf(member: MemberFact): number {
+  return member.pod.settings.priority ?? lastAnswer(member)?.report?.priority ?? DEFAULT_PRIORITY;
 }
 
 /** Whether this pod will probably still run in a minute. */

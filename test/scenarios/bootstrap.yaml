@@ -242,3 +242,13 @@ a new group does not start empty while a plain pod of its workload is starting:
       when: the plain pod was deleted
       outsideUnread: false
       plan: ["claim a"]
+
+a pod with data that has missed one answer is not passed over:
+  about: the Service was deleted, and the wait for missing pods is over
+  rounds:
+    - redis: { a: unknown known, b: replica none 500 }
+      sentinels: { a: idle, b: idle }
+      service: {}
+      plan: []
+    - at: 200s
+      plan: []

@@ -670,3 +670,18 @@ a failover waits for the former master, whose connection was just closed:
     - at: 5ms
       redis: { a: replica b 1000 down=always }
       plan: ["promote a c for failover after b: votes 2 epoch 9 others c told a b c"]
+
+a failover waits for a replica with more data whose connection is opened again:
+  about: the time in the state unknown can be the whole age of the connection
+  rounds:
+    - redis: { a: master 1000, b: replica a 1000, c: replica a 990 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 2ms
+      redis: { a: timeout }
+      plan: []
+    - at: 1500ms
+      redis: { a: refused, b: unknown followed=a for=60s, c: replica a 990 down=1s }
+      plan: []
+      says: [WaitingForReplica]

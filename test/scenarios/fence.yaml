@@ -144,7 +144,7 @@ sentinels in TILT mode count for the demotion of a second master:
   about: the former master stayed writable until the TILT mode ended after 30 s (found by simulation, seed 412579069)
   rounds:
     - redis: { a: master 1500, b: master 5000 replid=history-2 replid2=history-1 }
-      sentinels: { a: a 7 tilt, b: b 8 }
+      sentinels: { a: b 8 tilt, b: b 8 }
       service: { selects: b, record: b epoch 8 replid=history-2 }
       plan: [fence a below b]
     - when: all sentinels are in TILT mode
@@ -158,6 +158,17 @@ sentinels in TILT mode do not count if one of them may know a newer master:
       sentinels: { a: a 7 tilt, b: b 8 tilt, c: a 7 tilt }
       service: { selects: a, record: a epoch 7 }
       plan: []
-    - when: that sentinel has not finished its failover
-      sentinels: { b: a 7 tilt electing }
+    - when: SENTINEL MONITOR had reset the epochs before the election
+      sentinels: { a: b 1 tilt, b: b 1 tilt, c: b 1 tilt }
+      plan: []
+    - when: a sentinel has not finished its failover
+      sentinels: { a: a 7 tilt, b: a 7 tilt electing, c: a 7 tilt }
+      plan: []
+
+the Service stays with a promoted server that has missed one answer:
+  about: the sentinels that answer still name the former master, which lacks the newest writes
+  rounds:
+    - redis: { a: master 1000, b: unknown was-master replid=history-2 replid2=history-1, c: replica b 1200 replid=history-2 }
+      sentinels: { a: a 7, b: timeout, c: a 7 }
+      service: { selects: b, record: b epoch 8 replid=history-2 }
       plan: []

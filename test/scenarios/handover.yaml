@@ -343,3 +343,15 @@ a request stays while a new leader is still connecting:
     - at: 10ms
       redis: { b: replica a 1000, c: replica a 1000 }
       plan: ["handover a to b c: votes 2 epoch 8 others c told a b c", mark service not halted clear handover]
+
+a request stays while the named pod has missed one answer:
+  about: a single slow answer removed the request
+  rounds:
+    - redis: { a: master 1000, b: timeout followed=a, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7, handover: b }
+      plan: []
+    - at: 1s
+      redis: { b: timeout followed=a for=1s }
+      plan: [mark service not halted clear handover]
+      says: [HandoverImpossible]

@@ -81,3 +81,15 @@ the former leader may have given the data back to a plain Redis that does not an
       service: { selects: a, record: a epoch 7 }
       outside: { f: timeout }
       plan: []
+
+a new leader waits for a server whose connection is opened again:
+  about: the policy runs only once, so the former master stayed paused and kept its clients
+  memory: { leadsNew: true }
+  rounds:
+    - redis: { a: unknown was-master, b: master 1000 replid=history-2 replid2=history-1, c: replica b 1000 }
+      sentinels: { a: b 8, b: b 8, c: b 8 }
+      service: { selects: b, record: b epoch 8 since=-3s replid=history-2, history: [a epoch 7 since=-600s] }
+      plan: []
+    - at: 10ms
+      redis: { a: replica b 1000 }
+      plan: [unpause a, unpause b, unpause c, cut a]

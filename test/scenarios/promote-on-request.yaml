@@ -53,3 +53,15 @@ a completed request is removed without a notice:
       service: { selects: b, record: b epoch 8, promote: b }
       plan: [mark service not halted clear promote]
       says: []
+
+a request does not replace a master that has missed one answer:
+  about: the promotion has no pause and no votes, so it would lose writes
+  rounds:
+    - redis: { a: unknown was-master, b: replica a 900, c: replica a 900 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7, promote: b }
+      plan: []
+    - at: 1s
+      when: the master answers each read too late, so each timeout is short
+      redis: { a: timeout was-master missed=1s }
+      plan: ["promote b for person after a: votes 0 epoch 8 others c told a b c", mark service not halted clear promote]

@@ -262,14 +262,11 @@ describe("no facts lead to a plan that", () => {
     always((plan, given) => {
       const found = findMaster(given);
       const sentinels = livingSentinels(given);
-      // A sentinel in TILT mode counts as answering unless it may know a newer master.
-      const knowsNewer = ({ master }: SentinelUp): boolean =>
-        found.kind === "confirmed" &&
-        master !== undefined &&
-        master.configEpoch >= found.epoch &&
-        !sameAddress(master.address, found.address);
+      // A sentinel in TILT mode counts as answering unless it names another master.
+      const namesOther = ({ master }: SentinelUp): boolean =>
+        found.kind === "confirmed" && master !== undefined && !sameAddress(master.address, found.address);
       const answering = given.members.filter(
-        ({ sentinel }) => sentinel?.state === "up" && !(sentinel.tilt && knowsNewer(sentinel)),
+        ({ sentinel }) => sentinel?.state === "up" && !(sentinel.tilt && namesOther(sentinel)),
       );
       for (const action of plan.actions) {
         if (action.kind !== "fence") continue;

@@ -646,3 +646,14 @@ the wait for other pods begins with the first server, also if the kubelet has no
       redis: { c: replica none 1 keys=48 replid=history-8 aof=-60s }
       plan: []
       because: ["not up yet: a, b"]
+
+a restarted master with an old snapshot is not chosen while a replica has missed one answer:
+  about: the replica would copy the snapshot, and all later writes would be lost
+  rounds:
+    - redis: { a: master 1000, b: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 1s
+      redis: { a: replica none 500 rdb=-60s, b: timeout followed=a }
+      plan: []

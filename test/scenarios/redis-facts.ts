@@ -36,8 +36,10 @@ export function redisOf(
   if (kind === "refused" || kind === "timeout" || kind === "denied" || kind === "invalid" || kind === "unknown") {
     const followed = words.text("followed");
     const before = followed === undefined ? (words.has("known") ? "replica none 1000" : undefined) : `replica ${followed} 1000`;
-    const last = redisOf(pod, words.has("was-master") ? "master 1000" : before, group, pods);
-    return { state: kind, forMs: words.time("for") ?? 5, last: last?.state === "up" ? last : undefined };
+    const ids = line.match(/replid2?=\S+/g)?.join(" ") ?? "";
+    const last = redisOf(pod, words.has("was-master") ? `master 1000 ${ids}` : before, group, pods);
+    const forMs = words.time("for") ?? 5;
+    return { state: kind, forMs, missedMs: words.time("missed") ?? forMs, last: last?.state === "up" ? last : undefined };
   }
   if (kind !== "master" && kind !== "replica") throw new Error(`redis ${pod.name}: ${line}`);
   const offset = Number(words.plain.find((word) => /^\d+$/.test(word)) ?? 1000);

@@ -76,3 +76,17 @@ a replica whose disk is full:
       plan: []
       says: [CannotSave]
       because: [b cannot write to the data folder]
+
+an old error is not reported because of one missing answer:
+  about: the status of a pod keeps the last error after a successful start
+  rounds:
+    - redis: { a: master 1000, b: replica a 1000, c: unknown followed=a }
+      pods: { c: restarts=1 ended-with=old, d: restarts=1 ended-with=old }
+      sentinels: { a: a 7, b: a 7, c: a 7, d: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+      says: []
+    - when: the sentinel of a pod without Redis has ended again
+      sentinels: { d: refused }
+      plan: []
+      says: [StartRefused]

@@ -4,7 +4,7 @@
  */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
-import { disconnectAndUnpause, untilRouted } from "../../../handlers/act/cut.ts";
+import { cutAfterRouting, disconnectAndUnpause, untilRouted } from "../../../handlers/act/cut.ts";
 import type { Link } from "../../../handlers/observe/link.ts";
 import { EndpointsView } from "../../../handlers/watch/endpoints-view.ts";
 import type { Kube } from "../../../kube/client.ts";
@@ -162,4 +162,16 @@ test("reports that the Service has not moved in time", async () => {
   const moved = untilRouted(setup.context, NEW, OLD);
   await vi.advanceTimersByTimeAsync(3000);
   expect(await moved).toBe(false);
+});
+
+test("disconnects the clients later if the connection to the former master is being opened again", async () => {
+  const setup = new Setup();
+  const link = Object.assign(setup.link, { state: "connecting" });
+  setup.move();
+  const links = { redisLinkAt: () => link } as unknown as ActContext["links"];
+  void cutAfterRouting({ ...setup.context, links }, NEW, { ip: OLD, port: 6379 });
+  await vi.advanceTimersByTimeAsync(50);
+  Object.assign(link, { state: "up" });
+  await vi.advanceTimersByTimeAsync(100);
+  expect(setup.kills()).toContain(90);
 });

@@ -148,6 +148,26 @@ test("an address without a route fails before a listener is attached, and counts
   await until("timeout");
 });
 
+test("a server that also closes the next connection before its first answer is not refused", async () => {
+  const { port } = await server(await freePort());
+  const accepted: Socket[] = [];
+  const proxy = createServer((near) => {
+    near.on("error", () => undefined);
+    if (accepted.push(near) === 2) near.resetAndDestroy();
+    else near.pipe(connect(port, "127.0.0.1").on("error", () => undefined)).pipe(near);
+  });
+  const front = await freePort();
+  await new Promise<void>((resolve) => proxy.listen(front, "127.0.0.1", resolve));
+  cleanups.push(() => proxy.close());
+  const { until, seen } = watch(front);
+  await until("up");
+  accepted[0]?.destroy();
+  await until("connecting");
+  await until("up");
+  expect(seen.map(({ state }) => state)).toEqual(["up", "connecting", "up"]);
+  expect(accepted).toHaveLength(3);
+});
+
 test("closed by CLIENT KILL only: up again at once, never refused", async () => {
   const { port } = await server(await freePort());
   const { until, seen } = watch(port);
