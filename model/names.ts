@@ -272,3 +272,6 @@ export const TLS_REPLICATION = "tls-replication";
  * unless syslog is on, and can be read with CONFIG GET. The boot script sets it at every start of the process.
  */
 export const BOOT_REPORT_PARAMETER = "syslog-ident";
+
+/** The most characters of a name in Kubernetes (a DNS subdomain). */
+export const LONGEST_NAME = 253;

@@ -6,6 +6,9 @@
  */
 const LONGEST = 4096;
 
-/** Shortens a message. Copies the text, because in V8 a slice keeps the whole original string in memory. */
+/** Copies a text. In V8 a slice of a string keeps the whole original string in memory, and a copy does not. */
+export const copyOf = (text: string): string => Buffer.from(text).toString();
+
+/** Shortens a message to `longest` characters and an ellipsis. */
 export const short = (message: string, longest = LONGEST): string =>
-  message.length <= longest ? message : `${Buffer.from(message.slice(0, longest)).toString()}…`;
+  message.length <= longest ? message : `${copyOf(message.slice(0, longest))}…`;

@@ -1,11 +1,12 @@
 /** Answers one admission request. Pure, except for the context's random numbers and clock. */
+import { LONGEST_NAME } from "../model/names.ts";
 import { type InjectResult, injectPod } from "./inject/pod.ts";
 import type { InjectContext } from "./inject/view.ts";
 import { injectWorkload } from "./inject/workload.ts";
 import { asObject, asString, at } from "./json.ts";
 import { keepSelector } from "./keep-selector.ts";
 import type { ReviewRequest, Verdict } from "./review.ts";
-import { LONGEST_NAME, sizeProblem } from "./size-limits.ts";
+import { sizeProblem } from "./size-limits.ts";
 
 export type Outcome = "injected" | "selector-kept" | "unchanged" | "skipped" | "denied";
 

@@ -1,9 +1,11 @@
 /** Reads and writes the AdmissionReview of admission.k8s.io/v1. */
+
 import type { Static } from "typebox";
 import { Compile } from "typebox/schema";
+import { LONGEST_NAME } from "../model/names.ts";
 import type { Operation } from "./inject/patch.ts";
 
-const text = { type: "string", maxLength: 253 } as const;
+const text = { type: "string", maxLength: LONGEST_NAME } as const;
 const GROUP_VERSION_KIND = {
   type: "object",
   required: ["group", "version", "kind"],
@@ -34,8 +36,8 @@ const ADMISSION_REVIEW = {
         resource: GROUP_VERSION_RESOURCE,
         subResource: { type: "string" },
         operation: { enum: ["CREATE", "UPDATE", "DELETE", "CONNECT"] },
-        namespace: { type: "string", maxLength: 253 },
-        name: { type: "string", maxLength: 253 },
+        namespace: { type: "string", maxLength: LONGEST_NAME },
+        name: { type: "string", maxLength: LONGEST_NAME },
         dryRun: { type: "boolean" },
         userInfo: { type: "object", properties: { username: { type: "string", maxLength: 4096 } } },
         object: {},

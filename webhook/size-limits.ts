@@ -1,4 +1,5 @@
 /** Finds oversized objects, which would take the webhook seconds to check or would exhaust its memory. Pure. */
+import { LONGEST_NAME } from "../model/names.ts";
 import { asObject, asString, at, field, type Json, objects, stringMap } from "./json.ts";
 
 /**
@@ -59,12 +60,10 @@ function hasLongAnnotations(object: unknown): boolean {
   );
 }
 
-/** The longest name in Kubernetes (a DNS subdomain). The API server checks names only after the webhooks. */
-export const LONGEST_NAME = 253;
-
 /** Whether a container or volume has a longer name than Kubernetes allows. Thousands of messages could repeat that name. */
 function hasLongName(object: unknown): boolean {
   const named = podSpecsOf(object).flatMap((spec) => LISTS.flatMap((list) => objects(at(spec, list))));
+  // The API server checks the length of names only after the webhooks.
   return named.some((entry) => (asString(field(entry.object, "name")) ?? "").length > LONGEST_NAME);
 }
 

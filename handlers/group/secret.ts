@@ -11,6 +11,7 @@ import type { GroupSettings } from "../../model/settings.ts";
 import { shell } from "../../model/shell.ts";
 import { messageOf } from "../act/context.ts";
 import { createSecret, NoPassword, newPassword, readPassword, type SecretPlace, secretOf } from "../owned/password-secret.ts";
+import { BackgroundRead } from "./background-read.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupPasswords } from "./passwords.ts";
 import { secretPeriodMs } from "./schedule.ts";
@@ -32,7 +33,7 @@ export class GroupSecret {
   /** the last known password, and the `keyOf` of its settings; undefined: not known yet */
   #known: { readonly value: string | undefined; readonly key: string; readonly readAt: number } | undefined;
   #checkedAt = 0;
-  #isChecking = false;
+  readonly #checking = new BackgroundRead();
   /** this process was the leader in the previous round */
   #led = false;
   #readAgain = false;
@@ -89,17 +90,11 @@ export class GroupSecret {
       this.#failedAt = 0;
       this.#readAgain = false;
       this.#checkedAt = steadyNow();
-    } else if (!this.#isChecking && steadyNow() - this.#checkedAt > secretPeriodMs(this.#options.schedule)) {
+    } else if (!this.#checking.isRunning && steadyNow() - this.#checkedAt > secretPeriodMs(this.#options.schedule)) {
       this.#checkedAt = steadyNow();
-      this.#isChecking = true;
-      // In the background: a hanging API server must not delay a failover.
-      this.#check(settings)
-        .catch((error: unknown) =>
-          log.debug({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the Secret could not be read"),
-        )
-        .finally(() => {
-          this.#isChecking = false;
-        });
+      this.#checking.track(this.#check(settings), (error) =>
+        log.debug({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the Secret could not be read"),
+      );
     }
     return true;
   }

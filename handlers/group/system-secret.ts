@@ -12,6 +12,7 @@ import { USER } from "../../model/users.ts";
 import { messageOf } from "../act/context.ts";
 import type { UserCredential } from "../observe/client.ts";
 import { createSecret, newPassword, readPassword, type SecretPlace } from "../owned/password-secret.ts";
+import { BackgroundRead } from "./background-read.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { secretPeriodMs } from "./schedule.ts";
 import type { GroupOptions } from "./source.ts";
@@ -27,7 +28,7 @@ export class SystemSecret {
   /** the logins of redis-ha, the newest first; if the Secret was replaced, also those with its former passwords */
   #logins: readonly UserCredential[] = [];
   #readAt = 0;
-  #isReading = false;
+  readonly #reading = new BackgroundRead();
   #halted: Notice | undefined;
 
   constructor(options: GroupOptions, notifier: GroupNotifier) {
@@ -64,17 +65,11 @@ export class SystemSecret {
       return true;
     }
     if (this.#logins.length === 0) return await this.#read(separate);
-    if (!this.#isReading && steadyNow() - this.#readAt > (denied ? DENIED_MS : secretPeriodMs(this.#options.schedule))) {
+    if (!this.#reading.isRunning && steadyNow() - this.#readAt > (denied ? DENIED_MS : secretPeriodMs(this.#options.schedule))) {
       const { log, group } = this.#options;
-      this.#isReading = true;
-      // In the background: a hanging API server must not delay a failover.
-      this.#read(separate)
-        .catch((error: unknown) =>
-          log.debug({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the Secret could not be read"),
-        )
-        .finally(() => {
-          this.#isReading = false;
-        });
+      this.#reading.track(this.#read(separate), (error) =>
+        log.debug({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the Secret could not be read"),
+      );
     }
     return true;
   }

@@ -17,6 +17,7 @@ import { CERTIFICATES } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
 import { CpuBudget } from "../observe/cpu-budget.ts";
 import { type TlsMaterial, tlsOptions } from "../observe/tls-options.ts";
+import { BackgroundRead } from "./background-read.ts";
 import { collectParsed } from "./certificate-memory.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { secretPeriodMs } from "./schedule.ts";
@@ -51,7 +52,7 @@ interface Entry {
   /** when a pod last named the Secret */
   namedAt: number;
   readAt: number;
-  isReading: boolean;
+  readonly reading: BackgroundRead;
   /** the last inspected version, and when; avoids repeating an inspection, which can take tens of ms */
   inspected?: { readonly version: string | undefined; readonly at: number } | undefined;
 }
@@ -89,18 +90,13 @@ export class GroupTls {
     const names = new Set(pods.flatMap(({ settings }) => settings.tlsSecret ?? []));
     const now = steadyNow();
     for (const name of names) {
-      const entry = this.#entries.get(name) ?? { characters: 0, namedAt: now, readAt: 0, isReading: false };
+      const entry = this.#entries.get(name) ?? { characters: 0, namedAt: now, readAt: 0, reading: new BackgroundRead() };
       this.#entries.set(name, entry);
       entry.namedAt = now;
       const every = entry.known === undefined ? UNKNOWN_MS : denied ? DENIED_MS : secretPeriodMs(this.#options.schedule);
-      if (entry.isReading || now - entry.readAt < every) continue;
-      entry.isReading = true;
+      if (entry.reading.isRunning || now - entry.readAt < every) continue;
       entry.readAt = now;
-      this.#read(name, entry)
-        .catch(this.#failed)
-        .finally(() => {
-          entry.isReading = false;
-        });
+      entry.reading.track(this.#read(name, entry), this.#failed);
     }
     this.forget(now - UNUSED_MS);
     this.#shown.look(pods, (name) => this.#entries.get(name)?.known);

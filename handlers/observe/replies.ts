@@ -6,6 +6,7 @@
 import { parseBootReport } from "../../model/boot-report.ts";
 import type { Address, Monitored, PeerSeen, RedisUp, ReplicaSeen, SentinelUp } from "../../model/facts.ts";
 import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
+import { copyOf } from "../../model/short.ts";
 
 /** The CONFIG parameters that decide whether a server that cannot save refuses writes. */
 export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"];
@@ -33,8 +34,7 @@ function byText<R>(read: (text: string) => R): (text: string) => R {
   return (text) => {
     const cached = cache.get(text);
     if (cached !== undefined) return cached;
-    // A copy, because a substring would keep the whole long string in memory.
-    const copy = Buffer.from(text).toString();
+    const copy = copyOf(text);
     const result = read(copy);
     if (cache.size >= REMEMBERED) cache.clear();
     cache.set(copy, result);
@@ -76,10 +76,10 @@ export function infoFields(reply: unknown, unused?: RegExp): Map<string, string>
   return fields;
 }
 
-/** The beginning of a scalar reply. A long text is copied, because a substring would keep all of it in memory. */
+/** The beginning of a scalar reply. */
 function limited(reply: unknown): string {
   const whole = text(reply);
-  return whole.length <= MOST.text ? whole : Buffer.from(whole.slice(0, MOST.text)).toString();
+  return whole.length <= MOST.text ? whole : copyOf(whole.slice(0, MOST.text));
 }
 
 /** Converts a flat reply of keys and values (RESP2) to a map. */

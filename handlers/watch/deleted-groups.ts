@@ -1,8 +1,10 @@
 /** Finds deleted groups, so that the metrics and the commands `status` and `doctor` no longer show them. */
+
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, ReplicaSet } from "../../kube/types.ts";
+import { LONGEST_NAME } from "../../model/names.ts";
 
 /**
  * A group without pods is forgotten after this time. `deleted`: its Services or its Deployments are gone too. `empty`:
@@ -11,8 +13,6 @@ import type { Pod, ReplicaSet } from "../../kube/types.ts";
 const FORGET_MS = { deleted: 5000, empty: 600_000 } as const;
 /** How often to check whether the Deployments of a group without pods still exist. */
 const ASK_MS = 15_000;
-/** No ReplicaSet has a longer name. A tenant can write any name into the owner of a pod. */
-const LONGEST_NAME = 253;
 
 interface Known {
   /** the ReplicaSets of its last pods; undefined: a pod belonged to something else */
@@ -75,6 +75,7 @@ export class DeletedGroups {
 function replicaSetsOf(pods: readonly Pod[]): string[] | undefined {
   const owners = pods.map(({ metadata }) => metadata?.ownerReferences?.find(({ controller }) => controller === true));
   const names = owners.flatMap((owner) =>
+    // A tenant can write a name of any length into the owner of a pod.
     owner?.kind === "ReplicaSet" && owner.name.length <= LONGEST_NAME ? [owner.name] : [],
   );
   return names.length === pods.length ? [...new Set(names)] : undefined;

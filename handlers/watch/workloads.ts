@@ -9,7 +9,7 @@ import { sizeOf } from "../../kube/memory-budget.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment, ObjectRef, Pod, ReplicaSet, Service } from "../../kube/types.ts";
-import { LABEL, REDIS_PORT } from "../../model/names.ts";
+import { LABEL, LONGEST_NAME, REDIS_PORT } from "../../model/names.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import { serviceFact } from "./service-fact.ts";
 
@@ -19,7 +19,7 @@ type Labels = Readonly<Record<string, string>>;
  * Limits for what is kept about workloads until this process ends. A tenant can create any number of workloads, with
  * owner names and selectors of up to a megabyte.
  */
-const MOST = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: 253, selector: 8192 } as const;
+const MOST = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: LONGEST_NAME, selector: 8192 } as const;
 
 /** The most different selectors among the Deployments of one group. Each selector needs its own list of pods. */
 const MOST_SELECTORS = 32;

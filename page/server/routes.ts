@@ -58,7 +58,7 @@ export function servePage(app: FastifyInstance, source: PageSource): void {
   });
   app.addHook("onClose", async () => streams.close());
   let prepared: Promise<ReadonlyMap<string, Prepared>> | undefined;
-  // Compress the files only at the first request, because in most pods nobody opens the page.
+  // Compress the files only at the first request, because most pods never serve the page.
   const files = (): Promise<ReadonlyMap<string, Prepared>> => {
     prepared ??= prepare();
     return prepared;
