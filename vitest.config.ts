@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { AloneLast } from "./test/e2e/lib/file-order.ts";
 
@@ -9,6 +10,9 @@ const PROCESSES = "test/unit/**/*process.test.ts";
 
 /** Tests that make the faults of docs/simulation-findings.md on the real cluster. */
 const FINDINGS = "test/e2e/findings/*.test.ts";
+
+/** How many clusters run the cluster tests side by side. Each needs two processors, or the tests become slow (ADR 0097). */
+const CLUSTERS = Number(process.env.REDIS_HA_E2E_CLUSTERS ?? (availableParallelism() >= 4 ? 2 : 1));
 
 /**
  * `npx vitest run --project unit` runs one of these projects. `npm test` runs all except cert-manager, release and
@@ -102,7 +106,7 @@ export default defineConfig({
           globalSetup: ["test/e2e/lib/setup.ts"],
           setupFiles: ["test/e2e/lib/file-lock.ts"],
           // Each worker has its own cluster, because tests stop nodes and the handlers (ADR 0097).
-          maxWorkers: 2,
+          maxWorkers: CLUSTERS,
           // Applies only to tests that are marked with `concurrent`.
           maxConcurrency: 2,
           testTimeout: 180_000,

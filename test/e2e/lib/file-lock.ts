@@ -6,10 +6,10 @@ import { CACHE } from "../../cluster/paths.ts";
 import { allClusters } from "./clusters.ts";
 import { runsAlone } from "./file-order.ts";
 
-/** The longest wait for the file that runs in the other cluster. */
+/** The longest wait for the files that run in other clusters. */
 const WAIT_MS = 1_800_000;
 
 const lock = join(CACHE, "locks", `test-files-${allClusters()[0]}`);
 const mode = runsAlone(expect.getState().testPath ?? "") ? "exclusive" : "shared";
 
-aroundAll(async (runFile) => await withLock(lock, "the tests in the other cluster", runFile, mode), WAIT_MS);
+aroundAll(async (runFile) => await withLock(lock, "the tests in other clusters", runFile, mode), WAIT_MS);

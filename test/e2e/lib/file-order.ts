@@ -4,7 +4,7 @@ import { BaseSequencer } from "vitest/node";
 
 /**
  * These files of test/e2e run in this order, while no other file runs. The last one checks the requests of the whole run.
- * The others have time limits that the load of a second cluster could break.
+ * The quickstart has a time limit that the load of other clusters could break.
  */
 const ALONE = ["quickstart", "rights"];
 
