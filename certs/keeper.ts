@@ -37,9 +37,9 @@ export interface KeeperOptions {
   configurationName?: string;
   config?: Partial<CertConfig>;
   /**
-   * false: redis-ha may not access the webhook configuration, and a person writes the caBundle (namespaced
-   * installation). No API server would then trust a new CA. So the CA is valid ten times as long, and a deleted Secret
-   * is restored unchanged. Default true.
+   * Whether redis-ha writes the caBundle. Default true. If false (namespaced installation), an administrator writes it,
+   * so the API server would not trust a new CA. redis-ha then creates the CA with ten times the usual lifetime, and
+   * restores a deleted or damaged Secret from memory.
    */
   publish?: boolean;
   /** Receives each new pair. If it throws, the old pair stays in use and the new one is tried again. */

@@ -45,7 +45,10 @@ export interface WatchOptions<T extends KubeObject> {
    * stored. Default: no limit.
    */
   memory?: MemoryBudget | undefined;
-  /** The longest silence of a stream. The server sends a bookmark about once a minute. Default 65 s. */
+  /**
+   * The watch restarts if it receives no data for this long. The API server sends a bookmark about once a minute.
+   * Default 65 s.
+   */
   silentMs?: number;
   /** How often to list again. Default 5 minutes, ± 10 %. */
   relistMs?: number;
@@ -57,7 +60,9 @@ export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
   items(): ReadonlyMap<string, T>;
   /** Counts added, changed and deleted objects. If the count is the same, `items()` is the same. */
   readonly changes: number;
-  /** Takes the server's answer to a write, so that the object is up to date before the watch shows it. */
+  /**
+   * Updates a stored object from the response to a write, without waiting for the watch event. Never adds an object.
+   */
   learn(object: T): void;
   /** Resolves after the first list, or after stop(). */
   readonly synced: Promise<void>;

@@ -32,9 +32,7 @@ export interface Memory {
   readonly forgotAt: number;
   /** the loss of the quorum was reported, and the quorum has not come back yet */
   readonly quorumLost: boolean;
-  /**
-   * since when the group has had fewer pods than min-replicas-to-write was computed for; undefined while it has enough
-   */
+  /** since when the master's min-replicas-to-write has been too high for the size of the group; otherwise undefined */
   readonly smallerSince: number | undefined;
   /** the volumes that a recovery waits for, and when a pod last had each of them */
   readonly awaitedVolumes: readonly { readonly volume: string; readonly seenAt: number }[];

@@ -17,9 +17,9 @@ export function wantedSettings(facts: GroupFacts): SentinelSettings {
 }
 
 /**
- * How many sentinels have a vote now: the number of slots (stable identities) in use, or of pods while no pod has a
- * slot. A terminating pod's slot counts until the pod has ended. Without these slots, the quorum could drop so low that
- * one sentinel could replace a healthy master.
+ * How many sentinels have a vote. Counts the slots (stable identities) in use, or the pods if no pod has a slot yet.
+ * The slot of a terminating pod counts until the pod has ended. Otherwise the quorum could drop so low that one
+ * sentinel could replace a healthy master.
  */
 function identities(facts: GroupFacts): number {
   const members = sentinelMembers(facts);

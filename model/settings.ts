@@ -37,7 +37,9 @@ export interface GroupSettings {
   readonly failoverTimeoutMs: number;
   readonly parallelSyncs?: number;
   readonly minReplicasToWrite?: number;
-  /** minReplicasToWrite is a minimum: the group's size may need more (durability: replicated) */
+  /**
+   * set if minReplicasToWrite comes from `durability: replicated`; `minReplicasFor` may then raise it for a large group
+   */
   readonly minReplicasIsMinimum?: true;
   readonly minReplicasMaxLagS: number;
   readonly container?: string;

@@ -3,8 +3,8 @@ import { LONGEST_NAME } from "../model/names.ts";
 import { asObject, asString, at, field, type Json, objects, stringMap } from "./json.ts";
 
 /**
- * More annotations, labels, containers, variables or mounts than any real object has. Kubernetes allows 256 KiB of
- * annotations, but checks their size only after the webhooks (ValidateAnnotationsSize).
+ * The most entries in a map or list, such as labels, containers or mounts. No real object has this many. The API server
+ * validates an object only after the mutating webhooks, so this webhook needs its own limit.
  */
 const MOST_KEYS = 2000;
 

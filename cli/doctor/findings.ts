@@ -61,7 +61,7 @@ export interface Facts {
   readonly system: string;
   /** `1.37` */
   readonly kubernetes: string | undefined;
-  /** ms since 1970 at the same moment, by the clock of this machine (`now`) and of the API server (`serverNow`) */
+  /** the time on this machine, in ms since 1970; `serverNow` is the API server's time at the same moment */
   readonly now: number;
   readonly serverNow: number | undefined;
   readonly nodeLeases: readonly NodeLease[] | undefined;

@@ -1,4 +1,7 @@
-/** Reads everything that doctor checks, in parallel. Parts that cannot be read are left out and listed in `unread`. */
+/**
+ * Reads everything that doctor checks. A failed read is listed in `unread`, except for a 404 and the proxy's
+ * ConfigMaps.
+ */
 import { isNotFound, isUnavailable } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Labels } from "../../kube/selector.ts";

@@ -86,8 +86,8 @@ export const injection: Check = ({ pods }) =>
   );
 
 /**
- * If one Event says that the handlers repaired a Service's selector this often, another program keeps changing the
- * selector. The counts of several Events are not added up, because both handlers pods may report the same repair.
+ * Doctor warns if a SelectorRepaired Event has at least this count: another program keeps changing the selector. The
+ * counts of several Events are not added up, because both pods of the handlers may report the same repair.
  */
 const OFTEN = 3;
 

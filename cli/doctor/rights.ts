@@ -37,7 +37,7 @@ export async function askRights(target: Target, groups: readonly string[]): Prom
   return [...ofCluster, ...(await Promise.all(each)).flat()];
 }
 
-/** The rights that give access to Secrets beyond chosen namespaces, if the handlers have them. */
+/** Returns one entry if the handlers can read Secrets in all namespaces, or in any namespace that gets a group. */
 async function wideRights(target: Target): Promise<RightSeen[]> {
   const rights: Right[] = [
     ["get", "", "secrets"],

@@ -56,8 +56,8 @@ export function manifests(wish: InstallWish = {}): KubeObject[] {
   }
   const [configuration, rules] = [webhookConfiguration(objects), rulesOf(wish)];
   return objects.flatMap((object) => {
-    // Apply the policies first. Otherwise, for a moment, pods in excluded namespaces would be neither injected nor
-    // refused.
+    // Apply the ValidatingAdmissionPolicies before the webhook configuration. Otherwise, for a moment, pods in excluded
+    // namespaces would be neither injected nor refused.
     if (object === configuration)
       return [...rules.flatMap((rule) => refusalOf(configuration, rule)), rules.reduce(withRule, configuration)];
     if (wish.onlyNamedSecrets === true && pathOf(object) === pathOf(SECRETS_ROLE)) return [{ ...object, rules: [] }];
@@ -82,7 +82,7 @@ export function webhookConfiguration(objects: readonly KubeObject[]): MutatingWe
   return found as MutatingWebhookConfiguration;
 }
 
-/** The policy and the binding that an installation has only with this rule. */
+/** The ValidatingAdmissionPolicy and its binding that this namespace rule adds to an installation. */
 export const objectsOf = (rule: NamespaceRule): KubeObject[] => refusalOf(webhookConfiguration(manifests()), rule);
 
 export const asYaml = (objects: readonly KubeObject[]): string =>

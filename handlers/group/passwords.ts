@@ -106,9 +106,9 @@ export class GroupPasswords {
   }
 
   /**
-   * Accepts the value that was read from the group's Secret; undefined: the group has no password. Returns the password
-   * that the group should have. An unusable value is reported and not used, unless it is the group's first password and
-   * is not empty. Rejects if the group's old passwords cannot be read.
+   * Records the value of the group's Secret (undefined: no password), and returns the password that the group should
+   * have. Reports and ignores an empty value. Does the same for a value with control characters, if the group already
+   * has a password. Rejects if the stored passwords cannot be read.
    */
   async take(value: string | undefined): Promise<string | undefined> {
     if (value === undefined) {
@@ -193,8 +193,8 @@ export class GroupPasswords {
   }
 
   async #writeKept(): Promise<void> {
-    // If another leader has changed the stored list, use that list: it has every password that this leader used. Keep
-    // the password from the Secret in front, because it may not be stored yet.
+    // If another leader has changed the stored list, use that list: it has every password that the other leader used.
+    // Keep the password from the Secret in front, because it may not be stored yet.
     const kept = this.#kept.changed ? await this.#kept.read() : [];
     if (kept.length > 0) this.#all = limited([...new Set([...this.#all.slice(0, 1), ...kept])]);
     if (this.#inUse !== undefined && !this.#all.includes(this.#inUse)) [this.#inUse] = this.#all;

@@ -33,7 +33,7 @@ export interface PasswordPlan<L extends Login = Login> {
   readonly postponed: boolean;
   /** the password with which all servers and sentinels can log in now */
   readonly inUse: string;
-  /** the passwords in `others` that nothing accepts or needs any more */
+  /** the passwords in `others` that are no longer needed, and that no server with rules from redis-ha still accepts */
   readonly over: readonly string[];
   /**
    * logins whose container was started with an older password; that password stays valid until the container restarts
@@ -70,8 +70,8 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   }
   // The newest password first.
   const byAge = [wanted, ...others];
-  // A silent server may accept only the password in use so far, so keep using that password. Change it only if every
-  // answering server refuses it, because the sentinels could then not log in to a healthy master.
+  // While a server does not answer, keep the current password: that server might not accept a newer one. Exception: all
+  // servers that answer refuse the current password, so the sentinels could not log in to the master with it.
   const isRefusedByAll = logins.length > 0 && logins.every(({ accepts }) => !accepts.includes(facts.inUse));
   const inUse = (complete || isRefusedByAll ? byAge.find(acceptedByAll) : undefined) ?? facts.inUse;
   const behind = complete && acceptedByAll(inUse) ? asDefault.filter(({ uses }) => uses !== inUse) : [];
@@ -79,8 +79,8 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   // Make that container use the older password, because sentinels that cannot log in would elect another master.
   const isAhead = ({ uses, startedWith = inUse }: L): boolean => byAge.indexOf(uses ?? startedWith) < byAge.indexOf(inUse);
   const ahead = complete ? [] : asDefault.filter(isAhead);
-  // A sentinel reconnects when it gets another password. Do not change the password while an election may need the
-  // sentinel.
+  // A sentinel reconnects when it gets another password, which can disturb an election. So `behind` waits until the
+  // group is calm. `ahead` cannot wait, because those servers may be unable to log in.
   for (const login of calm ? [...behind, ...ahead] : ahead) steps.push({ kind: "use", login, password: inUse });
   return {
     steps,

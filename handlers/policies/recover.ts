@@ -48,8 +48,8 @@ import { fitForFailover, hasMastersData } from "./successor.ts";
 const REPORT_AFTER_MS = 5000;
 
 /**
- * How long to wait for a missing pod without a volume, in ms. If data files matter and the pod may have some
- * (`filesMatter`, `mayHaveFiles`), only `recovery-wait` limits the wait.
+ * How long to wait for a missing pod without a volume, in ms. The longer `recovery-wait` applies instead if the pod's
+ * Redis times out, or if the pod may have needed data files, for example in an emptyDir (see `choose`).
  */
 const PENDING_PATIENCE_MS = 5000;
 
@@ -61,9 +61,9 @@ const mayHaveFiles = ({ pod, redis }: MemberFact): boolean =>
   !pod.terminating && (pod.restarts > 0 || pod.containerEnded || redis?.state === "up" || redis?.last !== undefined);
 
 /**
- * Acts only if the group had a master once and has none now. `failover` decides instead if a replica followed the
- * master until it was lost and sentinels can vote. `recover` needs answers from a majority of the sentinels, so that a
- * process of redis-ha on the small side of a partition cannot act.
+ * Acts only if the group had a master and has none now. Leaves the choice to `failover` when a sentinel can vote and a
+ * replica stayed connected until the master was lost. Needs answers from a majority of the sentinels, so that a process
+ * of redis-ha on the small side of a partition cannot act.
  */
 export const recover: Policy = (context): Step => {
   const { facts, found, memory } = context;
@@ -89,8 +89,8 @@ export const recover: Policy = (context): Step => {
 };
 
 /**
- * While a sentinel is silent, it may take part in another election. So this function makes the unconfigured sentinels
- * watch the last master. Then redis-ha can ask a majority for votes before it promotes, which prevents a second master.
+ * Makes unconfigured sentinels monitor the last master, because only then can they vote. A sentinel that does not
+ * answer may be electing a master. A vote of the majority before the promotion then prevents a second master.
  */
 function newVoters({ facts, found }: Context): Action[] {
   if (silentSentinels(facts).length === 0 || found.kind !== "named" || found.member === undefined) return [];
@@ -202,8 +202,8 @@ interface Found {
 }
 
 /**
- * Returns why a group without data must not start empty, or undefined if it may. It may start empty if no server saves
- * data, or if the last master's pod is back with its volume.
+ * Returns why a group without data must not start empty, or undefined if it may. It must not while data may still
+ * exist: in a silent server, in files that were not loaded, or on a volume that is missing or has lost its files.
  */
 function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record }: Found): string | undefined {
   const silent = missing.find(mayHoldKeys);

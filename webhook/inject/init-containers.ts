@@ -15,7 +15,7 @@ export function injectInitContainers(view: PodView, patch: Patch): void {
   const path = ["spec", "initContainers"];
   const list = at(view.pod, "spec", "initContainers");
   let next = 0;
-  /** the number of inserted containers, by which the indexes of the existing containers have grown */
+  /** the number of containers inserted so far; each insertion moves the containers after it by one index */
   let inserted = 0;
   for (const container of [bootContainer(view), ...(view.sidecar ? [sentinelSidecar(view)] : [])]) {
     const found = named(list, String(field(container, "name")));

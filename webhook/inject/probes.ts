@@ -39,7 +39,10 @@ export function injectProbes({ target, settings }: PodView, patch: Patch, warnin
   }
 }
 
-/** The shortest time limit in seconds of a probe that runs a command. On a busy node the default of 1 s is too short. */
+/**
+ * The least timeoutSeconds of the user's startup and liveness exec probes. On a busy node the default of 1 s is too
+ * short.
+ */
 const COMMAND_TIMEOUT_S = 5;
 
 /**

@@ -14,9 +14,9 @@ const RESTRICTED = {
 const BOOT_IMAGE_USER = 65_532;
 
 /**
- * Usually the boot container has no runAsUser, because OpenShift allows only the user IDs assigned to the namespace. If
- * the pod sets root for all its containers, the boot container gets the user of its image. The kubelet would not start
- * it as root, because it has runAsNonRoot.
+ * The boot container usually has no runAsUser, because OpenShift allows only the user IDs assigned to the namespace. If
+ * the pod sets runAsUser: 0, the container gets the user of its image. Otherwise it would inherit root, and the kubelet
+ * would refuse to start the container because of runAsNonRoot.
  */
 export function bootSecurity(pod: JsonObject): JsonObject {
   const root = at(pod, "spec", "securityContext", "runAsUser") === 0;
