@@ -14,7 +14,7 @@ export interface GroupCertificate {
   /** as PEM */
   readonly certificate: string;
   readonly key: string;
-  /** every CA of the Secret */
+  /** the certificates of ca.crt, except those with a key that is too slow to check (`isCostly`) */
   readonly authority: string;
   /** SHA-256 of the certificate that a server presents */
   readonly fingerprint: string;
@@ -26,8 +26,9 @@ export interface InspectedCertificate {
   /** undefined: there is a problem, and connections with this certificate would fail */
   readonly usable: GroupCertificate | undefined;
   /**
-   * the CAs to trust, as PEM. If `usable` is defined: every certificate of ca.crt. Otherwise: only the CAs that have
-   * not expired, and a self-signed server certificate. undefined: there are none, or they were not checked
+   * The CAs to trust, as PEM. If `usable` is defined, this equals `usable.authority`. Otherwise it has the unexpired
+   * CAs of ca.crt, plus the server's certificate if ca.crt contains that certificate.
+   * undefined: there is no certificate to trust, or the CAs were not checked.
    */
   readonly authority: string | undefined;
   /** each completes a sentence that begins with the Secret's name, such as `has no key tls.key`; empty: no problem */

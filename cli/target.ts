@@ -27,7 +27,7 @@ export interface Target {
 }
 
 /**
- * @throws Problem if `--system-namespace` is not the default. Only a kustomize overlay installs into another namespace.
+ * @throws Problem if `--system-namespace` is not the default. Only kustomize and Helm install into another namespace.
  */
 export function requireUsualPlace({ systemNamespace }: TargetFlags): void {
   if (systemNamespace !== SYSTEM_NAMESPACE)

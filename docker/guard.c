@@ -41,7 +41,7 @@ struct peer {
   bool is_connected; /* a heartbeat has arrived on this socket */
   int bits;          /* the last heartbeat from the peer */
   int queued;        /* how many heartbeats the peer has not acknowledged */
-  int waited;        /* 1 + the ticks without any acknowledgement. A slow network only increases `queued` */
+  int waited;        /* 1 + the ticks since the last acknowledgement. Stays low on a slow but working network */
   int ports;         /* the result of port_bits */
   long heard_at;     /* the tick of the last heartbeat, or of the last attempt to connect */
 };

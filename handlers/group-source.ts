@@ -93,8 +93,8 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
   let askingEndpoints = false;
   const settings = readAgain(podsVersion, (): GroupSettings => {
     const newest = settingsPod(facts());
-    // Replace the group name from the annotation, which users can change on a running pod. The name in the pod's spec
-    // counts (`groupOf` in watch/pod-spec.ts).
+    // Use the group name from the pod's spec (`groupOf` in watch/pod-spec.ts). Ignore the name in the annotation,
+    // because users can change an annotation on a running pod.
     if (newest !== undefined) lastSettings = { ...newest.settings, cluster };
     if (lastSettings === undefined) throw new Error(`group ${namespace}/${cluster} has no pod`);
     return lastSettings;

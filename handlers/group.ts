@@ -137,8 +137,8 @@ export class Group {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
     const { promoteNotBefore, handoverNotBefore, majority } = this.#memory;
-    // No event occurs at these times, so a timer starts the round. The third time is when the policy `failover` stops
-    // waiting for a silent replica.
+    // No event occurs at these deadlines, so a timer starts the round. At the last deadline in the list, the policy
+    // `failover` stops waiting for a silent replica.
     const retries = [promoteNotBefore, handoverNotBefore, (majority?.since ?? 0) + FAILOVER.silentReplicaMs]
       .map((at) => at - now)
       .filter((wait) => wait > 0);

@@ -38,7 +38,10 @@ export interface RequestOptions {
   query?: Query;
   accept?: string;
   most?: number;
-  /** For a list that many groups request at once: large answers are read in turns, as those of `get` always are. */
+  /**
+   * For `list`: reads large answers one at a time in each namespace (large-reads.ts). `get` always does this. Set this
+   * option if many groups request a list at the same time.
+   */
   inTurns?: boolean;
   timeoutMs?: number;
   signal?: AbortSignal;
@@ -103,9 +106,9 @@ export interface ConnectOptions {
   timeoutMs?: number;
   userAgent?: string;
   /**
-   * Protects a process that reads the objects of all namespaces. Oversized lists and maps in objects are emptied
-   * (parse.ts). A large answer to a patch is dropped: `mergePatch` then gets the object, and other patches return
-   * undefined.
+   * Protects a process that reads the objects of all namespaces. The client empties oversized lists and maps in objects
+   * (parse.ts), and drops a large answer to a patch. After a dropped answer, `mergePatch` reads the object with a GET,
+   * and other patches return undefined.
    */
   limitValues?: boolean;
   /** Called after each request, but not for `stream` and `open`. `status` is 0 if there was no complete answer. */

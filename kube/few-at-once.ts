@@ -1,7 +1,7 @@
 /** Limits concurrent requests, so that one tenant's pods cannot occupy the API server and all connections to it. */
 import { KubeError } from "./error.ts";
 
-/** When a waiting task leaves the queue. The task then never runs, and its promise rejects. */
+/** Limits a task's wait in the queue. If the time passes or the signal aborts, the task rejects and never runs. */
 export interface Wait {
   /** names the task in the error */
   readonly what: string;

@@ -71,8 +71,8 @@ export class MemoryBudget {
   /** by `namespace/group` */
   readonly #held = new Map<string, Held>();
   /**
-   * For each account: the refused groups, by namespace and group. An account numbers its list requests. The value is
-   * the number of the latest list request at the time of the refusal.
+   * One map for each account, from namespace to refused group to a count. The count says how many list requests the
+   * account had begun when it last refused the group.
    */
   readonly #refusals: Map<string, Map<string, number>>[] = [];
 

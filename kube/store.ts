@@ -31,8 +31,8 @@ export interface Store<T> {
 export function createStore<T extends KubeObject>(onChange: (type: Change, object: T) => void): Store<T> {
   const items = new Map<string, T>();
   /**
-   * The objects that the stream deleted while a list request was pending, with the version of the deletion; undefined:
-   * no list request is pending.
+   * Records the deletions that the watch reports while a list request is pending. Maps the key of each deleted object
+   * to the resourceVersion of its deletion. undefined: no list request is pending.
    */
   let deleted: Map<string, bigint> | undefined;
 

@@ -10,7 +10,7 @@ const MOST_CHARACTERS = 32_768;
 
 /** The longest text to keep outside of the annotations. What redis-ha writes or reads there is shorter. */
 const LONGEST_TEXT = 4096;
-/** The most JSON values to keep of an object, and again of its status. Usual objects have a few hundred. */
+/** The most JSON values to keep of an object. Its status is counted separately. Usual objects have a few hundred. */
 const MOST_VALUES = 10_000;
 
 /**

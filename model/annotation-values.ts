@@ -64,9 +64,8 @@ export function parseAuth(text: string): Auth | undefined {
 }
 
 /**
- * Reads the name of a master in Sentinel. Sentinel allows letters, digits and ".-_" (sentinel.c,
- * sentinelIsValidMasterName). This function refuses the dot, so that a chosen name never equals the default name of
- * another group (NAMESPACE.CLUSTER).
+ * Reads the name of a master in Sentinel. Sentinel allows letters, digits and ".-_" (sentinel.conf). This function
+ * refuses the dot, so that a chosen name never equals the default name of another group (NAMESPACE.CLUSTER).
  */
 export const sentinelMasterName = (text: string): string | undefined => (/^[\w-]{1,63}$/.test(text) ? text : undefined);
 

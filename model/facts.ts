@@ -124,7 +124,7 @@ export interface RedisDown {
   readonly state: "refused" | "timeout" | "denied" | "invalid" | "unknown";
   /** how long it has been in this state */
   readonly forMs: number;
-  /** the time since the first of the reads in a row that got no usable answer; absent: the same as `forMs` */
+  /** how long every read has failed to get a usable answer, in any state; absent: the same as `forMs` */
   readonly missedMs?: number;
   /** for "invalid": what was wrong with the reply */
   readonly invalidReply?: string;

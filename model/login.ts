@@ -16,6 +16,9 @@ export interface Login {
   readonly uses: string | undefined;
   /** it logs in to the others as a user of redis-ha (`redis-ha.io/users`), so it never uses the group's password */
   readonly hasOwnUser: boolean;
-  /** a person's configuration sets the rules of the Redis user `default`, and redis-ha does not change them */
+  /**
+   * true: redis-ha does not change the password of the user `default`. That user has no password, or an ACL file or the
+   * Redis configuration defines it.
+   */
   readonly userDecides: boolean;
 }

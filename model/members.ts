@@ -72,9 +72,9 @@ export const sentinelMembers = readLast((facts: GroupFacts): readonly MemberFact
 });
 
 /**
- * The sentinels whose answers count. A sentinel that monitors a master does not count in TILT mode. A sentinel without
- * a master never leaves TILT (sentinelHandleRedisInstance in sentinel.c), so it counts in that mode too. But it does
- * not count if its pod has ended or is gone, because another pod may have answered.
+ * The sentinels whose answers count. A sentinel with a master counts unless it is in TILT mode. A sentinel without a
+ * master counts unless its pod has ended or is gone, because another pod may then have answered. TILT mode is ignored
+ * for a sentinel without a master, which never leaves that mode (sentinelHandleRedisInstance in sentinel.c).
  */
 export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember[] => {
   const found: SentinelMember[] = [];

@@ -59,8 +59,8 @@ export class MemoryRoom {
   }
 
   /**
-   * Returns one limit in bytes for all namespaces: the highest limit with which all demands fit into the room, if
-   * larger demands are reduced to the limit (max-min fairness). The limit is at least `SHARE.small`.
+   * Returns the memory limit of each namespace, in bytes (max-min fairness). All demands fit into the room if each
+   * demand is capped at this limit. The limit is at most `SHARE.ofRest` of the room, but at least `SHARE.small`.
    */
   fairLimit(demands: Iterable<number>): number {
     const sorted = [...demands].sort((a, b) => b - a);

@@ -158,9 +158,9 @@ export function parseSettings(
 }
 
 /**
- * The value of min-replicas-to-write for a group with this many Redis pods. By default, the master and this many
- * replicas are at least half of the pods, so the other pods cannot elect another master (ADR 0069). A value from the
- * annotation `min-replicas-to-write` is used unchanged.
+ * The value of min-replicas-to-write for a group of `redisPods` Redis pods. By default, the master and the required
+ * replicas make up at least half of the pods. So the other pods cannot elect another master (ADR 0069). A value from
+ * the annotation `min-replicas-to-write` is used unchanged.
  */
 export function minReplicasFor(
   redisPods: number,

@@ -1,5 +1,6 @@
 /**
- * The steps of one change of master with their times, and the text in which the master Service stores the last changes.
+ * A timeline lists the steps of one change of master with their times. This file also encodes and decodes the
+ * annotation of the master Service that stores the latest timelines.
  */
 
 export interface TimelineStep {

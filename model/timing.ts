@@ -23,7 +23,7 @@ export const ROUTINE = {
    * so this time is longer than most waits in the policies.
    */
   calmAfterMs: 15_000,
-  /** The time between two routine rounds from one queue. All calm groups share a queue, and so do all other groups. */
+  /** The time between two routine rounds from one queue. One queue has the calm groups, and one has all others. */
   everyMs: { calm: 25, unsettled: 20 },
   /**
    * `atOnce` groups may open their first connections at the same time. The next group starts when one of them is `ok`,
@@ -62,7 +62,7 @@ export const FAILOVER = {
    * 0052). TCP repeats lost packets after 0.2, 0.4 and 0.8 s.
    */
   silentReplicaMs: 1000,
-  /** The longest total wait for silent replicas in one failover: a slow replica can restart `silentReplicaMs`. */
+  /** The longest total wait for silent replicas in one failover. `silentReplicaMs` can apply to each new silence. */
   silentReplicasInAllMs: 3000,
   /** If no majority of the sentinels answers for this long, the waits for missing data start again (ADR 0073). */
   majorityGapMs: 3000,
@@ -118,8 +118,8 @@ export const GUARD = {
    */
   workingMs: 1000,
   /**
-   * A server counts as busy for this long after that PING. The sentinels need this time to get a reply from the server
-   * before down-after returns to its usual value.
+   * A server counts as busy for this long after it has missed the PING of `workingMs`. The sentinels need this time to
+   * get a reply from the server before down-after returns to its usual value.
    */
   busyMs: 3000,
   /** If the master has answered for this long, the handlers restore the usual down-after: the guard may have died. */
@@ -139,9 +139,9 @@ export const GUARD = {
  */
 export const TRANSFER = {
   /**
-   * The length of the CLIENT PAUSE that begins directly before the promotion. It outlasts all steps up to the first try
-   * to demote the old master. Each further try renews the pause. A hand-over begins with an earlier, shorter pause
-   * (`firstPause` in act/transfer.ts).
+   * The length of the CLIENT PAUSE that begins directly before the promotion. This pause outlasts all steps up to the
+   * first try to demote the old master. Each further try renews the pause. A hand-over begins with an earlier, shorter
+   * pause (`firstPause` in handlers/act/transfer.ts).
    */
   pauseMs: 10_000,
   /** How long a replica may take to reach the offset of the paused master. On a healthy link it takes under 1 ms. */
@@ -163,7 +163,7 @@ export const TRANSFER = {
     adopt: 2000,
     /** Long enough that the pod of the old master usually ends first. */
     release: 20_000,
-    /** For more tries in the background, after the limit of a hand-over or release. Then the policy `fence` tries. */
+    /** After `handover` or `release` expires, background tries last this long. Then the policy `fence` tries. */
     late: 30_000,
     /** After this time the next round tries again. */
     fence: 2000,

@@ -29,7 +29,8 @@ const USUAL_ROOM = 4 * 1024 * 1024;
 const USUAL_SHARE = USUAL_ROOM / 8;
 /**
  * `room` limits the total bytes of the bodies of all open requests. It fits 600 bodies of 100,000 bytes: by default,
- * an API server handles at most 600 requests at once. Node buffers up to `ahead` bytes of each body that waits.
+ * an API server handles at most 600 requests at once. A body that waits for its turn counts as at most `ahead` bytes,
+ * because Node buffers no more of that body.
  */
 const OPEN = { room: 60_000_000, ahead: 300_000 } as const;
 /** A response with more characters than this counts against `OPEN.room`. The response for a typical pod is shorter. */

@@ -60,7 +60,7 @@ function hasLongAnnotations(object: unknown): boolean {
   );
 }
 
-/** Whether a container or volume has a longer name than Kubernetes allows. Thousands of messages could repeat that name. */
+/** Whether a container or volume has a name longer than LONGEST_NAME. Thousands of messages could repeat that name. */
 function hasLongName(object: unknown): boolean {
   const named = podSpecsOf(object).flatMap((spec) => LISTS.flatMap((list) => objects(at(spec, list))));
   // The API server checks the length of names only after the webhooks.

@@ -1,6 +1,6 @@
 /**
- * Reads everything that doctor checks. A failed read is listed in `unread`, except for a 404 and the proxy's
- * ConfigMaps.
+ * Reads everything that doctor checks. `unread` lists the reads that failed. It omits 404 answers, the ConfigMaps of
+ * kube-proxy and Cilium, and /readyz, whose errors go to `readiness`.
  */
 import { isNotFound, isUnavailable } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";

@@ -1,6 +1,6 @@
 /**
- * The pods of each group, without those that have ended or are being deleted, and the commands that change their
- * workloads. Pure.
+ * Sorts pods into their groups, and skips pods that have ended or are being deleted. Also builds the kubectl commands
+ * that change the workload of a pod. Pure.
  */
 import { podFact } from "../../handlers/watch/pod-fact.ts";
 import type { Pod } from "../../kube/types.ts";
@@ -59,8 +59,8 @@ export const scale = (pod: Pod | undefined, replicas: number): string =>
   `${kubectlFor(pod)} scale ${workloadOf(pod)} --replicas=${replicas}`;
 
 /**
- * The command that sets an annotation in the pod template. `kubectl annotate` on the workload is not enough: a value in
- * the template wins (webhook/inject/workload.ts).
+ * The command that sets an annotation in the pod template. `kubectl annotate` on the workload has no effect if the
+ * template has its own value (`toCopy` in webhook/inject/workload.ts).
  */
 export function annotate(pod: Pod | undefined, key: string, value: string): string {
   const patch = { spec: { template: { metadata: { annotations: { [key]: value } } } } };

@@ -40,7 +40,7 @@ export const networks: Check = (facts) => {
     return [
       ...found("broken", ingress, letIn(group, system)),
       ...found("broken", egress, letOut(group, system)),
-      // The policy that repairs a broken group also opens the port of the guard.
+      // Skip the guard warning if there is an ingress finding. The fix for that finding also opens the guard's port.
       ...(ingress.size === 0 ? found("warning", guard, letIn(group, system)) : []),
     ];
   });

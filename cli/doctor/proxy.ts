@@ -33,7 +33,7 @@ export async function readProxy(kube: Kube): Promise<string | undefined> {
   return `kube-proxy in mode ${mode}`;
 }
 
-/** A hint if redis-ha was not tested with this result of `readProxy`. */
+/** Returns a hint if redis-ha was not tested with `proxy`, a result of `readProxy` or `untestedNetworks`. */
 export function untestedProxy(proxy: string, mend: string): Finding[] {
   if (TESTED.some((mode) => proxy.endsWith(` ${mode}`))) return [];
   const message = `${proxy} leads connections to the master. redis-ha was not tested with it (docs/compatibility.md)`;

@@ -55,7 +55,7 @@ const BY_PATH: readonly (readonly [RegExp, Part])[] = [
   [/^\/spec\/imagePullSecrets/, "pull secrets"],
 ];
 
-/** @param operation its path begins at the pod; for a workload, without /spec/template */
+/** @param operation has a path that is relative to the pod or the pod template, so without /spec/template */
 export function partOf(operation: Operation): Part {
   if (operation.path.startsWith("/spec/initContainers")) {
     const text = JSON.stringify("value" in operation ? operation.value : {});

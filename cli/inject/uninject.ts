@@ -28,8 +28,8 @@ import { isOurVariable } from "./parts.ts";
 
 export interface UninjectOptions {
   /**
-   * keep the annotations and the label `role`, which a user may have written. The annotation `container` is removed,
-   * because the webhook writes it on every pod
+   * Keeps what a user may have written: the label `role` and the annotations with settings. The annotation `container`
+   * is still removed, because the webhook writes it on every pod.
    */
   readonly keepSettings?: boolean;
 }

@@ -13,8 +13,8 @@ export interface PrintedPod {
   readonly node: string | undefined;
   readonly role: "master" | "replica" | "sentinel" | "unknown";
   /**
-   * the replication link, such as `up`, `down 3 s` or `copying`; if the server does not answer, the state of the
-   * connection to the server; "": no link, or not known
+   * The state of the replication link, such as `up`, `down 3 s` or `copying`. If the server does not answer, this is
+   * the state of the handlers' connection to the server. Empty if the pod has no link, or the state is not known.
    */
   readonly link: string;
   readonly offset: number | undefined;
@@ -55,7 +55,7 @@ export interface PrintedGroup {
   readonly freshest: string | undefined;
   /** `attached`: the replicas whose link to the master is up; from Kubernetes alone: those whose pods are `ready` */
   readonly replicas: { readonly attached: number; readonly all: number };
-  /** from the master record on the Service; undefined without a master */
+  /** from the master record on the Service. From Kubernetes alone, it can be set even if `master` is undefined */
   readonly masterSince: string | undefined;
   readonly masterReason: string | undefined;
   readonly service: string;

@@ -15,9 +15,9 @@ data_files() {
   aof=$value
 }
 
-# snapshot FILE: prints `BEGAN CONTENT`, from the head of the file (rdb.c). BEGAN is the start of the snapshot, in
-# seconds since 1970 (0: unknown). CONTENT is `keys`, `nothing` for an empty snapshot, or `other`. The last value means
-# that the file has only Redis functions, has commands after an empty snapshot, or is not a snapshot.
+# snapshot FILE: reads the file's header (rdb.c) and prints `BEGAN CONTENT`. BEGAN is the start time of the snapshot, in
+# seconds since 1970 (0: unknown). CONTENT is `keys`, `nothing` (an empty snapshot) or `other`. `other` means that the
+# file has only Redis functions, has commands after an empty snapshot, or is not a snapshot.
 snapshot() {
   LC_ALL=C od -An -v -tu1 -N 8192 "$1" 2>/dev/null | awk -v size="$(wc -c <"$1")" '
     function number(bytes,   n) { n = 0; while (bytes-- > 0) n = n * 256 + byte[at++]; return n }

@@ -100,9 +100,9 @@ attach() {
   fact=
 }
 
-# failover_is_safe SENTINEL: true if at least one replica is up, and every replica that is up has keys. Also true if no
-# replica is down, and neither the replicas nor this server have keys. In any other case a failover could promote an
-# empty server over a server with data.
+# failover_is_safe SENTINEL: true if a failover cannot promote an empty server over a server with data. At least one
+# replica must be up. Then either every replica that is up has keys, or all replicas are up and no server has keys,
+# including this server.
 failover_is_safe() {
   with=0 without=0 absent=0
   while read -r ip port _ flags; do

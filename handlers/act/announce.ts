@@ -31,9 +31,9 @@ export async function announceMaster(
 }
 
 /**
- * Sends REMOVE and MONITOR. Returns how many sentinels watch the master now. MONITOR resets a sentinel's epoch to 0. A
- * sentinel that is left out keeps a higher epoch, so its hellos would restore the old master on all others (sentinel.c,
- * sentinelProcessHelloMessage; ADR 0018).
+ * Sends REMOVE and MONITOR, and returns how many of these sentinels watch the master now. MONITOR resets the epoch
+ * to 0. So `sentinels` must include every sentinel that could still send a hello for the old master: that hello has a
+ * higher epoch, and would restore the old master (sentinel.c, sentinelProcessHelloMessage; ADR 0018).
  */
 export async function remonitor(context: ActContext, sentinels: readonly MemberFact[], master: Address): Promise<number> {
   const settings = wantedSettings(context.facts);

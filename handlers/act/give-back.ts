@@ -31,7 +31,8 @@ export async function giveBack({ kube, group, facts, leading }: ActContext, dead
       const service = await kube.get<Service>(path, { timeoutMs });
       // Keep the values from the first try. If a patch succeeded but its answer was lost, the annotations are gone now.
       original ??= originalOf(service);
-      // Stop without the Lease: another leader may have made the plain server (without redis-ha) a replica again.
+      // Stop if this process has lost the Lease. Another leader may have made the plain server (without redis-ha) a
+      // replica again.
       if (!leading()) return NOT_LEADING;
       await kube.mergePatch(path, givenBack(service, original, facts.outsiderSelector), { timeoutMs });
       return undefined;

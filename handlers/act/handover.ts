@@ -54,7 +54,10 @@ export async function handover(context: ActContext, action: HandoverAction): Pro
     : DONE;
 }
 
-/** Reports the hand-over and stores its timeline. Gets no facts about members, because the wait can take minutes. */
+/**
+ * Reports the hand-over and stores its timeline. This function can wait for minutes. So its parameters include no
+ * MemberFact, which would stay in memory for that time.
+ */
 async function settle(
   context: ActContext,
   watch: Stopwatch,

@@ -44,8 +44,8 @@ function helloFrom(context: ActContext, peer: Peer, master: Address, epoch: numb
 }
 
 /**
- * Makes `member` list `peer`, as the peer's own next hello would (every 2 s). The hello carries the configuration that
- * `member` already has.
+ * Makes `member` list `peer`, as the peer's own next hello would (every 2 s). Pass the master that `member` already
+ * watches. If `configEpoch` is higher than the epoch of `member`, the hello also raises that epoch.
  */
 export async function introduce(
   context: ActContext,

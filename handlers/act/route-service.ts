@@ -19,11 +19,11 @@ import { cutAfterRouting } from "./cut.ts";
 import { Stopwatch } from "./keep-timeline.ts";
 import { Late, Tries } from "./tries.ts";
 
-/** Give up after this many refusals, conflicts and broken connections. A late answer does not count. */
+/** Give up after this many refusals, conflicts and broken connections. A try that exceeds TRY_MS does not count. */
 const ATTEMPTS = 6;
 /** After this time in ms, another try starts while the earlier try continues: its connection may be dead. */
 const TRY_MS = 2000;
-/** Time limit in ms for reading the Service after a late answer. */
+/** Time limit in ms for reading the Service after a try has exceeded TRY_MS. */
 const LOOK_MS = 500;
 
 export function recordOf(pod: PodFact, epoch: number, reason: string, replid: string, since: string): MasterRecord {
@@ -87,8 +87,8 @@ async function patchUntilTaken(
   const began = new Date().toISOString();
   /** Whether a try had no clear result: the API server may have applied its patch. */
   let unsure = false;
-  // The process whose patch completes a bootstrap reports it. The process that promoted the server cannot, because it
-  // may have ended or lost the Lease.
+  // Report a bootstrap here, in the process whose patch completes the bootstrap. The process that promoted the server
+  // may have ended or lost the Lease by now.
   const done = (taken: MasterRecord, byThisProcess = unsure): ActResult => {
     if (byThisProcess && taken.reason === REASON.Bootstrapped && taken.since === began)
       say(REASON.Bootstrapped, firstMaster(pod));
@@ -135,7 +135,7 @@ async function patchUntilTaken(
       if (!late) failures += 1;
       if (!isConflict(error)) unsure = true;
       if (!late && !isConflict(error)) await sleep(waitAfter(error, failures));
-      // After a late answer the connection may be dead, and this request would hang too. So use a short timeout.
+      // If the patch got no answer, the connection may be dead, and this request would hang too. Use a short timeout.
       service = await kube
         .get<Service>(path, { timeoutMs: late ? LOOK_MS : TRY_MS })
         .then((found) => {

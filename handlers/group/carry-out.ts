@@ -1,6 +1,6 @@
 /**
- * Carries out a plan: urgent actions one by one, then the others in parallel. Actions that only write annotations and
- * labels to the API server run in the background.
+ * Carries out a plan: urgent actions one by one, then the others in parallel or in the background. `ACTIONS`
+ * (act/actions.ts) gives the phase of each action.
  */
 import { steadyNow } from "../../model/clock.ts";
 import type { GroupFacts } from "../../model/facts.ts";

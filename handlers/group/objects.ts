@@ -113,7 +113,8 @@ export class GroupObjects {
         return false;
       }
       this.#services.tellTakenOver();
-      // Create nothing for a group whose pods are all being deleted: its Service may just have been given back.
+      // Create nothing for a group whose pods are all being deleted. A release may just have returned the master
+      // Service to the plain pods.
       const allTerminating = pods.every(({ terminating }) => terminating);
       if (source.leading() && !allTerminating) {
         await this.#services.ensure(pods, settings);
@@ -130,7 +131,7 @@ export class GroupObjects {
       return true;
     } catch (error) {
       const right = missingRight(error, this.#options);
-      // With a subject, the notifier remembers the notice although the plan of the round does not contain it.
+      // Pass a subject. Otherwise `reportRound` would forget the notice, and each round would report it again.
       if (right !== undefined && refusedSecret(error) === undefined) this.#notifier.raise(right, group.cluster);
       if (!this.passwordKnown) this.#problem = right ?? { reason: REASON.ActFailed, message: messageOf(error) };
       log.warn(

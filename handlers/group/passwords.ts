@@ -56,7 +56,7 @@ export class GroupPasswords {
   #keeping = false;
   #keepNotBefore = 0;
   #lookedAt = 0;
-  /** the last reading of the logins led to steps, or failed */
+  /** the last password plan had steps, or postponed them, so the next round reads the logins again */
   #unfinished = false;
   /** this process has seen an unfinished password change, and must report its end */
   #changing = false;

@@ -43,8 +43,8 @@ interface Known {
 interface Entry {
   known?: Known;
   /**
-   * The options of `known`. Before a usable certificate is found, they have only the CA. With that, redis-ha reaches
-   * servers that still have an older certificate of the same CA.
+   * The TLS options for new connections. Until the Secret has a usable certificate, the options contain only the CA.
+   * redis-ha can then still connect to servers that present an older certificate from the same CA.
    */
   options?: ConnectionOptions;
   /** the length of the certificates in `options` */
@@ -122,7 +122,7 @@ export class GroupTls {
       if (isNotFound(error)) return undefined;
       throw error;
     });
-    // The entry was forgotten during the request, so its memory would never be freed.
+    // Stop if `forget` removed the entry during the request. Memory reserved for a removed entry would never be freed.
     if (this.#entries.get(name) !== entry) return;
     if (secret === undefined) {
       entry.inspected = undefined;

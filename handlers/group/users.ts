@@ -1,6 +1,6 @@
 /**
  * Gives all servers and sentinels the Redis users that the group needs (ADR 0076), and removes these users when no pod
- * has `redis-ha.io/users: separate` any more. Does nothing for a group without this annotation.
+ * has `redis-ha.io/users: separate` any more. Does nothing for a group that never had this annotation.
  */
 import { steadyNow } from "../../model/clock.ts";
 import type { GroupFacts, PodFact } from "../../model/facts.ts";

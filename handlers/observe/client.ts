@@ -35,8 +35,8 @@ export interface Endpoint extends Peer {
 }
 
 /**
- * With TLS all time limits are longer by this factor. The handshake needs CPU time on both sides, and on a busy node
- * each step waits for the CPU.
+ * With TLS, the time limits for opening a connection are longer by this factor. The handshake needs CPU time on both
+ * sides, and on a busy node each step waits for the CPU.
  */
 const TLS_FACTOR = 2.5;
 /** If a server does not close its side of the connection, the socket is destroyed after this time. */

@@ -1,9 +1,9 @@
 /** Limits the CPU time that the servers and certificates of one namespace cost redis-ha (ADR 0082). */
 
 /**
- * In ms of CPU time. A namespace may use `atOnce` in a burst, which is short enough for the leader to renew its Lease
- * in time. Each second the budget refills by `perSecond`, plus `perConnection` for each open connection: more than an
- * idle group needs. The refill is at most `most`, to leave time for other namespaces.
+ * A token bucket, in ms of CPU time. Its size `atOnce` is small enough for the leader to renew its Lease in time. Each
+ * second adds `perSecond`, plus `perConnection` for each open connection. Idle groups need less than this refill.
+ * `most` limits the refill, to leave CPU time for other namespaces.
  */
 const CPU_MS = { atOnce: 1000, perSecond: 250, perConnection: 1, most: 700 } as const;
 

@@ -24,8 +24,9 @@ interface Outsider {
 }
 
 /**
- * How long a Redis is still watched after its pod has ended or is gone. After a forced deletion the server runs for a
- * while. The object of an ended pod can stay for ever, and no quota on `pods` counts it.
+ * How long redis-ha keeps its connections to a pod that has ended or is gone. After a forced deletion, the server still
+ * runs for a while. The time is limited because a tenant can keep any number of ended pods: a ResourceQuota on `pods`
+ * does not count them.
  */
 const ORPHAN_MS = 60_000;
 
@@ -164,7 +165,7 @@ export class GroupLinks {
     return this.#members.get(uid)?.sentinel;
   }
 
-  /** The link to the server that has this address now, to disconnect the clients of a former master. */
+  /** The link to the member's Redis that has this address now. */
   redisLinkAt(address: Address): Link | undefined {
     for (const member of this.#members.values()) {
       if (member.ip === address.ip && member.redis?.options.port === address.port) return member.redis;

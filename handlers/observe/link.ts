@@ -38,7 +38,10 @@ export class Link {
   /** detects that the present connection has stopped answering */
   #silence: SilenceWatch | undefined;
   #everUp = false;
-  /** a connection that the server accepts and closes without an answer is tried once more; set when the link is up */
+  /**
+   * whether the link may retry at once if the server accepts a new connection and closes it without an answer. The link
+   * gets one such retry each time it comes up
+   */
   #mayTryAgain = false;
   /** the password of the newest connection, and the passwords refused since the server last accepted one */
   #password: Credential | undefined;
@@ -154,7 +157,8 @@ export class Link {
       this.#handshake = tls !== undefined;
     });
     redis.on("ready", () => {
-      // AUTH is sent before everything else. Its refusal arrives as an error of the first PING.
+      // ioredis reports a wrong password as an "error" event, and never emits "ready" then. The first PING detects a
+      // missing password (NOAUTH) or a missing permission (NOPERM).
       const answered = (error?: Error): void => {
         clearTimeout(handshake);
         if (error === undefined || replyMeansUp(error)) this.#up(redis);
@@ -201,7 +205,8 @@ export class Link {
     redis.on("end", () => {
       clearTimeout(handshake);
       if (this.#redis !== redis) return;
-      // A repeated CLIENT KILL also closes the new connection. A process that has ended refuses the next attempt.
+      // The server accepted the new connection and closed it. The cause can be a second CLIENT KILL, so try once more.
+      // If the server's process has ended, that attempt is refused.
       if (outcome === "refused" && wasAccepted && this.#state === "connecting" && this.#mayTryAgain) this.#tryAgain();
       else this.#lost(outcome);
     });

@@ -16,7 +16,7 @@ export interface Member {
   readonly events: Link | undefined;
   readonly settings: SettingsReader;
   lastRedis: RedisUp | undefined;
-  /** for each server: when the first of the reads in a row failed; undefined: the last read got an answer */
+  /** for each server: since when every read has failed; undefined: the last read got an answer */
   redisMissedAt?: number | undefined;
   sentinelMissedAt?: number | undefined;
   orphanSince: number | undefined;

@@ -176,7 +176,7 @@ export class ReplyReader {
     return at;
   }
 
-  /** The length in the line at #at; undefined: null, which must be `-1`. */
+  /** The length in the header line at #at; undefined: the length is `-1`, which means a null value. */
   #length(lineEnd: number, maximum: number): number | undefined {
     const at = this.#at + 1;
     if (lineEnd === at + 2 && this.#bytes[at] === MINUS && this.#bytes[at + 1] === ZERO + 1) return undefined;

@@ -55,7 +55,10 @@ interface PlainPod {
   readonly address: Address | undefined;
 }
 
-/** Kubernetes shortens `DEPLOYMENT-HASH-` so that the name of a pod, with five random characters, has this length. */
+/**
+ * The maximum length of a generated pod name. Kubernetes truncates the prefix `DEPLOYMENT-HASH-` if necessary, and then
+ * appends five random characters.
+ */
 const LONGEST_POD_NAME = 63;
 const WHOLE_NAME = /^(.+)-[a-z0-9]{5,10}-[a-z0-9]{5}$/;
 /**
@@ -73,9 +76,9 @@ export function deploymentOf(pod: string): string | undefined {
 }
 
 /**
- * The selector that the Service should get back; undefined: leave the Service alone. Pure. A Deployment that still has
- * annotations or labels of redis-ha may only be scaled to 0, or wait for the webhook. Its Service then keeps the
- * selector and the master record, for a later recovery.
+ * Returns the selector to restore; undefined: leave the Service unchanged. Pure. If the Deployment still has
+ * annotations or labels of redis-ha, the group may return: the Deployment may be scaled to 0, or may be waiting for the
+ * webhook. The Service then keeps its selector and the master record for a later recovery.
  */
 export function selectorBack(service: Service, deployment: Deployment): Labels | undefined {
   const { metadata, spec } = deployment;

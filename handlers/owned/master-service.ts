@@ -101,9 +101,9 @@ export function unusable(service: Service, pods: readonly PodFact[]): string | u
 }
 
 /**
- * Why the group must leave an unused Service to another group; undefined: the group may take it. Another group has
- * priority if the Service has its default name. If this group already has a master Service, any other group that names
- * the Service has priority, because that group may have lost the Service only for a moment.
+ * Why the group must leave an unused Service to a rival group; undefined: the group may take the Service. A rival has
+ * priority if the Service has the default name of the rival's master Service. If this group already has a master
+ * Service, every rival has priority, because a rival may have lost the Service only for a moment.
  */
 export function yieldsTo(rivals: readonly Rival[], hasMasterService: boolean): string | undefined {
   const rival = rivals.find(({ byDefault }) => byDefault) ?? (hasMasterService ? rivals[0] : undefined);

@@ -73,8 +73,8 @@ function counts(member: MemberFact, master: MemberFact): boolean {
 }
 
 /**
- * Whether the master keeps this pod as a replica. A missing answer does not show the opposite: the repeated
- * `CLIENT KILL` after a change of master also closes the connections of the other process of redis-ha.
+ * Whether this pod remains a replica of the master. A pod that does not answer may still be a replica: the repeated
+ * `CLIENT KILL` after a change of master also closes the connections of the other redis-ha process.
  */
 function staysReplica(member: MemberFact, master: RedisMember): boolean {
   const { pod, redis } = member;

@@ -28,9 +28,9 @@ interface NamedAddress {
 }
 
 /**
- * The addresses that sentinels or the master record name as master. The record counts while no majority of the sentinels
- * watches the group, or if the sentinels have missed the promotion of its server. Otherwise it must not overrule a
- * majority, whose epoch may be lower only because SENTINEL MONITOR has reset it to 0.
+ * The addresses that the sentinels or the master record name as master. The record counts only if fewer than a majority
+ * of the sentinels watch the group, or if the sentinels missed the promotion of the recorded server. In other cases the
+ * record's epoch must not win, because SENTINEL MONITOR may have reset the sentinels' epoch to 0.
  */
 function mastersNamed(facts: GroupFacts): NamedAddress[] {
   const named: NamedAddress[] = monitoring(facts).map(({ master }) => ({ address: master.address, epoch: master.configEpoch }));
@@ -43,8 +43,8 @@ function mastersNamed(facts: GroupFacts): NamedAddress[] {
 }
 
 /**
- * Whether the recorded server is a master that was promoted from one of these masters. The Service already sends writes
- * to that server, but the only sentinel that knows the promotion may be silent.
+ * Whether the recorded server is a master that was a replica of one of the `named` masters before. The Service already
+ * sends writes to the recorded server, but the only sentinel that knows of the promotion may be silent.
  */
 function wasPromotedFrom(facts: GroupFacts, record: MasterRecord, named: readonly NamedAddress[]): boolean {
   const masters = redisUp(facts).filter(({ redis }) => redis.role === "master");

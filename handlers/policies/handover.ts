@@ -174,8 +174,8 @@ export const handover: Policy = (context): Step => {
 };
 
 /**
- * Reports why there is no hand-over. Reports nothing while redis-ha is still connecting to a server. Keeps a request
- * while a server may only answer late.
+ * Reports why there is no hand-over. Reports nothing while redis-ha is still connecting to a server. Keeps a user's
+ * request if a server has only just stopped answering, because that server may be healthy.
  * @param clear whether to remove the request for a hand-over
  */
 function impossible({ facts }: Context, message: string, clear: boolean): Step {

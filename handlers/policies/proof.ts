@@ -29,9 +29,9 @@ export function proof(
 }
 
 /**
- * Two facts are proof alone: the kubelet reports an ended container and the connection did not time out, or a new
- * process at the address waits for a master. Other facts, such as a refused connection or a missing pod, need a second
- * sign, because the process may still run. The second sign is a replica that lost its link or was promoted.
+ * The kubelet's report of an ended container is proof, unless the connection timed out. A new process at the address
+ * that waits for a master is proof too. Other facts, such as a refused connection or a missing pod, need a second sign,
+ * because the process may still run. The second sign is a replica that lost its link or was promoted.
  * @param begun servers with the lost master's data that report the role of a master: a promotion was begun
  */
 function proofOfDeath(

@@ -1,4 +1,4 @@
-/** Decides whether a planned change of master waits until kube-proxy applies changes at once (ADR 0016). Pure. */
+/** Decides whether a planned change of master must wait until kube-proxy is idle (ADR 0016). Pure. */
 import type { PodFact } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import { PROXIES } from "../../model/timing.ts";

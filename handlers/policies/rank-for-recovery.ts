@@ -15,8 +15,9 @@ export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterR
   const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
   if (!isReplaced) return record;
   const { volume: _, replid = "", ...rest } = record;
-  // The ranking prefers servers with the recorded replication ID. A server that loaded a snapshot of the later master
-  // lacks that ID, and would rank below older data. So keep the ID only if a server reports it as its previous ID.
+  // The ranking prefers servers with the recorded replication ID. A server that restarted from a snapshot of the later
+  // master lacks that ID, and would rank below servers with older data. So keep the recorded ID only if a server
+  // reports that ID as `replid2`.
   const isContinued = redisUp(facts).some(({ redis }) => redis.replid2 === replid);
   return { ...rest, uid: "", replid: isContinued ? replid : "" };
 }

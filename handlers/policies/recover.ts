@@ -89,8 +89,8 @@ export const recover: Policy = (context): Step => {
 };
 
 /**
- * Makes unconfigured sentinels monitor the last master, because only then can they vote. A sentinel that does not
- * answer may be electing a master. A vote of the majority before the promotion then prevents a second master.
+ * Makes unconfigured sentinels monitor the last master, so that they can vote. Does so only if a sentinel is silent,
+ * because that sentinel may be electing a master. A majority vote before the promotion then prevents a second master.
  */
 function newVoters({ facts, found }: Context): Action[] {
   if (silentSentinels(facts).length === 0 || found.kind !== "named" || found.member === undefined) return [];
@@ -179,8 +179,9 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
 }
 
 /**
- * Returns how many votes the promotion needs. It needs a majority if Sentinel could fail over at the same time: the
- * server has followed the last master since its start, and a majority can vote. In all other cases the result is 0.
+ * Returns how many votes the promotion needs: a majority if Sentinel could fail over at the same time, otherwise 0.
+ * Sentinel could fail over if `best` has replicated from the last master at some time since `best` started, and a
+ * majority of the sentinels can vote.
  */
 function votesFor(facts: GroupFacts, best: RedisMember, record: MasterRecord): number {
   const neverFollowed = best.redis.linkDownMs === Number.MAX_SAFE_INTEGER;

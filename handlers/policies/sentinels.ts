@@ -119,8 +119,8 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
     if (master === undefined) {
       actions.push({ kind: "monitor", member, master: found.address, settings: wanted, replace: false });
     } else if (!sameAddress(master.address, found.address)) {
-      // A sentinel accepts a hello (act/hello.ts) only from a known peer and with a higher epoch. If a hello cannot
-      // work, the sentinel needs REMOVE and MONITOR.
+      // A hello (act/hello.ts) needs a known peer as its sender, and a higher epoch than the sentinel has. If a hello
+      // cannot work, the sentinel needs REMOVE and MONITOR.
       const ignoresHello = master.sentinels.length === 0 || master.configEpoch >= found.epoch;
       // With `promotion: sentinel`, redis-ha sends no hello. Wait for the hellos of the peers, which come every 2 s,
       // and use MONITOR only if those have had no effect.
@@ -207,7 +207,7 @@ function differing(has: Monitored, wanted: SentinelSettings): Partial<SentinelSe
   };
 }
 
-/** The most dead peers to track in a group. The other dead peers follow when the first sentinels are reset. */
+/** The most dead peers to track in a group. Further dead peers are tracked after resets have removed earlier ones. */
 const MOST_DEAD = 500;
 
 interface DeadEntry {

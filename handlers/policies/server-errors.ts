@@ -10,7 +10,7 @@ export const serverErrors: Policy = ({ facts }) => {
   return notices.length === 0 ? NOTHING : { actions: [], notices };
 };
 
-/** Whether the last error of a pod's container still matters. A server that answers has started since. */
+/** Whether to report the last error of a pod's container. If the server answers, the error is from an earlier start. */
 function errorMatters({ pod, redis, sentinel }: MemberFact): boolean {
   const server = pod.hasRedis ? redis : sentinel;
   if (pod.terminating || pod.orphan || server?.state === "up") return false;

@@ -56,9 +56,9 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
 }
 
 /**
- * Servers for which a failover waits: replicas that could be promoted, but stopped answering at about the time when the
- * master was lost. The master before `lost` counts too, because after a hand-over it has all writes. A server that
- * refuses connections has ended, and does not count. Empty when the wait is over.
+ * Returns the servers for which a failover waits; empty when the wait is over. These are replicas that could be
+ * promoted, but became silent at about the time when the master was lost. A former master other than `lost` counts too,
+ * because it has all writes after a hand-over. A server that refuses connections has ended, and does not count.
  */
 export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);
@@ -115,8 +115,9 @@ export function newestRevision(facts: GroupFacts): string {
 }
 
 /**
- * Sorts candidates, best first, by: highest offset; has data; can save; likely to stay; newest revision; role master,
- * then auto; lower priority value, as in Redis; name. There are no ties, so all processes of redis-ha choose the same.
+ * Sorts candidates, best first. The criteria, in order: highest offset, has keys, can save, will stay, newest revision,
+ * configured role (`master`, then `auto`), lowest priority value (as in Redis), pod name. There are no ties, so all
+ * processes of redis-ha choose the same candidate.
  * @param byOffset false if the offsets will be made equal first (hand-over): then the offset comes after the priority
  */
 export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOffset: boolean): RedisMember[] {

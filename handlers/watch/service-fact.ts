@@ -15,7 +15,7 @@ export const NO_ADDRESS = "no address yet";
  */
 export const PASSWORDS_VERSION = 16;
 
-/** The most characters to keep of texts that a tenant can write. A longer request names no pod. */
+/** The most characters to keep of annotations that a tenant can write. `request` is longer than any pod name. */
 const LONGEST = { request: 254, halted: 4096, record: 4096 } as const;
 
 /** The reason of a halt as the master Service stores it and the status shows it. */

@@ -43,7 +43,7 @@ interface Owner {
   readonly ref: ObjectRef;
   /** the labels by which the Deployment selects its pods; absent: it selects them only by expressions */
   selector?: Labels;
-  /** the selector as the parameter of a list */
+  /** the selector as the `labelSelector` parameter of a list request */
   text?: string;
   /** the selector is too long to keep. It is immutable, so another lookup would not help */
   isTooLong?: true;

@@ -55,7 +55,7 @@ export function adviceFor(group: GroupDetail): Advice[] {
   return advice;
 }
 
-/** The pod with the freshest data first: it is usually the right choice, but the user decides. */
+/** The advice for a halted group. Lists the pod with the freshest data first, which is usually the right choice. */
 function halted(group: GroupDetail): Advice {
   return {
     text: "redis-ha chooses no master, because data could be lost. If the message names a missing pod or volume, bring it back, or choose the new master yourself. Data that the chosen pod does not have is lost.",

@@ -61,7 +61,7 @@ function withoutMaster(group: GroupDetail, notes: readonly Note[]): Answers {
     since: state === "unknown" ? undefined : lostAt,
     why:
       first !== undefined
-        ? // The full message of this notice is shown directly below.
+        ? // `text` is empty, because the page shows the message of this note under "What to do".
           { text: "", cause: undefined, reason: first.reason }
         : lastMasterState === undefined
           ? undefined

@@ -38,7 +38,7 @@ export interface Streams {
   close(): void;
 }
 
-/** An answer about all groups is reused for this multiple of the time that it took to make. */
+/** If an answer about all groups takes t ms to compute, the admin port reuses it for REUSE_FACTOR × t ms. */
 export const REUSE_FACTOR = 10;
 
 const LOOK_MS = 100;
@@ -65,7 +65,7 @@ export function createStreams(source: PageSource, now: () => number = Date.now):
 
   const reportedErrors = new Set<string>();
   let overview = "";
-  /** when the overview may be computed again. LOOK_MS is subtracted, because look() runs up to that much later */
+  /** When to compute the overview again. This time is LOOK_MS early, because look() runs only every LOOK_MS. */
   let overviewDueAt = Number.NEGATIVE_INFINITY;
 
   const newsAfter = (seq: number): string => message(MESSAGE.news, JSON.stringify(source.news.after(seq)));

@@ -14,9 +14,9 @@ import { injectMounts, sentinelMounts } from "./volumes.ts";
 export const SENTINEL_PROBE_TIMES = { periodSeconds: 5, timeoutSeconds: 2, failureThreshold: 3 } as const;
 
 /**
- * The sidecar starts before the server and ends after it, so the sentinel can vote while the server shuts down. A
- * startup probe would delay the server while the sentinel waits for the handlers to assign its ID. There is no liveness
- * probe either: a sentinel without a quorum is healthy, and a restart would not help.
+ * The sidecar starts before the server and ends after it, so the sentinel can vote while the server shuts down.
+ * The sidecar has no probes. A startup probe would delay the server until the handlers assign the sentinel's ID.
+ * A liveness probe would not help: a sentinel without a quorum is healthy and needs no restart.
  */
 export function sentinelSidecar(view: PodView): JsonObject {
   const { pod, target, context } = view;

@@ -40,9 +40,9 @@ export function injectSpread(view: PodView, patch: Patch, warnings: string[]): v
 }
 
 /**
- * Selects all servers of the group, or all its sentinels. If one Deployment runs them, only pods with the same template
- * hash count, so that old pods do not affect a roll-out. The roles master and replica have separate Deployments with
- * different hashes, so there all pods count. A StatefulSet needs no hash: its roll-out adds no pods.
+ * Selects the group's servers, or its sentinels. If one Deployment runs them, the selector also matches the template
+ * hash, so that old pods do not affect a roll-out. The selector omits the hash for the roles master and replica, whose
+ * Deployments have different hashes. A StatefulSet needs no hash: its roll-out adds no pods.
  */
 function selectorOf({ settings, redis, labels }: PodView): JsonObject {
   const matchLabels = { [LABEL.cluster]: settings.cluster, [redis ? LABEL.redis : LABEL.sentinel]: "true" };

@@ -6,7 +6,7 @@ import type { ClusterFacts } from "./facts.ts";
 import { GRANTING_VERBS, type InstallPlan } from "./plan.ts";
 
 export interface Verdict {
-  /** a sentence for each check that had its facts and found nothing */
+  /** one sentence for each check that the cluster passed; a skipped check and the `images` check add no sentence */
   readonly passed: readonly string[];
   readonly findings: readonly Finding[];
 }
