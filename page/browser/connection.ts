@@ -15,6 +15,7 @@ export interface Heard {
 }
 
 const RETRY_MS = 1500;
+const FIRST_MESSAGE_MS = 15_000;
 
 export class Stream {
   readonly #heard: Heard;
@@ -40,7 +41,9 @@ export class Stream {
 
   /** Reconnects if the stream has become silent. Call it regularly. */
   check(): void {
-    if (this.#state.state !== "open" || isLive(this.#state, Date.now()) || Date.now() - this.#openedAt < RETRY_MS * 2) return;
+    // The first message may need longer, for example through the proxy of the API server.
+    const waitMs = this.#state.state === "open" ? RETRY_MS * 2 : FIRST_MESSAGE_MS;
+    if (isLive(this.#state, Date.now()) || Date.now() - this.#openedAt < waitMs) return;
     this.#connect();
   }
 

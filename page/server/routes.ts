@@ -66,8 +66,8 @@ export function servePage(app: FastifyInstance, source: PageSource): void {
   for (const path of PAGE_FILES) {
     app.get(path, async (request, reply) => sendFile(request, reply, (await files()).get(path)));
   }
-  app.get<{ Querystring: { group?: string } }>(PAGE_PATH.stream, (request, reply) => {
-    const [namespace, cluster] = (request.query.group ?? "").split("/");
+  app.get<{ Querystring: { group?: string | string[] } }>(PAGE_PATH.stream, (request, reply) => {
+    const [namespace, cluster] = ([request.query.group].flat()[0] ?? "").split("/");
     const group = namespace && cluster ? { namespace, cluster } : undefined;
     const { raw } = reply;
     const sink = {

@@ -5,6 +5,7 @@
  */
 
 import type { GroupView } from "../../handlers/group.ts";
+import { steadyNow } from "../../model/clock.ts";
 import { readAgain } from "../../model/derived.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { withoutInvisible } from "../../model/invisible.ts";
@@ -59,7 +60,8 @@ interface Reader {
 const message = (name: string, data: string): string => `event: ${name}\ndata: ${withoutInvisible(data)}\n\n`;
 const same = (one: GroupId, other: GroupId): boolean => one.namespace === other.namespace && one.cluster === other.cluster;
 
-export function createStreams(source: PageSource, now: () => number = Date.now): Streams {
+/** @param now the clock by which the handlers record their reads; a step of the wall clock must not make groups look stale */
+export function createStreams(source: PageSource, now: () => number = steadyNow): Streams {
   const readers = new Set<Reader>();
   let timer: NodeJS.Timeout | undefined;
 

@@ -99,6 +99,12 @@ describe("what the port answers", () => {
     }
   });
 
+  test("a repeated parameter selects the first group", async () => {
+    const address = new URL(await served().listen({ port: 0, host: "127.0.0.1" }));
+    const { text } = await firstOf(new URL("/page/stream?group=shop%2Fcache&group=a%2Fb", address));
+    expect(parse(text).map(({ name }) => name)).toContain("group");
+  });
+
   test("the stream of one group: overview, the group, the news, a tick", async () => {
     const server = served();
     const address = new URL(await server.listen({ port: 0, host: "127.0.0.1" }));
