@@ -1,4 +1,4 @@
-/** Follows a requested change of master until it is done, refused or takes too long. */
+/** Requests a change of master, and follows it until it is done, refused or takes too long. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { PATH } from "../../kube/paths.ts";
 import type { CoreEvent } from "../../kube/types.ts";
@@ -32,11 +32,6 @@ export function requireWorkable({ namespace, cluster, blocked, halted, readAt }:
   if (readAt === undefined) throw new Problem(`the handlers have not read ${name} yet; try again in a second`);
 }
 
-/** Asks the handlers for a change: sets an annotation on the master Service, as `kubectl annotate` would. */
-export async function ask(target: Target, group: GroupName, service: string, key: string, value: string): Promise<void> {
-  await target.kube.mergePatch(PATH.services(group.namespace, service), { metadata: { annotations: { [key]: value } } });
-}
-
 const startOf = ({ startedAt }: Timeline): string => startedAt;
 
 export interface Followed {
@@ -51,6 +46,8 @@ export interface Following {
   readonly target: Target;
   readonly group: GroupName;
   readonly service: string;
+  /** the annotation of the master Service that requests the change */
+  readonly request: Readonly<Record<string, string>>;
   /** the status before the request */
   readonly before: GroupStatus;
   readonly withinMs: number;
@@ -68,13 +65,15 @@ const TIMELINE_MS = 8000;
 const REFUSALS: ReadonlySet<string> = new Set([REASON.RequestRefused, REASON.HandoverImpossible]);
 
 /**
- * Prints the Events of the master Service until the requested change is done, and returns the result.
+ * Requests the change, prints the Events of the master Service until the change is done, and returns the result.
  * @throws Problem if the handlers refuse, or if the change takes longer than `withinMs`
  */
 export async function follow(following: Following): Promise<Followed> {
-  const { target, group, service, before, withinMs, say, reached } = following;
+  const { target, group, service, request, before, withinMs, say, reached } = following;
   const earlierChanges = new Set(before.changes.map(startOf));
+  // Read the old Events first, because the handlers can refuse the request at once.
   const seen = new Set((await events(target, group, service)).map(identity));
+  await target.kube.mergePatch(PATH.services(group.namespace, service), { metadata: { annotations: request } });
   const reported: { reason: string; message: string }[] = [];
   const start = performance.now();
   let done: string | undefined;

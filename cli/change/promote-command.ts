@@ -8,7 +8,7 @@ import { EXIT, Problem, runCommand } from "../exit.ts";
 import { groupName, onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, confirm, print, progress } from "../terminal.ts";
 import { wholeNumber } from "../whole-number.ts";
-import { ask, askStatus, follow, requireWorkable } from "./follow.ts";
+import { askStatus, follow, requireWorkable } from "./follow.ts";
 import { planPromote } from "./promote-plan.ts";
 
 interface Flags extends TargetFlags {
@@ -40,11 +40,11 @@ async function promote(target: Target, text: string, pod: string, flags: Flags):
   if (flags.dryRun === true) return EXIT.ok;
   if (flags.yes !== true && !(await confirm(`Make ${pod} the master and accept the loss shown above?`)))
     throw new Problem("not confirmed, so nothing was changed (--yes skips the question)", EXIT.refused);
-  await ask(target, group, plan.service, REQUEST.promote, pod);
   const following = follow({
     target,
     group,
     service: plan.service,
+    request: { [REQUEST.promote]: pod },
     before,
     withinMs: flags.timeout * 1000,
     say: (line) => print(`  ${line}`),

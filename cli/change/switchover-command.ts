@@ -7,7 +7,7 @@ import { groupName, onCluster, type Target, type TargetFlags, withTarget } from 
 import { colorsFor, confirm, print, progress } from "../terminal.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { costLines } from "./cost.ts";
-import { ask, askStatus, type Followed, follow, requireWorkable } from "./follow.ts";
+import { askStatus, type Followed, follow, requireWorkable } from "./follow.ts";
 import { planSwitchover, type SwitchoverPlan } from "./switchover-plan.ts";
 
 interface Flags extends TargetFlags {
@@ -39,11 +39,11 @@ async function switchover(target: Target, text: string, flags: Flags): Promise<n
     throw new Problem("not confirmed, so nothing was changed (--yes skips the question)", EXIT.refused);
 
   const { from } = plan;
-  await ask(target, group, plan.service, REQUEST.handover, plan.request);
   const following = follow({
     target,
     group,
     service: plan.service,
+    request: { [REQUEST.handover]: plan.request },
     before,
     withinMs: flags.timeout * 1000,
     say: (line) => print(`  ${line}`),

@@ -17,6 +17,7 @@ export const networks: Check = (facts) => {
     const { name, namespace, redis } = group;
     const ingress = new Set<string>();
     const egress = new Set<string>();
+    const between = new Set<string>();
     const guard = new Set<string>();
     const namespaceLabels = { ...facts.namespaceLabels?.get(namespace), "kubernetes.io/metadata.name": namespace };
     for (const { pod, fact } of redis) {
@@ -31,6 +32,8 @@ export const networks: Check = (facts) => {
           ingress.add(`NetworkPolicy ${namespace}/${policy} blocks traffic from redis-ha to port ${port}`);
         for (const policy of blocking(policies, to, to, port))
           ingress.add(`NetworkPolicy ${namespace}/${policy} blocks traffic between the group's pods to port ${port}`);
+        for (const policy of blockingEgress(policies, to, to, port))
+          between.add(`NetworkPolicy ${namespace}/${policy} blocks outgoing traffic between the group's pods to port ${port}`);
         for (const policy of blockingEgress(policies, handlers, to, port))
           egress.add(`NetworkPolicy ${system}/${policy} blocks traffic from redis-ha to port ${port} in namespace ${namespace}`);
       }
@@ -40,6 +43,7 @@ export const networks: Check = (facts) => {
     return [
       ...found("broken", ingress, letIn(group, system)),
       ...found("broken", egress, letOut(group, system)),
+      ...found("broken", between, letBetween(group)),
       // Skip the guard warning if there is an ingress finding. The fix for that finding also opens the guard's port.
       ...(ingress.size === 0 ? found("warning", guard, letIn(group, system)) : []),
     ];
@@ -80,4 +84,17 @@ function letOut(group: GroupPods, system: string): string {
       egress: [{ to: [members], ports: portsOf(group) }],
     },
   });
+}
+
+function letBetween(group: GroupPods): string {
+  const own = { podSelector: { matchLabels: { [LABEL.cluster]: group.cluster } } };
+  const command = apply({
+    metadata: { namespace: group.namespace, name: `${group.cluster}-let-replication-out` },
+    spec: {
+      ...own,
+      policyTypes: ["Egress"],
+      egress: [{ to: [own], ports: [...portsOf(group), { protocol: "TCP", port: GUARD_PORT }] }],
+    },
+  });
+  return `${command}   (the pods also need a rule for DNS)`;
 }

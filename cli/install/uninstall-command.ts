@@ -45,9 +45,12 @@ export function uninstallCommand(): Command {
     );
 }
 
+const BINDINGS_STAY =
+  "The RoleBindings redis-ha and redis-ha-secrets.* in other namespaces stay, and apply again after a new installation.";
+
 /** What the user reads before anything is removed. Pure. */
 export function consequences(groups: readonly PrintedGroup[]): string[] {
-  if (groups.length === 0) return ["There are no groups. Only the RoleBindings redis-ha-secrets.* of former groups stay."];
+  if (groups.length === 0) return ["There are no groups.", BINDINGS_STAY];
   const objects = groups.map(
     ({ namespace, cluster, service, master }) =>
       `  ${namespace}/${cluster}: Services ${service}, ${cluster}-replicas, ${cluster}-sentinel, the Secrets of its password; Service ${service} → ${master ?? "none"}`,
@@ -55,6 +58,7 @@ export function consequences(groups: readonly PrintedGroup[]): string[] {
   return [
     `${groups.length} groups stay, and every Redis and sentinel of them keeps running:`,
     ...objects,
+    BINDINGS_STAY,
     "What no longer works without redis-ha:",
     "  - Sentinel still fails over, but the Services do not move: they keep leading to the pods above",
     "  - new pods of these workloads start as separate, empty servers: do not restart, scale or drain them",

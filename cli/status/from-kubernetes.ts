@@ -42,7 +42,7 @@ export function fromKubernetes(objects: Objects, group: GroupName, problem: stri
   const service = found === undefined ? undefined : serviceFact(found);
   const own = objects.pods.filter(inGroup(group));
   const instance = service?.selector[LABEL.instance];
-  const routed = own.filter(({ metadata }) => metadata?.labels?.[LABEL.instance] === instance);
+  const routed = own.filter(({ metadata }) => instance !== undefined && metadata?.labels?.[LABEL.instance] === instance);
   const names = routed.map(({ metadata }) => metadata?.name ?? "");
   const pods = own.map((pod) => printedPod(pod, names));
   const replicas = pods.filter(({ role }) => role === "replica" || role === "unknown");

@@ -22,6 +22,7 @@ const DENY_EGRESS: NetworkPolicy = {
 test.each([
   ["in the group's namespace", DENY_ALL],
   ["in redis-ha's namespace", DENY_EGRESS],
+  ["for egress in the group's namespace", { ...DENY_EGRESS, metadata: { name: "silent", namespace: "shop" } }],
 ])("a NetworkPolicy %s blocks traffic: the policy that doctor prints allows it", (_, policy) => {
   const [first] = networkFindings([policy]);
   expect(first?.mend).toContain("kubectl apply -f -");

@@ -49,7 +49,7 @@ test("the message before the removal lists what stays and what no longer works",
     "separate, empty servers",
   ])
     expect(text).toContain(words);
-  expect(consequences([])).toEqual([expect.stringContaining("There are no groups.")]);
+  expect(consequences([])).toEqual(["There are no groups.", expect.stringContaining("The RoleBindings redis-ha and")]);
 });
 
 describe("completion", () => {

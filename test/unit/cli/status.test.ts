@@ -227,6 +227,12 @@ describe("from Kubernetes objects alone", () => {
     expect(text(status)).toContain("next: redis-ha doctor");
   });
 
+  test("without a master Service, a pod that was not injected is not the master", () => {
+    const plain = { metadata: { name: "plain", namespace: "shop", labels: { "redis-ha.io/cluster": "cache" } } };
+    const status = fromKubernetes({ pods: [plain], services: [] }, { namespace: "shop", cluster: "cache" }, "away", START);
+    expect(status.master).toBeUndefined();
+  });
+
   test("a Service that selects a deleted pod leads to no pod", () => {
     const status = fromKubernetes(
       { ...objects, pods: [pod("b", "replica")] },
