@@ -157,7 +157,3 @@ function dechunk(text: string): string {
   const from = text.indexOf("\r\n") + 2;
   return size === 0 ? "" : text.slice(from, from + size) + dechunk(text.slice(from + size + 2));
 }
-
-export function percentile(sorted: readonly number[], share: number): number {
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
-}

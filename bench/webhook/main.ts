@@ -7,7 +7,8 @@ import { parseArgs } from "node:util";
 import { PROGRAM } from "../../scripts/bundle.ts";
 import { createAuthority, writePair } from "../../test/unit/webhook/certificate.ts";
 import { buildCommit } from "../earlier.ts";
-import { drive, percentile, type Run } from "./load.ts";
+import { quantile } from "../quantile.ts";
+import { drive, type Run } from "./load.ts";
 import { type Memory, type Report, type Row, report } from "./report.ts";
 import { type Review, reviews } from "./reviews.ts";
 import { remove, type Server, startGo, startRedisHa } from "./servers.ts";
@@ -141,7 +142,7 @@ async function compare(servers: readonly Server[], { name, body }: Review): Prom
   }
   return parts.map(({ server, cpuUs, floods, steadies }) => {
     const each = cpuUs / countOf(floods);
-    const sorted = steadies.flatMap(({ latenciesMs }) => latenciesMs).toSorted((a, b) => a - b);
+    const latencies = steadies.flatMap(({ latenciesMs }) => latenciesMs);
     return {
       server: server.name,
       review: name,
@@ -151,19 +152,12 @@ async function compare(servers: readonly Server[], { name, body }: Review): Prom
       perCoreSecond: 1_000_000 / each,
       patchBytes: floods[0]?.patchBytes ?? 0,
       rate: steadies.at(-1)?.rate ?? 0,
-      p50Ms: percentile(sorted, 0.5),
-      p99Ms: percentile(sorted, 0.99),
-      p999Ms: percentile(sorted, 0.999),
-      quietestP99Ms: Math.min(
-        ...steadies.map(({ latenciesMs }) =>
-          percentile(
-            latenciesMs.toSorted((a, b) => a - b),
-            0.99,
-          ),
-        ),
-      ),
-      generatorLateP99Ms: percentile(
-        steadies.flatMap(({ lateMs }) => lateMs).toSorted((a, b) => a - b),
+      p50Ms: quantile(latencies, 0.5),
+      p99Ms: quantile(latencies, 0.99),
+      p999Ms: quantile(latencies, 0.999),
+      quietestP99Ms: Math.min(...steadies.map(({ latenciesMs }) => quantile(latenciesMs, 0.99))),
+      generatorLateP99Ms: quantile(
+        steadies.flatMap(({ lateMs }) => lateMs),
         0.99,
       ),
     };
