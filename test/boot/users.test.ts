@@ -142,13 +142,16 @@ async function rollOut(sandbox: Sandbox, handlers: Handlers, separate: boolean):
   }
 }
 
-async function start(handlers: Handlers, pod: Pod, more: Variables = {}): Promise<void> {
+async function environmentOf(handlers: Handlers, pod: Pod): Promise<Variables> {
   const password = handlers.separate.has(pod)
     ? await until("the Secret of redis-ha's user", async () => handlers.systemPassword)
     : undefined;
-  const env = { ...more, ...(password === undefined ? {} : { [ENV.systemPassword]: password }) };
-  // After a crash of Redis, the sentinel of the pod still runs.
-  if (!pod.started || pod.sentinel.code !== undefined) pod.startSentinel(env);
+  return password === undefined ? {} : { [ENV.systemPassword]: password };
+}
+
+async function start(handlers: Handlers, pod: Pod, more: Variables = {}): Promise<void> {
+  const env = { ...more, ...(await environmentOf(handlers, pod)) };
+  pod.startSentinel(env);
   pod.startRedis([], { env });
 }
 
@@ -186,7 +189,7 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
       const master = await whole(handlers);
       master.redis.kill();
       await until("another master", async () => handlers.master !== undefined && handlers.master !== master, 30_000);
-      await start(handlers, master);
+      master.startRedis([], { env: await environmentOf(handlers, master) });
       const newMaster = await whole(handlers);
       // The application changes a setting that redis-ha manages. redis-ha must restore the setting. Use a replica: on
       // the master, redis-ha first lowers the number to that of its replicas, and to 1 after a minute (ADR 0070).
