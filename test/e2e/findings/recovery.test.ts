@@ -9,7 +9,7 @@ import { test } from "../lib/scenario.ts";
 import { waitUntil } from "../lib/wait.ts";
 import { info, ipOf, keysOf, monitored, redis, SENTINEL } from "./lib/ask.ts";
 import { crash, release, shell, signalAll, untilConfigured } from "./lib/faults.ts";
-import { expectKept, expectStale, KEYS, save, untilWaiting, write } from "./lib/recovery.ts";
+import { expectChosenBy, expectKept, expectStale, KEYS, save, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, startStore, untilWhole } from "./lib/store.ts";
 
 /** Longer than PENDING_PATIENCE_MS in handlers/policies/recover.ts, in seconds. */
@@ -40,7 +40,7 @@ test("the recorded master's append-only file loses if Sentinel replaced that mas
   });
   await untilWhole(group);
   await expectKept(group, "late");
-  expect(await group.reason()).toBe(REASON.Recovered);
+  await expectChosenBy(group, REASON.Recovered);
 });
 
 test("an empty last master waits for a pod that has files but no volume", async ({ space }) => {

@@ -7,7 +7,7 @@ import { test } from "../lib/scenario.ts";
 import { waitUntil } from "../lib/wait.ts";
 import { info, ipOf, podNamed } from "./lib/ask.ts";
 import { crash, drop, release } from "./lib/faults.ts";
-import { expectKept, expectStale, save, untilWaiting, write } from "./lib/recovery.ts";
+import { expectChosenBy, expectKept, expectStale, save, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, handOver, startStore, untilWhole } from "./lib/store.ts";
 
 const historyOf = async (group: Group, pod: string): Promise<string> => await info(group, pod, "master_replid");
@@ -92,5 +92,5 @@ test("a replica that never stopped wins over an older snapshot of the same histo
   await drop(group, C, []);
   expect(await untilWhole(group)).toBe(C);
   await expectKept(group, "late");
-  expect(await group.reason()).toBe(REASON.Recovered);
+  await expectChosenBy(group, REASON.Recovered);
 });

@@ -8,7 +8,7 @@ import { test } from "../lib/scenario.ts";
 import { waitUntil } from "../lib/wait.ts";
 import { info, ipOf, monitored, redis, SENTINEL, SENTINEL_FILE, sentinelLog, votedEpoch } from "./lib/ask.ts";
 import { crash, drop, handlerAddresses, restart, shell, signalAll } from "./lib/faults.ts";
-import { expectKept, untilWaiting, write } from "./lib/recovery.ts";
+import { expectChosenBy, expectKept, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, handOver, startStore, untilReplaced, untilWhole } from "./lib/store.ts";
 
 const WITHOUT_MASTER = "starting without a master";
@@ -25,7 +25,7 @@ test("in a group of two, a sentinel that started without a master gets its addre
   );
 
   await waitUntil(`${B} to be the master`, 45_000, async () => expect((await group.master()).name).toBe(B));
-  expect(await group.reason()).toBe(REASON.FailedOver);
+  await expectChosenBy(group, REASON.FailedOver);
   await drop(group, B, []);
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole({ replicas: 1, sentinels: 2 }, { lists: false }));
   await expectKept(group, "old");
@@ -63,7 +63,7 @@ test("new sentinels vote on the promotion while the only old sentinel is silent"
   // The second sentinel may have copied the state of the first one.
   expect((await sentinelLog(group, B)) + (await sentinelLog(group, C))).toContain(WITHOUT_MASTER);
   for (const pod of [B, C]) expect(await sentinelLog(group, pod)).toContain("+vote-for-leader");
-  expect(await group.reason()).toBe(REASON.FailedOver);
+  await expectChosenBy(group, REASON.FailedOver);
   await expectKept(group, "old");
 });
 

@@ -1,7 +1,8 @@
 /** The data of the tests, and the wait of a recovery. */
 import { expect } from "vitest";
+import type { Reason } from "../../../../model/reasons.ts";
 import { countOf, seed } from "../../lib/data.ts";
-import { eventsSoFar } from "../../lib/events.ts";
+import { eventsSoFar, waitForEvent } from "../../lib/events.ts";
 import type { Group } from "../../lib/group.ts";
 import { masters } from "../../lib/outage.ts";
 import { waitUntil } from "../../lib/wait.ts";
@@ -38,4 +39,12 @@ export async function untilWaiting(group: Group, text: string): Promise<void> {
     throw new Error(`the last Event is: ${events.at(-1)?.message}`);
   });
   expect(promoted, "the masters while the group must wait").toEqual([]);
+}
+
+/**
+ * Waits for the Event that says how the master was chosen. The master record cannot tell that: it has the reason
+ * MasterRouted if the process without the Lease moves the Service first.
+ */
+export async function expectChosenBy({ k8s, namespace }: Group, reason: Reason): Promise<void> {
+  await waitForEvent(k8s, namespace, "Service", SERVICE, reason);
 }
