@@ -149,6 +149,8 @@ export interface Monitored {
   readonly failoverTimeoutMs: number;
   readonly parallelSyncs: number;
   readonly flags: readonly string[];
+  /** the age of its oldest PING that the master has not answered (`last-ping-sent`); absent: none */
+  readonly unansweredMs?: number;
   readonly sentinels: readonly PeerSeen[];
   readonly replicas: readonly PeerSeen[];
 }

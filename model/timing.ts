@@ -70,9 +70,7 @@ export const FAILOVER = {
   staleReplicaMs: 15_000,
   /** A silent master is reported after this time. By then a new attempt to connect has failed too. */
   reportMs: 1000,
-  /**
-   * How long a sentinel may take to vote. It first writes the vote to its configuration file, and the disk may be busy.
-   */
+  /** How long a sentinel may take to vote. It first writes the vote to a file, and the disk may be busy. */
   voteMs: 400,
   /** A majority of the sentinels should accept a new master within this time. Measured: 2–9 ms, with an fsync. */
   agreeMs: 600,
@@ -113,9 +111,7 @@ export const GUARD = {
   closeMs: 5000,
   /** A server that a signal has stopped for this long is replaced. */
   stoppedMs: 1000,
-  /**
-   * A server that computes or waits for its disk for this long gets a PING. Without a reply in 1 s it counts as busy.
-   */
+  /** A server that computes or waits for its disk this long gets a PING. Without a reply in 1 s it counts as busy. */
   workingMs: 1000,
   /**
    * A server counts as busy for this long after it has missed the PING of `workingMs`. The sentinels need this time to
@@ -256,10 +252,12 @@ export const SENTINELS = {
    * learns the replicas again after a reset, and learns that a replica follows the wrong master (ADR 0014).
    */
   infoMs: 1000,
-  /**
-   * How long the sentinels may take to tell each other of a new master. They send a hello every 2 s, or later if slow.
-   */
+  /** How long the sentinels may take to tell each other of a new master. They send a hello about every 2 s. */
   gossipMs: 10_000,
+  /** A sentinel does not reach the master if its PING has had no answer for this long (ADR 0099). */
+  unansweredMs: 1000,
+  /** The longest time for which sentinels that do not reach the master keep new replicas waiting (ADR 0099). */
+  cutOffMs: 60_000,
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
   startMs: 15_000,
   /**

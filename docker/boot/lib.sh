@@ -146,12 +146,13 @@ sentinel_addresses() {
   timeout 1 getent ahosts "$REDIS_HA_SENTINEL_HOST" 2>/dev/null | awk -v own="$HA_POD_IP" 'NF && $1 != own && !seen[$1]++ { print $1 }'
 }
 
-# ask_sentinel ADDRESS: prints `EPOCH IP PORT OTHERS ADDRESS QUORUM DOWN_AFTER FAILOVER_TIMEOUT PARALLEL_SYNCS`, or
-# `none ADDRESS` if the sentinel does not monitor this group, or nothing if it does not answer. During a failover,
-# SENTINEL MASTER can show the new epoch with the old address, so a second command reads the address.
+# ask_sentinel ADDRESS: prints `EPOCH IP PORT OTHERS ADDRESS QUORUM DOWN_AFTER FAILOVER_TIMEOUT PARALLEL_SYNCS PING_AGE`,
+# or `none ADDRESS` if the sentinel does not monitor this group, or nothing if it does not answer. PING_AGE is the age in
+# ms of the sentinel's oldest PING that the master has not answered.
 ask_sentinel() {
   reply=$(cli 1 "$1" "$HA_SENTINEL_PORT" sentinel master "$HA_NAME")
   [ -n "$reply" ] || return 0
+  # During a failover, SENTINEL MASTER can show the new epoch with the old address.
   promoted=
   case $reply in
   *failover_in_progress*)
@@ -162,11 +163,14 @@ ask_sentinel() {
     { line[NR] = $0 }
     END {
       for (i = 1; i < NR; i += 2) value[line[i]] = line[i + 1]
-      if (split(promoted, current, " ") == 2) { value["ip"] = current[1]; value["port"] = current[2] }
+      if (split(promoted, current, " ") == 2) {
+        if (current[1] != value["ip"]) value["last-ping-sent"] = 0
+        value["ip"] = current[1]; value["port"] = current[2]
+      }
       # Validate the address: it goes into a configuration file, and any pod with the sentinel label can answer.
       if (value["ip"] !~ /^[0-9a-fA-F.:]+$/ || value["port"] !~ /^[0-9]+$/) { print "none", address; exit }
       print value["config-epoch"] + 0, value["ip"], value["port"], value["num-other-sentinels"] + 0, address, value["quorum"] + 0, \
-        value["down-after-milliseconds"] + 0, value["failover-timeout"] + 0, value["parallel-syncs"] + 0
+        value["down-after-milliseconds"] + 0, value["failover-timeout"] + 0, value["parallel-syncs"] + 0, value["last-ping-sent"] + 0
     }'
 }
 
@@ -220,6 +224,14 @@ best_answer() {
       for (w in count) if (count[w] > most || (count[w] == most && w < best)) { most = count[w]; best = w }
       if (best != "") print best, highest, most, all
     }'
+}
+
+# A sentinel does not reach the master if its PING has had no answer for this long (ADR 0099).
+HA_UNANSWERED_MS=1000
+
+# count_reaching IP PORT: reads the lines of ask_sentinel; prints how many sentinels name this master and reach it.
+count_reaching() {
+  awk -v where="$1 $2" -v most=$HA_UNANSWERED_MS '$2 " " $3 == where && $10 + 0 < most { n++ } END { print n + 0 }'
 }
 
 # role_of HOST PORT: prints `master`, or `slave IP PORT STATE`, or nothing without an answer.

@@ -86,13 +86,15 @@ ask() {
 
 majority() { [ $((agreeing * 2)) -gt "$voters" ]; }
 
-# Makes this server a replica of the master that a majority of the sentinels names. The sentinels must have named that
-# master for 3 s, and it must report the role master. This is a fallback: the handlers or Sentinel nearly always attach
-# the server sooner.
+# Makes this server a replica of the master that a majority of the sentinels names and reaches (ADR 0099). The sentinels
+# must have named that master for 3 s, and it must report the role master. This is a fallback: the handlers or Sentinel
+# nearly always attach the server sooner.
 attach() {
   hold "named $named"
-  [ "$held" -ge 3 ] && majority || return 0
   # shellcheck disable=SC2086 # address and port
+  reaching=$(printf '%s\n' "$answers" | count_reaching $named)
+  [ "$held" -ge 3 ] && majority && [ $((reaching * 2)) -gt "$voters" ] || return 0
+  # shellcheck disable=SC2086
   [ "$(role_of $named)" = master ] || return 0
   log "attaching to ${named% *}:${named#* }, which $agreeing of $voters sentinels name as the master of $HA_NAME"
   # shellcheck disable=SC2086
@@ -213,7 +215,7 @@ look() {
       ask_failover
       ;;
     *)
-      say "waiting: the sentinels name ${named% *}:${named#* } as the master of $HA_NAME; this server follows it if its role is master"
+      say "waiting: the sentinels name ${named% *}:${named#* } as the master of $HA_NAME; this server follows it if its role is master and most sentinels reach it"
       attach
       ;;
     esac

@@ -248,8 +248,9 @@ export function sentinelFact(
   const fields = flatFields(master);
   const reported = flagsOf(fields.get("flags") ?? "");
   const promoted = promotedBySentinel(fields, current);
-  // `s_down` and `o_down` describe the old master, not the new one.
+  // `s_down`, `o_down` and `last-ping-sent` describe the old master, not the new one.
   const flags = promoted === undefined ? reported : reported.filter((flag) => flag !== "s_down" && flag !== "o_down");
+  const unansweredMs = promoted === undefined ? number(fields.get("last-ping-sent")) : 0;
   const address = promoted ?? { ip: kept(fields.get("ip")), port: number(fields.get("port")) };
   const monitored: Monitored | undefined =
     address.ip === ""
@@ -262,6 +263,7 @@ export function sentinelFact(
           failoverTimeoutMs: number(fields.get("failover-timeout")),
           parallelSyncs: number(fields.get("parallel-syncs")),
           flags,
+          ...(unansweredMs > 0 ? { unansweredMs } : {}),
           sentinels: peers(sentinels),
           replicas: peers(replicas),
         };

@@ -1,7 +1,9 @@
 /** Makes replicas follow the confirmed master, and keeps run-time parameters such as min-replicas-to-write. */
-import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
+import type { Address, GroupFacts, MemberFact, RedisUp, SentinelFact } from "../../model/facts.ts";
 import {
   addressOf,
+  livingMajority,
+  livingSentinels,
   mayBeReplaced,
   memberAt,
   ownRedis,
@@ -14,21 +16,41 @@ import {
 import { TLS_REPLICATION } from "../../model/names.ts";
 import type { Action } from "../../model/plan.ts";
 import { minReplicasFor } from "../../model/settings.ts";
+import { SENTINELS } from "../../model/timing.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
- * Makes every replica follow the confirmed master. One exception applies while `mayBeReplaced` is true: the policy
- * skips a replica whose current master may still run. The sentinels may have promoted that server (ADR 0079).
+ * Makes every replica follow the confirmed master, unless that master may be cut off. While `mayBeReplaced` is true, the
+ * policy skips a replica whose current master may still run. The sentinels may have promoted that server (ADR 0079).
  */
 export const attach: Policy = ({ facts, found }): Step => {
   if (found.kind !== "confirmed" || !facts.leading || sentinelElecting(facts)) return NOTHING;
-  if (found.member.pod.orphan) return NOTHING;
+  if (found.member.pod.orphan || mayBeCutOff(facts, found.address)) return NOTHING;
   const actions: Action[] = redisUp(facts)
     .filter(({ member, redis }) => redis.role === "replica" && !sameAddress(redis.master, found.address) && !member.pod.orphan)
     .filter((replica) => !mayFollowNewerMaster(facts, replica))
     .map(({ member }) => ({ kind: "attach", member, master: found.address }));
   return { actions };
 };
+
+/**
+ * Whether a sentinel has recently lost contact, and no majority is known to reach the master. A new replica would let
+ * such a master take writes again, and an election on the other side of the partition would discard them (ADR 0099).
+ */
+function mayBeCutOff(facts: GroupFacts, master: Address): boolean {
+  const sentinels = livingSentinels(facts).map(({ sentinel }) => ({ sentinel, apartMs: apartForMs(sentinel, master) }));
+  const reaching = sentinels.filter(({ sentinel, apartMs }) => sentinel?.state === "up" && apartMs === undefined);
+  const isRecent = sentinels.some(({ apartMs }) => apartMs !== undefined && apartMs < SENTINELS.cutOffMs);
+  return isRecent && reaching.length < livingMajority(facts);
+}
+
+/** For how long a sentinel has been silent, or has had no answer from the master, in ms; undefined: neither. */
+function apartForMs(sentinel: SentinelFact | undefined, master: Address): number | undefined {
+  if (sentinel?.state === "timeout" || sentinel?.state === "unknown") return sentinel.missedMs ?? sentinel.forMs;
+  if (sentinel?.state !== "up" || !sameAddress(sentinel.master?.address, master)) return undefined;
+  const unansweredMs = sentinel.master?.unansweredMs ?? 0;
+  return unansweredMs < SENTINELS.unansweredMs ? undefined : unansweredMs;
+}
 
 function mayFollowNewerMaster(facts: GroupFacts, { redis }: RedisMember): boolean {
   if (!mayBeReplaced(facts)) return false;

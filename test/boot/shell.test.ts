@@ -120,6 +120,17 @@ describe.each(["dash", "ash"])("%s", (kind) => {
     expect(await sh(`settings ${folder}/loop.conf`)).toBe("hz 1\n");
   });
 
+  test("the watcher follows only a master that a majority of the sentinels reaches", async () => {
+    const attaches = async (...pingAges: number[]): Promise<boolean> => {
+      const answers = pingAges.map((ms) => `1 m 6379 2 s 2 5000 10000 1 ${ms}`).join("\n");
+      const stubs = "hold() { held=99; }; role_of() { echo master; }; cli() { :; }";
+      const script = `${stubs}; named="m 6379" agreeing=3 voters=3 answers=$1; attach 2>&1`;
+      return (await sh(script, [answers])).includes("attaching");
+    };
+    expect(await attaches(0, 400, 4000)).toBe(true);
+    expect(await attaches(0, 4000, 4000)).toBe(false);
+  });
+
   describe("a failover is requested only if it cannot replace data by an empty server", () => {
     const replica = (ip: string, flags: string): string =>
       `name\n${ip}:6379\nip\n${ip}\nport\n6379\nrunid\nabc\nflags\n${flags}\n`;

@@ -2,6 +2,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { SENTINELS } from "../../model/timing.ts";
 import { type ServerBinary, serverBinaries } from "../servers/install.ts";
 import { startPair } from "./pair.ts";
 import { GROUP, type Pod } from "./pod.ts";
@@ -50,6 +51,23 @@ test("a new pod follows a living master at once, but not a dead one", async () =
   third.startRedis([]);
   expect(await third.up()).toMatch(new RegExp(`^slave ${third.ip} 6378`));
   expect(await third.redis.log()).toContain("but it does not report the role master");
+});
+
+test("a new pod waits while the sentinels get no answer from the master", async () => {
+  const pair = await startPair(sandbox);
+  const [master] = pair;
+  // Sentinel does not count an error as an answer to PING. The new pod still gets an answer to ROLE.
+  await master.call("acl", "setuser", "default", "-ping");
+  for (const pod of pair) {
+    await until("an old PING", async () => {
+      const fields = await pod.callSentinel("sentinel", "master", GROUP);
+      return Number(fields[fields.indexOf("last-ping-sent") + 1]) > SENTINELS.unansweredMs;
+    });
+  }
+  const third = await sandbox.pod("2");
+  third.startRedis([]);
+  expect(await third.up()).toMatch(new RegExp(`^slave ${third.ip} 6378`));
+  expect(await third.redis.log()).toMatch(/only 0 of \d sentinels confirm that they reach/);
 });
 
 test("SIGTERM ends a waiting server, and no process stays when a server is killed", async () => {

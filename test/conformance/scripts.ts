@@ -264,6 +264,7 @@ export const watching: Script = async (servers) => {
 
   const seenDown = async (): Promise<string | undefined> =>
     (await until(servers, /^s_down/, () => watched(s1, "flags"))).split(",")[0];
+  const isPingOld = async (): Promise<string> => String(Number(await watched(s1, "last-ping-sent")) >= 1000);
   const saidDown = async (): Promise<string> =>
     (await s2.send(`SENTINEL IS-MASTER-DOWN-BY-ADDR ${servers.ip("r1")} ${REDIS_PORT} 0 *`)).split(" ")[0] ?? "";
   servers.freeze("r1");
@@ -273,9 +274,11 @@ export const watching: Script = async (servers) => {
   seen["shorter than down-after"] = await watched(s1, "flags");
   servers.freeze("r1");
   seen["longer than that"] = await seenDown();
+  seen["its oldest PING is over a second old"] = await until(servers, "true", isPingOld);
   seen["the other one says so when it is asked"] = await until(servers, "1", saidDown);
   servers.thaw("r1");
   seen["it goes on"] = await until(servers, "master", () => watched(s1, "flags"));
+  seen["no PING is over a second old"] = await until(servers, "false", isPingOld);
 
   servers.freeze("s2");
   await servers.wait(2500);

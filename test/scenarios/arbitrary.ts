@@ -97,6 +97,7 @@ const monitored = fc.record({
   failoverTimeoutMs: fc.constant(10_000),
   parallelSyncs: fc.constantFrom(1, 2),
   flags: fc.constantFrom(["master"], ["master"], ["master"], ["master", "s_down"], ["master", "failover_in_progress"]),
+  unansweredMs: fc.constantFrom(0, 0, 0, 400, 4000),
   sentinels: fc.array(peer, { maxLength: 3 }),
   replicas: fc.array(peer, { maxLength: 3 }),
 });

@@ -54,10 +54,33 @@ a new replica that still copies from a silent master stays unchanged while too f
   about: with this replica the former master would take writes again, and they would be lost (found by simulation, seed 2315372)
   rounds:
     - redis: { a: master 1000, b: timeout, c: timeout, d: replica b 0 syncing }
-      sentinels: { a: a 7, b: timeout, c: timeout, d: refused }
+      sentinels: { a: a 7, b: timeout for=60s, c: timeout for=60s, d: refused }
       service: { selects: a, record: a epoch 7 }
       plan: []
     - at: 1s
       when: the process of its master has ended
       redis: { b: refused }
+      plan: [attach d to a]
+
+a new pod keeps waiting while most sentinels do not reach the master:
+  about: with this replica a master that is cut off would take writes again (found by simulation, seed 8325442)
+  rounds:
+    - redis: { a: master 1000, b: replica a 900 down=2s, c: replica a 900 down=2s, d: replica none 0 keys=0 }
+      sentinels: { a: a 7, b: a 7 unanswered=2s, c: a 7 unanswered=2s, d: refused }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 1s
+      when: the partition has ended
+      sentinels: { b: a 7, c: a 7 }
+      plan: [attach d to a]
+
+a new pod waits for at most a minute while most sentinels are silent:
+  about: the silent pods may elect another master, or their nodes may be lost for ever
+  rounds:
+    - redis: { a: master 1000, b: timeout, c: timeout, d: replica none 0 keys=0 }
+      sentinels: { a: a 7, b: timeout for=5s, c: timeout for=5s, d: refused }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 55s
+      sentinels: { b: timeout for=60s, c: timeout for=60s }
       plan: [attach d to a]

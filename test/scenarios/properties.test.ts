@@ -292,6 +292,16 @@ describe("no facts lead to a plan that", () => {
     });
   });
 
+  test("attaches a replica while the PINGs of most sentinels to the confirmed master are unanswered", () => {
+    always((plan, given) => {
+      const found = findMaster(given);
+      if (found.kind !== "confirmed") return;
+      const sentinels = livingSentinels(given).map(({ sentinel }) => (sentinel?.state === "up" ? sentinel.master : undefined));
+      const apart = sentinels.filter((seen) => sameAddress(seen?.address, found.address) && (seen?.unansweredMs ?? 0) > 1000);
+      if (apart.length > sentinels.length / 2) expect(plan.actions.map(({ kind }) => kind)).not.toContain("attach");
+    });
+  });
+
   test("changes a server after a change of master, by the facts from before that change", () => {
     always(({ actions }) => {
       const first = actions.filter(({ kind }) => ACTIONS[kind].phase === "first");

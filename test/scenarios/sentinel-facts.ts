@@ -16,7 +16,7 @@ export function sentinelOf(pod: PodFact, line: string | null | undefined, group:
   const words = new Words(line);
   const [kind = "", epoch = "0"] = words.plain;
   if (kind === "refused" || kind === "timeout" || kind === "denied" || kind === "invalid" || kind === "unknown")
-    return { state: kind, forMs: 5 };
+    return { state: kind, forMs: words.time("for") ?? 5 };
   const [ping, info] = [words.time("ping"), words.time("info")];
   const up = {
     state: "up",
@@ -40,6 +40,7 @@ export function sentinelOf(pod: PodFact, line: string | null | undefined, group:
     failoverTimeoutMs: group.settings.failoverTimeoutMs,
     parallelSyncs: group.settings.parallelSyncs ?? Math.max(1, replicas),
     flags: ["master", ...(words.has("electing") ? ["failover_in_progress"] : []), ...(words.has("s_down") ? ["s_down"] : [])],
+    unansweredMs: words.time("unanswered") ?? 0,
     sentinels: [
       ...others.map((one) => peer(one, SENTINEL_PORT, group.ids.get(one.name) ?? "")),
       ...group.sentinels.filter(({ name }) => words.text("former") === name).map((one) => peer(one, 0, "id-former")),

@@ -47,8 +47,8 @@ export class Partitions {
 
   /**
    * Like `troublesOn`, for `hosts` that can reach only `reached`. The mark is "parted" if a master there reaches enough
-   * replicas to stay writable, otherwise "cut off". Even with "parted", the other side can elect a master: if the
-   * sentinels have their own pods, or if a new pod started on `hosts` during the partition (ADR 0069).
+   * replicas to stay writable, otherwise "cut off". Even with "parted", the other side can elect a master if the
+   * sentinels have their own pods (ADR 0069). Pods that are created during the partition do not count (ADR 0099).
    */
   severed(hosts: readonly Host[], reached = hosts): () => void {
     const { ledger, shape } = this.#group;
@@ -56,8 +56,8 @@ export class Partitions {
     // This repeats the rule of ADR 0069 on purpose. A check that called the product's function could not find an error
     // in that function.
     const minReplicas = Math.floor((shape.replicas - 1) / 2);
-    const writesOn = (): boolean => this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
-    return ledger.troubleOn(here, () => (writesOn() ? "parted" : "cut off"));
+    const writesOn = this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
+    return ledger.troubleOn(here, () => (writesOn ? "parted" : "cut off"));
   }
 
   /** Marks `host` as cut off if most sentinels run on `others`, which it no longer reaches. */

@@ -6,7 +6,7 @@ import { withoutHandlers } from "../lib/handlers.ts";
 import { groupStatuses } from "../lib/handlers-view.ts";
 import { type Space, test } from "../lib/scenario.ts";
 import { waitUntil } from "../lib/wait.ts";
-import { monitored, parameter, podNamed, redis } from "./lib/ask.ts";
+import { ipOf, monitored, parameter, podNamed, redis } from "./lib/ask.ts";
 import { allExcept, drop, untilConfigured } from "./lib/faults.ts";
 import { A, B, C, startStore, untilWhole } from "./lib/store.ts";
 
@@ -93,4 +93,17 @@ test("a master that is cut off takes no writes after the handlers have restarted
   for (const pod of [B, C]) await drop(group, pod, []);
   await untilWhole(group);
   expect(await redis(group, A, "GET", "side")).toBe("replicas");
+});
+
+test("a master that is cut off gets no new replica, and so takes no writes", async ({ k8s, space }) => {
+  const group = await startProtected(space);
+  await cutOffReplicas(group);
+  await untilHandlersMissReplicas(group);
+  await k8s.kubectl(["-n", space.namespace, "scale", "statefulset", "store", "--replicas=4"]);
+  await untilElected(group);
+  await waitUntil("the server of the new pod", 45_000, async () => await redis(group, "store-3", "ROLE"));
+  await untilConfigured(group, "store-3");
+
+  expect(await redis(group, "store-3", "ROLE")).not.toContain(await ipOf(group, A));
+  await expectNoWrites(group);
 });

@@ -4,6 +4,7 @@
  */
 import { flatFields, infoFields } from "../../../handlers/observe/replies.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
+import { SENTINELS } from "../../../model/timing.ts";
 import { ask } from "../servers/server.ts";
 import type { Network } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
@@ -75,6 +76,13 @@ export function bestAnswer(words: readonly SentinelAnswer[]): Best | undefined {
   const [best] = [...counts].sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1));
   if (best === undefined) return undefined;
   return { ip: best[0], epoch, agreeing: best[1], voters: Math.max(...top.map(({ others }) => others + 1)) };
+}
+
+/** count_reaching: how many sentinels name this master and reach it */
+export function countReaching(words: readonly SentinelAnswer[], master: string): number {
+  const pingAge = ({ ip, fields }: SentinelAnswer): number =>
+    ip === fields.get("ip") ? Number(fields.get("last-ping-sent")) : 0;
+  return words.filter((word) => word.ip === master && pingAge(word) < SENTINELS.unansweredMs).length;
 }
 
 export async function call(

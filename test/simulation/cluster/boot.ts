@@ -12,6 +12,7 @@ import {
   type Best,
   bestAnswer,
   call,
+  countReaching,
   entries,
   hasKeys,
   replicasOf,
@@ -38,9 +39,10 @@ const isPlaceholder = (ip: string): boolean => ip === PLACEHOLDER.host;
  * docs/principles.md). If no master confirms its role, the result is a placeholder address, at which nothing answers.
  */
 export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number }> {
-  const best = bestAnswer(await askSentinels(pod, pod.sentinels()));
-  if (best !== undefined && best.ip !== pod.ip && (await roleOf(pod, best.ip))[0] === "master")
-    return { ip: best.ip, port: REDIS_PORT };
+  const words = await askSentinels(pod, pod.sentinels());
+  const best = bestAnswer(words);
+  const isMaster = best !== undefined && best.ip !== pod.ip && (await roleOf(pod, best.ip))[0] === "master";
+  if (isMaster && countReaching(words, best.ip) * 2 >= best.voters) return { ip: best.ip, port: REDIS_PORT };
   return { ip: PLACEHOLDER.host, port: PLACEHOLDER.port };
 }
 
@@ -123,6 +125,7 @@ export class Watcher {
   async #attach(named: string): Promise<void> {
     const pod = this.#pod;
     if (this.#hold(`named ${named}`) < 3000 || !this.#majority) return;
+    if (countReaching(this.#words, named) * 2 <= (this.#best?.voters ?? 0)) return;
     if ((await roleOf(pod, named))[0] !== "master") return;
     pod.log(`attaching to ${named}`);
     await call(pod, pod.ip, REDIS_PORT, [["REPLICAOF", named, String(REDIS_PORT)]], 2000);

@@ -74,6 +74,7 @@ function subcommand(sentinel: Sentinel, name: string, rest: readonly string[]): 
       return [
         ...fields(master, flagsOf(master)),
         ...(master.failover.inProgress ? ["failover-state", STATE[master.failover.state]] : []),
+        ...["last-ping-sent", String(master.actPingTime === 0 ? 0 : Math.round(sentinel.now - master.actPingTime))],
         ...["config-epoch", String(master.configEpoch), "quorum", String(master.settings.quorum)],
         ...["num-slaves", String(master.slaves.length), "num-other-sentinels", String(master.sentinels.length)],
         ...["down-after-milliseconds", String(master.settings.downAfter)],

@@ -175,6 +175,10 @@ describe("the boot scripts", () => {
     },
   );
 
+  test("the scripts and the handlers agree on when a sentinel does not reach the master", () => {
+    expect(read("lib.sh", /^HA_UNANSWERED_MS=(\d+)/)).toBe(SENTINELS.unansweredMs);
+  });
+
   test("the scripts have the limits of the guard", () => {
     expect(read("guard-task", /^PAUSE_MS=(\d+)/)).toBe(GUARD.pauseMs);
     expect(read("lib.sh", /^HA_LOST_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.lost);
