@@ -2,7 +2,8 @@
 import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { EMPTY } from "../simulation/servers/data.ts";
 import type { Answers, Commands } from "../simulation/servers/protocol.ts";
-import { type RedisOptions, RedisServer } from "../simulation/servers/redis.ts";
+import { RedisServer } from "../simulation/servers/redis.ts";
+import type { RedisOptions } from "../simulation/servers/redis-process.ts";
 import { SentinelServer } from "../simulation/servers/sentinel-commands.ts";
 import { End, Network, type Site } from "../simulation/world/network.ts";
 import { Proc, World } from "../simulation/world/world.ts";

@@ -1,6 +1,6 @@
 /**
  * The messages between a replica (following.ts) and its master (followers.ts), and the interface that both sides need
- * from their server (redis.ts).
+ * from their server (redis-process.ts).
  */
 import type { Entry } from "./data.ts";
 import type { Server } from "./server.ts";
