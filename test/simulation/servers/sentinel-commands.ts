@@ -1,7 +1,8 @@
 /** The commands of a sentinel, as far as this project uses them (sentinel.c, sentinelCommand). */
 import { error } from "./protocol.ts";
-import { Sentinel, type WatchedMaster } from "./sentinel.ts";
+import { Sentinel } from "./sentinel.ts";
 import { HELLO } from "./sentinel-constants.ts";
+import type { WatchedMaster } from "./sentinel-failover.ts";
 import type { Instance } from "./sentinel-instance.ts";
 import { type Connection, LATER } from "./server.ts";
 
