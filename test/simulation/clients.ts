@@ -4,7 +4,7 @@
  */
 import { REDIS_PORT } from "../../model/names.ts";
 import type { NodeProxy } from "./cluster/controllers.ts";
-import { PASSWORD } from "./cluster/pod.ts";
+import { PASSWORD } from "./cluster/pod-world.ts";
 import type { Answers, Commands } from "./servers/protocol.ts";
 import { End, type Network } from "./world/network.ts";
 import { type Host, Proc, type World } from "./world/world.ts";

@@ -1,14 +1,15 @@
 /** Carries out the faults of a plan, and repairs everything at the end. */
 
 import { REQUEST } from "../../model/names.ts";
-import { NAMESPACE } from "./cluster/controllers.ts";
 import type { SimPod } from "./cluster/pod.ts";
 import { type Fault, nameOfFault, type Target, type Who } from "./fault.ts";
-import { SERVICE, type SimGroup } from "./group.ts";
+import type { SimGroup } from "./group.ts";
 import type { HandlerReplica } from "./handlers.ts";
 import { Partitions } from "./partitions.ts";
+import { PodFaults } from "./pod-faults.ts";
+import { ServiceFaults } from "./service-faults.ts";
 import { isTriggered, TriggeredFaults } from "./triggered-faults.ts";
-import type { Host, World } from "./world/world.ts";
+import type { World } from "./world/world.ts";
 
 /** Faults that may leave the handlers without a leader. */
 const HANDLERS_AWAY: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
@@ -28,13 +29,12 @@ const HANDLERS_AWAY: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
 
 const TARGETS: readonly Target[] = ["master", "replica", "other replica", "0", "1", "2"];
 
-/** No pod has this label, so a selector with it selects no pod. */
-const FOREIGN_LABEL = { "statefulset.kubernetes.io/pod-name": "cache-0" };
-
 export class Faults {
   readonly #group: SimGroup;
   readonly #world: World;
   readonly #network: Partitions;
+  readonly #pods: PodFaults;
+  readonly #service: ServiceFaults;
   /** functions that undo a fault; called when its time is over, or when everything is repaired */
   readonly #undo = new Set<() => void>();
   readonly #triggered: TriggeredFaults;
@@ -44,10 +44,13 @@ export class Faults {
   constructor(group: SimGroup) {
     this.#group = group;
     this.#world = group.world;
-    this.#network = new Partitions(group, (ms, undo) => this.#whenOver(ms, undo));
+    const whenOver = (ms: number, undo: () => void): void => this.#whenOver(ms, undo);
+    this.#network = new Partitions(group, whenOver);
+    this.#pods = new PodFaults(group, this.#network, whenOver);
+    this.#service = new ServiceFaults(group, whenOver);
     this.#triggered = new TriggeredFaults(group, {
       freezeHandler: (handler, ms) => this.#freezeHandler(handler, ms),
-      untilOver: (ms, undo) => this.#whenOver(ms, undo),
+      untilOver: whenOver,
       began: () => {
         this.lastAt = this.#world.now;
       },
@@ -58,7 +61,7 @@ export class Faults {
     this.#world.log("FAULT", nameOfFault(fault));
     this.lastAt = this.#world.now;
     if (HANDLERS_AWAY.has(fault.kind) || ("from" in fault && fault.from !== "pods")) {
-      this.#whenOver("ms" in fault ? fault.ms : 0, this.#group.ledger.handlersAway());
+      this.#whenOver("ms" in fault ? fault.ms : 0, this.#group.ledger.troubles.handlersAway());
     }
     this.#do(fault);
   }
@@ -115,10 +118,10 @@ export class Faults {
         this.#sentinelPod(fault.target)?.killSentinel();
         return;
       case "freeze redis":
-        this.#freezeRedis(this.#pod(fault.target), fault.ms);
+        this.#pods.freezeRedis(this.#pod(fault.target), fault.ms);
         return;
       case "busy redis":
-        this.#occupy(this.#pod(fault.target), fault);
+        this.#pods.occupy(this.#pod(fault.target), fault);
         return;
       case "freeze sentinel": {
         const sentinel = this.#sentinelPod(fault.target)?.sentinel;
@@ -130,10 +133,10 @@ export class Faults {
         this.#pod(fault.target)?.deleteGracefully();
         return;
       case "force delete pod":
-        this.#deleteByForce(this.#pod(fault.target));
+        this.#pods.deleteByForce(this.#pod(fault.target));
         return;
       case "power off":
-        this.#powerOff(this.#pod(fault.target)?.host, fault.ms);
+        this.#pods.powerOff(this.#pod(fault.target)?.host, fault.ms);
         return;
       case "cut off": {
         const pod = this.#pod(fault.target);
@@ -176,16 +179,16 @@ export class Faults {
         for (const pod of this.#group.pods) pod.killRedis();
         return;
       case "power off all":
-        for (const host of new Set(this.#group.all.map((pod) => pod.host))) this.#powerOff(host, fault.ms);
+        for (const host of new Set(this.#group.all.map((pod) => pod.host))) this.#pods.powerOff(host, fault.ms);
         return;
       case "drain":
-        this.#drain(this.#pod(fault.target), fault.ms);
+        this.#pods.drain(this.#pod(fault.target), fault.ms);
         return;
       case "rollout":
-        this.#rollout();
+        this.#pods.rollout();
         return;
       case "ask for a handover":
-        this.#annotate(REQUEST.handover, "any");
+        this.#service.annotate(REQUEST.handover, "any");
         return;
       case "api":
         api.become(fault.state);
@@ -204,17 +207,17 @@ export class Faults {
         });
         return;
       case "conflicts":
-        this.#conflicts(fault.ms);
+        this.#service.conflicts(fault.ms);
         return;
       case "change password":
         this.#group.changePassword();
-        this.#whenOver(fault.ms, () => this.#rollout());
+        this.#whenOver(fault.ms, () => this.#pods.rollout());
         return;
       case "leave and return":
         this.#group.membership?.leave(fault.ms);
         return;
       case "merge selector":
-        this.#mergeSelector(fault.everyMs, fault.ms);
+        this.#service.mergeSelector(fault.everyMs, fault.ms);
         return;
       case "clock jump": {
         const host = this.#pod(fault.target)?.host;
@@ -244,140 +247,9 @@ export class Faults {
 
   #freezeHandler(handler: HandlerReplica, ms: number): void {
     const { proc } = handler;
-    this.#whenOver(ms, this.#group.ledger.handlersAway());
+    this.#whenOver(ms, this.#group.ledger.troubles.handlersAway());
     this.#world.log(handler.name, `is stopped for ${ms} ms`);
     proc?.freeze();
     this.#whenOver(ms, () => proc?.thaw());
-  }
-
-  #freezeRedis(pod: SimPod | undefined, ms: number): void {
-    const redis = pod?.redis;
-    if (redis === undefined) return;
-    const end = this.#network.troubles([redis], "frozen");
-    redis.proc.freeze();
-    this.#whenOver(ms, () => {
-      redis.proc.thaw();
-      end();
-    });
-  }
-
-  /** Blocks the server's main thread again and again. */
-  #occupy(pod: SimPod | undefined, { busyMs, freeMs, ms }: Extract<Fault, { kind: "busy redis" }>): void {
-    const redis = pod?.redis;
-    if (redis === undefined) return;
-    const end = this.#network.troubles([redis], "frozen");
-    let over = false;
-    const block = (): void => {
-      if (over) return;
-      redis.proc.freeze("working");
-      this.#world.schedule(busyMs, () => {
-        if (over) return;
-        redis.proc.thaw();
-        this.#world.schedule(freeMs, block);
-      });
-    };
-    block();
-    this.#whenOver(ms, () => {
-      over = true;
-      redis.proc.thaw();
-      end();
-    });
-  }
-
-  #deleteByForce(pod: SimPod | undefined): void {
-    if (pod?.redis !== undefined) this.#group.markDeletedByForce(pod.redis, pod);
-    pod?.deleteByForce();
-  }
-
-  #powerOff(host: Host | undefined, ms: number): void {
-    const { off, all, handlers, neighbour } = this.#group;
-    if (host === undefined || off.has(host)) return;
-    off.add(host);
-    const affected = [...all, ...(neighbour?.pods ?? [])].filter((pod) => pod.host === host);
-    for (const pod of affected) pod.powerOff();
-    for (const handler of handlers) if (handler.host === host) handler.kill(ms + 2000);
-    this.#whenOver(ms, () => {
-      off.delete(host);
-      for (const pod of affected) pod.powerOn();
-    });
-  }
-
-  #drain(pod: SimPod | undefined, ms: number): void {
-    const { api, cordoned } = this.#group;
-    if (pod === undefined) return;
-    const cordon = (yes: boolean): void => {
-      const node = api.get("nodes", "", pod.host.name);
-      if (node !== undefined) api.put("nodes", { ...node, spec: yes ? { unschedulable: true } : {} });
-      if (yes) cordoned.add(pod.host);
-      else cordoned.delete(pod.host);
-    };
-    cordon(true);
-    this.#world.schedule(100, () => pod.deleteGracefully());
-    this.#whenOver(ms, () => cordon(false));
-  }
-
-  /**
-   * Simulates a new pod template: replaces the Redis pods one at a time, and waits for a healthy group before each.
-   * Separate sentinel pods are not replaced.
-   */
-  #rollout(): void {
-    const workloads = this.#group.workloads.filter(({ part }) => part.redis);
-    for (const workload of workloads) workload.revision = `rev-${workload.revision.length + Math.floor(this.#world.now)}`;
-    const old = this.#group.pods.filter(({ ending }) => !ending);
-    const next = (): void => {
-      const pod = old.shift();
-      if (pod === undefined) return;
-      pod.deleteGracefully();
-      const isServing = ({ ending, redis }: SimPod): boolean =>
-        !ending && redis?.proc.alive === true && (redis.following.up || redis.isMaster);
-      const wait = (): void => {
-        const whole = workloads.every(({ living, replicas }) => living.length === replicas && living.every(isServing));
-        if (pod.gone && whole) next();
-        else this.#world.schedule(300, wait);
-      };
-      this.#world.schedule(300, wait);
-    };
-    next();
-  }
-
-  #annotate(key: string, value: string): void {
-    const { api } = this.#group;
-    const service = api.get("services", NAMESPACE, SERVICE);
-    if (service === undefined) return;
-    api.put("services", {
-      ...service,
-      metadata: { ...service.metadata, annotations: { ...service.metadata.annotations, [key]: value } },
-    });
-  }
-
-  /** Adds the label of a certain pod to the selector, as `helm upgrade` does with a chart that selects that pod. */
-  #mergeSelector(everyMs: number, ms: number): void {
-    const { api } = this.#group;
-    let over = false;
-    const merge = (): void => {
-      const service = api.get("services", NAMESPACE, SERVICE);
-      if (over || service === undefined) return;
-      const selector = { ...(service.spec?.selector as Record<string, string> | undefined), ...FOREIGN_LABEL };
-      api.put("services", { ...service, spec: { ...service.spec, selector } });
-      if (everyMs > 0) this.#world.schedule(everyMs, merge);
-    };
-    merge();
-    this.#whenOver(ms, () => {
-      over = true;
-    });
-  }
-
-  /** Another program changes the master Service again and again, so conditional writes of the handlers can fail. */
-  #conflicts(ms: number): void {
-    let over = false;
-    const touch = (): void => {
-      if (over) return;
-      this.#annotate("somebody.else/was-here", String(Math.floor(this.#world.now)));
-      this.#world.schedule(this.#world.random.between(2, 30), touch);
-    };
-    touch();
-    this.#whenOver(ms, () => {
-      over = true;
-    });
   }
 }

@@ -3,7 +3,7 @@
 import { serviceFact } from "../../handlers/watch/service-fact.ts";
 import type { Service } from "../../kube/types.ts";
 import type { MasterRecord } from "../../model/facts.ts";
-import { ANNOTATION, LABEL, MARK, masterServiceName, REDIS_PORT, SECRET_KEY, secretName } from "../../model/names.ts";
+import { ANNOTATION, MARK, masterServiceName, REDIS_PORT, SECRET_KEY, secretName } from "../../model/names.ts";
 import { maxLagDefaultS } from "../../model/settings.ts";
 import { Writer } from "./clients.ts";
 import { ApiServer, type Thing } from "./cluster/api.ts";
@@ -11,14 +11,16 @@ import { EndpointController, NAMESPACE, NodeProxy } from "./cluster/controllers.
 import { Membership } from "./cluster/membership.ts";
 import { Neighbour } from "./cluster/neighbour.ts";
 import { startOtherGroup } from "./cluster/other-group.ts";
-import { PASSWORD, type PodWorld, type SimPod } from "./cluster/pod.ts";
-import { CLUSTER, type Part } from "./cluster/pod-object.ts";
+import type { SimPod } from "./cluster/pod.ts";
+import { CLUSTER } from "./cluster/pod-object.ts";
+import { PASSWORD, type PodState, type PodWorld } from "./cluster/pod-world.ts";
 import { Workload } from "./cluster/workload.ts";
 import { type Fault, isPlanned } from "./fault.ts";
 import { HandlerReplica } from "./handlers.ts";
-import type { Plan, Shape } from "./plan.ts";
+import { layout, podSettings, SENTINELS } from "./layout.ts";
+import type { Plan } from "./plan.ts";
 import type { RedisServer } from "./servers/redis.ts";
-import { ckquorum, type SentinelServer } from "./servers/sentinel-commands.ts";
+import type { Shape } from "./shape.ts";
 import { Ledger } from "./verdict.ts";
 import { Network } from "./world/network.ts";
 import type { Host, World } from "./world/world.ts";
@@ -108,21 +110,7 @@ export class SimGroup {
       world,
       network: this.network,
       api: this.api,
-      settings: {
-        cluster: CLUSTER,
-        persistence: shape.persistence,
-        volume: shape.volume,
-        downAfterMs: shape.downAfterMs,
-        graceS: 30,
-        diskMs: shape.diskMs ?? 0,
-        annotations: {
-          [ANNOTATION.downAfter]: `${shape.downAfterMs}ms`,
-          [ANNOTATION.failoverTimeout]: `${shape.failoverTimeoutMs}ms`,
-          [ANNOTATION.guard]: shape.guard === true ? "enabled" : "disabled",
-          [ANNOTATION.recoveryWait]: "15s",
-          ...(shape.plain === true ? { [ANNOTATION.masterService]: SERVICE } : {}),
-        },
-      },
+      settings: podSettings(shape, SERVICE),
       workload:
         shape.plain === true
           ? {
@@ -149,7 +137,7 @@ export class SimGroup {
         // A roll-out deletes a plain Redis only after its adoption. Any other deletion can remove the only copy of the
         // data.
         const losesNothing = (): boolean => orderly.has(server) && planned && (pod.part.plain !== true || pod.replaced);
-        server.proc.onKill(() => this.ledger.trouble(server, losesNothing() ? "ended" : "died"));
+        server.proc.onKill(() => this.ledger.troubles.mark(server, losesNothing() ? "ended" : "died"));
         this.onServer(server);
       },
       voted: (sentinel, candidate) => this.onVote(sentinel, candidate),
@@ -206,10 +194,10 @@ export class SimGroup {
    * Records that a Redis still runs for a moment after its pod object was deleted. A promotion may then miss its newest
    * data.
    */
-  markDeletedByForce(server: RedisServer, { part }: SimPod): void {
+  markDeletedByForce(server: RedisServer, { part }: PodState): void {
     // redis-ha finds a plain Redis only through its pod object, so no hand-over is possible now. The kind "frozen"
     // makes verdict.ts accept the loss of this server's writes.
-    this.ledger.trouble(server, part.plain === true ? "frozen" : "slow");
+    this.ledger.troubles.mark(server, part.plain === true ? "frozen" : "slow");
   }
 
   /** Writes another password into the Secret of the group. */
@@ -287,74 +275,7 @@ export class SimGroup {
     const service = this.api.get("services", NAMESPACE, SERVICE);
     return service === undefined ? undefined : serviceFact(service as unknown as Service)?.record;
   }
-
-  /** Returns what is not healthy yet, or undefined if the group is healthy (invariant INV3 in docs/simulation.md). */
-  unwell(): string | undefined {
-    const { pods, all } = this;
-    if (this.membership?.complete === false) return "the Deployment is not completely in the group";
-    const wanted = this.workloads.reduce((sum, { replicas }) => sum + replicas, 0);
-    if (all.length !== wanted) return `${all.length} pods instead of ${wanted}`;
-    const dead = all.find(
-      ({ part, redis, sentinel }) =>
-        (part.redis && (redis?.proc.alive !== true || redis.loading)) || (part.sentinel && sentinel?.proc.alive !== true),
-    );
-    if (dead !== undefined) return `${dead.name} is not up`;
-    const masters = this.running.filter(({ isMaster }) => isMaster);
-    const [master] = masters;
-    if (master === undefined || masters.length > 1)
-      return `${masters.length} masters: ${masters.map(({ name }) => name).join(", ")}`;
-    const { ip } = master.site;
-    for (const { redis } of pods) {
-      if (redis === undefined || redis === master) continue;
-      if (redis.following.master?.ip !== ip) return `${redis.name} follows ${redis.following.master?.ip}, not ${ip}`;
-      if (!redis.following.up) return `the link of ${redis.name} is not up`;
-    }
-    const former = this.running.find((server) => !server.accepts(this.#password));
-    if (former !== undefined) return `${former.name} does not accept the password in the Secret`;
-    const paused = this.running.find((server) => server.paused);
-    if (paused !== undefined) return `writes are paused on ${paused.name}`;
-    if (!master.followers.enough) return `${master.name} refuses writes: min-replicas-to-write`;
-    for (const { sentinel } of this.sentinelPods) {
-      const why = sentinel === undefined ? "there is none" : sentinelUnwell(sentinel, ip);
-      if (why !== undefined) return `sentinel ${sentinel?.name ?? "?"}: ${why}`;
-    }
-    const instance = pods.find(({ redis }) => redis === master)?.instance;
-    const selected = this.selector[LABEL.instance];
-    if (instance === undefined || selected !== instance) return `the Service selects ${selected}, not ${instance}`;
-    const astray = this.proxies.find((proxy) => proxy.target(SERVICE) !== ip);
-    if (astray !== undefined) return `the proxy of ${astray.host.name} leads to ${astray.target(SERVICE)}`;
-    const failing = this.writers.find(({ trouble }) => trouble !== "");
-    if (failing !== undefined) return `${failing.proc.name} can't write: ${failing.trouble}`;
-    const unmarked = pods.find(
-      ({ object, redis }) => object?.metadata.labels?.[LABEL.role] !== (redis === master ? "master" : "replica"),
-    );
-    if (unmarked !== undefined) return `the label of ${unmarked.name} is wrong`;
-    if (this.halted !== undefined) return `still marked as halted: ${this.halted}`;
-    return this.neighbour?.unwell(this.proxies);
-  }
 }
 
 export const selectorOf = (service: Thing | undefined): Readonly<Record<string, string>> =>
   (service?.spec?.selector as Record<string, string> | undefined) ?? {};
-
-const SENTINELS = 3;
-
-/** One workload with a sentinel beside each redis, or three Deployments: a first master, replicas, sentinels. */
-function layout({ replicas, apart }: Shape): { name: string; replicas: number; part: Part }[] {
-  if (!apart) return [{ name: CLUSTER, replicas, part: { redis: true, sentinel: true, role: undefined } }];
-  return [
-    { name: "first", replicas: 1, part: { redis: true, sentinel: false, role: "master" } },
-    { name: "replica", replicas: replicas - 1, part: { redis: true, sentinel: false, role: "replica" } },
-    { name: "sentinel", replicas: SENTINELS, part: { redis: false, sentinel: true, role: "sentinel" } },
-  ];
-}
-
-function sentinelUnwell(sentinel: SentinelServer, ip: string): string | undefined {
-  const { master } = sentinel;
-  if (master === undefined) return "watches nothing";
-  if (master.ip !== ip) return `names ${master.ip}, not ${ip}`;
-  if (master.failover.inProgress) return "a failover is under way";
-  if (master.sDown) return "says that the master is down";
-  const quorum = ckquorum(master);
-  return quorum instanceof Error ? quorum.message : undefined;
-}

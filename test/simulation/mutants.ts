@@ -122,7 +122,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "law 1: a Redis process never starts as a master",
     changes: [
       change(
-        "test/simulation/cluster/pod.ts",
+        "test/simulation/cluster/containers.ts",
         "this.#run(site, proc, parameters, replicaof);",
         'this.#run(site, proc, parameters, replicaof.ip.startsWith("127.") ? undefined : replicaof);',
       ),

@@ -3,7 +3,7 @@ import type { SimPod } from "./cluster/pod.ts";
 import type { Apart } from "./fault.ts";
 import type { SimGroup } from "./group.ts";
 import type { RedisServer } from "./servers/redis.ts";
-import type { Trouble } from "./verdict.ts";
+import type { Trouble } from "./troubles.ts";
 import type { Host } from "./world/world.ts";
 
 /** The other hosts that a fault affects. */
@@ -34,7 +34,7 @@ export class Partitions {
    * Marks Redis processes as faulty for the check of lost writes (verdict.ts). Returns a function that ends the mark.
    */
   troubles(servers: readonly RedisServer[], kind: Trouble["kind"]): () => void {
-    const begun = servers.map((server) => this.#group.ledger.trouble(server, kind));
+    const begun = servers.map((server) => this.#group.ledger.troubles.mark(server, kind));
     return () => {
       for (const trouble of begun) trouble.to = this.#group.world.now;
     };
@@ -42,7 +42,7 @@ export class Partitions {
 
   /** Like `troubles`, for all redis processes on these hosts, also for those that start there before the mark ends. */
   troublesOn(hosts: readonly Host[], kind: Trouble["kind"]): () => void {
-    return this.#group.ledger.troubleOn(new Set(hosts), () => kind);
+    return this.#group.ledger.troubles.markHosts(new Set(hosts), () => kind);
   }
 
   /**
@@ -57,7 +57,7 @@ export class Partitions {
     // in that function.
     const minReplicas = Math.floor((shape.replicas - 1) / 2);
     const writesOn = this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
-    return ledger.troubleOn(here, () => (writesOn ? "parted" : "cut off"));
+    return ledger.troubles.markHosts(here, () => (writesOn ? "parted" : "cut off"));
   }
 
   /** Marks `host` as cut off if most sentinels run on `others`, which it no longer reaches. */

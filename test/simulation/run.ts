@@ -4,6 +4,7 @@ import { NAMESPACE } from "./cluster/controllers.ts";
 import { type Fault, nameOfFault } from "./fault.ts";
 import { Faults } from "./faults.ts";
 import { SERVICE, SimGroup } from "./group.ts";
+import { unwell } from "./health.ts";
 import { Laws } from "./laws.ts";
 import type { Plan } from "./plan.ts";
 import { connectThrough } from "./servers/ioredis.ts";
@@ -67,7 +68,7 @@ class Watch {
 
   #look(): void {
     const { world } = this.#group;
-    this.#wellSince = this.#group.unwell() === undefined ? (this.#wellSince ?? world.now) : undefined;
+    this.#wellSince = unwell(this.#group) === undefined ? (this.#wellSince ?? world.now) : undefined;
     this.#inv1();
     world.schedule(LOOK_MS, () => this.#look());
   }
@@ -149,7 +150,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   await world.run(settled + BOOTSTRAP_MS, () => bad() || (world.now > settled && watch.wellMs >= 1000));
   const atStart = urgent();
   if (atStart !== undefined) return atStart;
-  if (watch.wellMs === 0) return verdict("BOOTSTRAP", group.unwell() ?? "");
+  if (watch.wellMs === 0) return verdict("BOOTSTRAP", unwell(group) ?? "");
   world.log("GROUP", "is well; the faults begin");
   group.ledger.onPromotion = (server, by, deafMs) => laws.promoted(server, by, deafMs);
 
@@ -170,7 +171,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   if (late !== undefined) return late;
   if (watch.wellMs === 0) {
     if (isHalted()) return verdict("", "halted");
-    return verdict("INV3", `not well ${Math.round(convergeMs / 1000)} s after the last fault: ${group.unwell()}`);
+    return verdict("INV3", `not well ${Math.round(convergeMs / 1000)} s after the last fault: ${unwell(group)}`);
   }
   const master = group.running.find(({ isMaster }) => isMaster);
   if (master === undefined) return verdict("INV3", "no master");

@@ -128,7 +128,7 @@ export class TriggeredFaults {
       });
     } else if (handler === undefined) return;
     else if (fault.kind === "kill handler at") {
-      this.#effects.untilOver(fault.ms, ledger.handlersAway());
+      this.#effects.untilOver(fault.ms, ledger.troubles.handlersAway());
       handler.kill(fault.ms);
     } else this.#effects.freezeHandler(handler, fault.ms);
   }

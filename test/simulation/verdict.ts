@@ -6,18 +6,7 @@
 import { COUNTED_LATE_MS } from "../../model/settings.ts";
 import { type Entry, writesOf } from "./servers/data.ts";
 import type { RedisServer } from "./servers/redis.ts";
-import type { Host } from "./world/world.ts";
-
-export interface Trouble {
-  /**
-   * parted: the server is cut off, but has enough replicas to take writes.
-   * ended: the server ended normally during planned work, which must lose no write.
-   * slow: some handlers get late answers or none. A promotion may miss its data, but its own writes must survive.
-   */
-  readonly kind: "died" | "ended" | "frozen" | "cut off" | "parted" | "slow";
-  readonly from: number;
-  to: number;
-}
+import { type Trouble, Troubles } from "./troubles.ts";
 
 /** A promotion, and the data of the other running servers at that moment. */
 interface RecordedPromotion {
@@ -38,11 +27,6 @@ interface AcceptedWrite {
 }
 
 /**
- * How long a server may still take writes after a freeze or a partition has ended, in ms. `handlers` applies if a
- * handler holds the Lease and can demote the server. Otherwise `sentinel` applies.
- */
-const FENCE_MS = { sentinel: 15_000, handlers: 4000 };
-/**
  * How long a master that is cut off may still take writes after min-replicas-max-lag, in ms. The time allows for one
  * more report of a replica, which arrives if only one direction is cut (world/network.ts).
  */
@@ -53,17 +37,9 @@ const STOPS_LATE_MS = COUNTED_LATE_MS + 1500;
  * ends.
  */
 const FIRST_COPY_MS = 3000;
-/**
- * Time in ms that the handlers need after an outage: one replica must take the expired Lease and read the group's
- * state.
- */
-const LEASE_MS = 6000;
 
 /** How long an election of Sentinel may last until a replica is promoted, in ms. */
 const ELECTION_MS = 15_000;
-
-/** After a network path is restored, TCP may take this long to retransmit waiting data, in ms (world/network.ts). */
-const SLOW_AFTER_MS = 3500;
 
 /**
  * The time from a server's start until the handlers must have noticed that it is loading, in ms. From then on, a
@@ -71,34 +47,27 @@ const SLOW_AFTER_MS = 3500;
  */
 const LOADING_SEEN_MS = 2500;
 
-interface HostTrouble {
-  readonly kindOf: () => Trouble["kind"];
-  readonly begun: Trouble[];
-}
-
 /** Records the writes, promotions and faults of a run, and judges the lost writes. */
 export class Ledger {
   readonly servers: RedisServer[] = [];
+  readonly troubles: Troubles;
   /** called at each promotion; laws.ts checks the votes */
   onPromotion: (server: RedisServer, by: string, deafMs: number) => void = () => undefined;
   readonly #startedAt = new Map<RedisServer, number>();
-  readonly #troubles = new Map<RedisServer, Trouble[]>();
   readonly #accepted = new Map<string, AcceptedWrite>();
   readonly #promotions: RecordedPromotion[] = [];
-  /** faults of whole hosts that have not ended */
-  readonly #hosts = new Map<ReadonlySet<Host>, HostTrouble>();
   /** new masters that still wait for their first two replicas */
   readonly #withoutCopies = new Set<RedisServer>();
   /** the times of a server's promotions, and of the writes that it took while it was in `#withoutCopies` */
   readonly #withoutCopiesAt: { readonly server: RedisServer; readonly at: number }[] = [];
   readonly #falseElections: number[] = [];
-  readonly #away: { readonly from: number; to: number }[] = [];
   readonly #now: () => number;
   readonly #maxLagMs: number | undefined;
 
   /** @param maxLagMs min-replicas-max-lag; undefined: a master takes writes without replicas */
   constructor(now: () => number, maxLagMs: number | undefined) {
     this.#now = now;
+    this.troubles = new Troubles(now, this.servers);
     this.#maxLagMs = maxLagMs;
   }
 
@@ -106,7 +75,7 @@ export class Ledger {
     this.servers.push(server);
     const { world } = server.proc;
     this.#startedAt.set(server, world.now);
-    for (const [hosts, trouble] of this.#hosts) if (hosts.has(server.proc.host)) this.#begin(hosts, trouble);
+    this.troubles.started(server);
     server.onWrite = (write, entry) => {
       const alone = Number(server.parameters.get("min-replicas-to-write") ?? 0) === 0;
       this.#noteFirstCopies(server, alone);
@@ -125,37 +94,6 @@ export class Ledger {
         others: others.map((one) => ({ server: one, head: one.head, healthy: this.#isHealthy(one, world.now) })),
       });
     };
-  }
-
-  trouble(server: RedisServer, kind: Trouble["kind"]): Trouble {
-    const trouble: Trouble = { kind, from: server.proc.world.now, to: Number.POSITIVE_INFINITY };
-    this.#troubles.set(server, [...(this.#troubles.get(server) ?? []), trouble]);
-    return trouble;
-  }
-
-  /**
-   * Marks all redis processes on these hosts until the returned function is called.
-   * @param kindOf is called again when a process starts there
-   */
-  troubleOn(hosts: ReadonlySet<Host>, kindOf: () => Trouble["kind"]): () => void {
-    const trouble: HostTrouble = { kindOf, begun: [] };
-    this.#hosts.set(hosts, trouble);
-    this.#begin(hosts, trouble);
-    return () => {
-      this.#hosts.delete(hosts);
-      for (const one of trouble.begun) one.to = Math.min(one.to, this.#now());
-    };
-  }
-
-  /** Marks the unmarked processes on these hosts as faulty. If the kind of the fault has changed, marks all anew. */
-  #begin(hosts: ReadonlySet<Host>, { kindOf, begun }: HostTrouble): void {
-    const kind = kindOf();
-    for (const one of begun) if (one.kind !== kind) one.to = Math.min(one.to, this.#now());
-    for (const server of this.servers) {
-      if (!server.proc.alive || !hosts.has(server.proc.host)) continue;
-      const marked = (this.#troubles.get(server) ?? []).some((one) => begun.includes(one) && one.kind === kind);
-      if (!marked) begun.push(this.trouble(server, kind));
-    }
   }
 
   /**
@@ -186,17 +124,8 @@ export class Ledger {
    * data, and it has no offset that could show the difference (docs/recovery.md).
    */
   #appendedLate({ disk }: RedisServer, at: number): boolean {
-    const troubles = this.servers.filter((one) => one.disk === disk).flatMap((one) => this.#troubles.get(one) ?? []);
+    const troubles = this.servers.filter((one) => one.disk === disk).flatMap((one) => this.troubles.of(one));
     return disk.kind === "aof" && troubles.some(({ kind, from, to }) => kind === "slow" && from <= at && at <= to);
-  }
-
-  /** Marks a time in which there may be no leading handler, until the returned function is called. */
-  handlersAway(): () => void {
-    const away = { from: this.#now(), to: Number.POSITIVE_INFINITY };
-    this.#away.push(away);
-    return () => {
-      away.to = this.#now();
-    };
   }
 
   /**
@@ -209,12 +138,6 @@ export class Ledger {
 
   #isFalselyElected({ at, bySentinel }: RecordedPromotion): boolean {
     return bySentinel && this.#falseElections.some((begun) => begun <= at && at - begun <= ELECTION_MS);
-  }
-
-  /** How long after the end of a fault a server may still take writes. */
-  #fenceMs(endOfTrouble: number): number {
-    const away = this.#away.some(({ from, to }) => from <= endOfTrouble + FENCE_MS.handlers && to + LEASE_MS >= endOfTrouble);
-    return away ? FENCE_MS.sentinel : FENCE_MS.handlers;
   }
 
   /**
@@ -237,38 +160,20 @@ export class Ledger {
     );
   }
 
-  /**
-   * The latest time at which a replica's report can reach a master that has been cut off since `from`. TCP repeats a
-   * delayed report when another fault of the network ends, at the master or at the replica.
-   */
-  #lastReportAt({ server, at }: AcceptedWrite, from: number): number {
-    const cuts = [...this.#troubles.values()].flat().filter(({ kind }) => kind === "cut off");
-    const ends = [...(this.#troubles.get(server) ?? []), ...cuts]
-      .filter(({ to }) => to > from && to < at)
-      .map(({ to }) => to + SLOW_AFTER_MS);
-    return Math.max(from, ...ends);
-  }
-
   #excuses({ kind, from, to }: Trouble, accepted: AcceptedWrite, until: number): boolean {
     const { at } = accepted;
     if (from > Math.max(until, at) + 1000 || kind === "slow" || kind === "ended") return false;
     if (kind === "died") return from >= at;
     const stopsAfterMs = (this.#maxLagMs ?? Number.POSITIVE_INFINITY) + STOPS_LATE_MS;
-    const cutAt = this.#lastReportAt(accepted, from);
+    const cutAt = this.troubles.lastReportAt(accepted.server, at, from);
     if (kind === "cut off" && at > cutAt + stopsAfterMs && at < to && !this.#isFirstCopy(accepted, from)) return false;
-    return to + this.#fenceMs(to) >= at;
+    return to + this.troubles.fenceMs(to) >= at;
   }
 
   /** Whether a promotion has to consider the data of this server. */
   #isHealthy(server: RedisServer, at: number): boolean {
     const isKnown = !server.loading || at - (this.#startedAt.get(server) ?? at) > LOADING_SEEN_MS;
-    return isKnown && !this.#inTrouble(server, at);
-  }
-
-  #inTrouble(server: RedisServer, at: number): boolean {
-    return (this.#troubles.get(server) ?? []).some(
-      ({ kind, from, to }) => from <= at && at <= to + (kind === "slow" ? SLOW_AFTER_MS : 1000),
-    );
+    return isKnown && !this.troubles.affects(server, at);
   }
 
   /** Returns the number of all lost writes (`lost`), and a description of each avoidable loss (`wrong`). */
@@ -318,7 +223,7 @@ export class Ledger {
     const promotion = this.#promotions.find((one) => line.has(one.entry) && !own.has(one.entry) && has(one.entry, common));
     if (promotion !== undefined && this.#isFalselyElected(promotion)) return undefined;
     const until = promotion === undefined ? Number.POSITIVE_INFINITY : this.#replacedAt(server, promotion);
-    const trouble = (this.#troubles.get(server) ?? []).find((one) => this.#excuses(one, accepted, until));
+    const trouble = this.troubles.of(server).find((one) => this.#excuses(one, accepted, until));
     if (trouble === undefined) {
       const by =
         promotion === undefined

@@ -4,7 +4,8 @@
  */
 import { masterServiceName, SECRET_KEY, secretName } from "../../../model/names.ts";
 import { NAMESPACE, type NodeProxy } from "./controllers.ts";
-import type { PodWorld, SimPod } from "./pod.ts";
+import type { SimPod } from "./pod.ts";
+import type { PodWorld } from "./pod-world.ts";
 import { Workload, type WorkloadOptions } from "./workload.ts";
 
 const NAME = "queue";

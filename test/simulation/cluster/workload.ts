@@ -2,8 +2,9 @@
 import type { Disk } from "../servers/data.ts";
 import { EMPTY } from "../servers/data.ts";
 import type { Host } from "../world/world.ts";
-import { type PodWorld, SimPod } from "./pod.ts";
+import { SimPod } from "./pod.ts";
 import type { Part } from "./pod-object.ts";
+import type { PodWorld } from "./pod-world.ts";
 
 export interface WorkloadOptions {
   /** the workload's name, which is also the prefix of the pod names */

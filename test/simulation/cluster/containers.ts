@@ -1,0 +1,197 @@
+/** The processes in the containers of a pod: the scripts, Redis and the sentinel. */
+import { ANNOTATION, MARK, REDIS_PORT } from "../../../model/names.ts";
+import { RedisServer } from "../servers/redis.ts";
+import type { SentinelFile } from "../servers/sentinel.ts";
+import { SentinelServer } from "../servers/sentinel-commands.ts";
+import type { Site } from "../world/network.ts";
+import { Proc } from "../world/world.ts";
+import { chooseMaster, makeSentinelFile, type Pod, Watcher } from "./boot.ts";
+import { NAMESPACE } from "./controllers.ts";
+import { Guard } from "./guard.ts";
+import type { PodState, PodWorld } from "./pod-world.ts";
+
+const identity = (of: string): string => Buffer.from(of.padEnd(20, "-")).toString("hex").slice(0, 40);
+
+/** What the kubelet (pod.ts) learns from the containers. */
+interface ContainerEvents {
+  /** called when the server of the main container has started: Redis, or the sentinel in a pod without Redis */
+  running(): void;
+  /** called when the sentinel gets the command SHUTDOWN */
+  sentinelShutdown(): void;
+}
+
+export class Containers {
+  readonly #shared: PodWorld;
+  readonly #pod: PodState;
+  readonly #events: ContainerEvents;
+  redis: RedisServer | undefined;
+  sentinel: SentinelServer | undefined;
+  #sentinelFile: SentinelFile | undefined;
+  /** the password in the environment of each container */
+  readonly #env = { redis: "", sentinel: "" };
+  #procs: Proc[] = [];
+
+  constructor(shared: PodWorld, pod: PodState, events: ContainerEvents) {
+    this.#shared = shared;
+    this.#pod = pod;
+    this.#events = events;
+  }
+
+  /** Starts the process of a script in a container. */
+  script(what: string, container: "redis" | "sentinel" = "redis"): { proc: Proc; pod: Pod } {
+    const { world, network, api, settings } = this.#shared;
+    const proc = new Proc(world, `${this.#pod.name}/${what}`, this.#pod.host, true);
+    this.#procs.push(proc);
+    const ip = this.#pod.site?.ip ?? "";
+    const pod: Pod = {
+      network,
+      proc,
+      password: this.#env[container],
+      group: `${NAMESPACE}.${settings.cluster}`,
+      ip,
+      downAfterMs: settings.downAfterMs,
+      sentinels: () => {
+        const slice = api.get("endpointslices", NAMESPACE, `${settings.cluster}-sentinel-slice`);
+        const all = ((slice?.endpoints as { addresses: string[] }[] | undefined) ?? []).flatMap(({ addresses }) => addresses);
+        return [ip, ...all.filter((address) => address !== ip)];
+      },
+      log: (text) => world.log(`${this.#pod.name}/boot`, text),
+    };
+    return { proc, pod };
+  }
+
+  /** Without redis-ha the image starts the server as a master. */
+  #startPlain(site: Site): void {
+    const { world } = this.#shared;
+    world.schedule(50 + world.random.next() * 100, () => {
+      if (this.#pod.site !== site || this.#pod.ending) return;
+      const server = this.#run(site, new Proc(world, this.#pod.name, this.#pod.host), {}, undefined);
+      world.log(this.#pod.name, `starts at ${site.ip} with ${server.head.keys} keys, without redis-ha`);
+      this.#events.running();
+    });
+  }
+
+  #run(
+    site: Site,
+    proc: Proc,
+    parameters: Readonly<Record<string, string>>,
+    replicaof: { ip: string; port: number } | undefined,
+  ): RedisServer {
+    const { network, settings } = this.#shared;
+    const { name, disk } = this.#pod;
+    const { diskMs } = settings;
+    const server = new RedisServer({
+      name,
+      proc,
+      network,
+      site,
+      port: REDIS_PORT,
+      password: this.#env.redis,
+      disk,
+      diskMs,
+      parameters,
+      replicaof,
+    });
+    this.redis = server;
+    this.#shared.started(server, this.#pod);
+    return server;
+  }
+
+  /** Starts the container of Redis: the boot script, then the server. */
+  startRedis(): void {
+    const { site } = this.#pod;
+    if (site === undefined) return;
+    this.#env.redis = this.#shared.password();
+    if (this.#pod.part.plain === true) {
+      this.#startPlain(site);
+      return;
+    }
+    const { world } = this.#shared;
+    const { proc: script, pod } = this.script("redis-boot");
+    const report = `redis-ha uid=${this.#pod.uid} boot=${Math.floor(script.wallMs)} rdb=${this.#pod.disk.kind === "rdb" ? Math.floor(this.#pod.disk.modifiedAt) : 0}:1 aof=${this.#pod.disk.kind === "aof" ? Math.floor(this.#pod.disk.modifiedAt) : 0}:1 stale=yes aof-on=${this.#pod.disk.kind === "aof" ? "yes" : "no"}`;
+    const start = async (): Promise<void> => {
+      const replicaof = await chooseMaster(pod);
+      const proc = new Proc(world, this.#pod.name, this.#pod.host);
+      proc.onKill(() => script.kill());
+      const parameters = {
+        "replica-serve-stale-data": "no",
+        "syslog-ident": report,
+        "min-replicas-to-write": "0",
+        "min-replicas-max-lag": "10",
+        "replica-priority": "0",
+      };
+      const server = this.#run(site, proc, parameters, replicaof);
+      world.log(this.#pod.name, `starts at ${site.ip} with ${server.head.keys} keys, as a replica of ${replicaof.ip}`);
+      this.#events.running();
+      const isGuarded = this.#pod.part.sentinel && this.#shared.settings.annotations[ANNOTATION.guard] === "enabled";
+      if (isGuarded) new Guard(pod, server, () => this.sentinel);
+      await new Watcher(pod).run();
+    };
+    script.after(50 + world.random.next() * 100, () => void start());
+  }
+
+  /** Starts the container of the sentinel: the boot script, then the sentinel. */
+  startSentinel(): void {
+    const { site } = this.#pod;
+    if (site === undefined) return;
+    this.#env.sentinel = this.#shared.password();
+    const { world, network } = this.#shared;
+    const { proc: script, pod } = this.script("sentinel-boot", "sentinel");
+    const run = (file: SentinelFile): void => {
+      const proc = new Proc(world, `${this.#pod.name}/sentinel`, this.#pod.host);
+      this.sentinel = new SentinelServer({
+        name: `${this.#pod.name}/sentinel`,
+        group: pod.group,
+        proc,
+        network,
+        site,
+        password: this.#env.sentinel,
+        file,
+      });
+      this.sentinel.onShutdown = () => this.#events.sentinelShutdown();
+      this.sentinel.onVote = (candidate) => this.#shared.voted(proc.name, candidate);
+      this.sentinel.onFalseElection = () => this.#shared.falseElection();
+      world.log(
+        this.sentinel.name,
+        file.master === undefined ? "starts without a master" : `starts; the master is ${file.master.ip}`,
+      );
+      if (this.#pod.part.redis) return;
+      this.#events.running();
+    };
+    const savedFile = this.#renamed(this.#sentinelFile);
+    script.after(50 + world.random.next() * 100, () => {
+      if (savedFile !== undefined) return run(savedFile);
+      const slot = (): string | undefined => this.#pod.object?.metadata.annotations?.[MARK.sentinelSlot];
+      void makeSentinelFile(pod, slot, identity, this.#pod.uid).then(run);
+    });
+  }
+
+  /**
+   * A sentinel's ID is derived from its pod's slot, a number that the handlers assign. If the slot has changed, returns
+   * the file with the new ID. The sentinel keeps its state and its votes.
+   */
+  #renamed(file: SentinelFile | undefined): SentinelFile | undefined {
+    const slot = this.#pod.object?.metadata.annotations?.[MARK.sentinelSlot];
+    if (file === undefined || slot === undefined || identity(slot) === file.myId) return file;
+    const { master } = file;
+    const sentinels = master?.sentinels.filter(({ runId }) => runId !== identity(slot)) ?? [];
+    return { ...file, myId: identity(slot), master: master === undefined ? undefined : { ...master, sentinels } };
+  }
+
+  /** Kills the sentinel and keeps its file for the next start. Returns false if no sentinel runs. */
+  killSentinel(): boolean {
+    const { sentinel } = this;
+    if (sentinel === undefined || !sentinel.proc.alive) return false;
+    this.#sentinelFile = sentinel.file;
+    sentinel.proc.kill();
+    return true;
+  }
+
+  /** Kills all processes, and keeps the sentinel's file. `silent`: the node has lost power. */
+  killAll(silent: boolean): void {
+    if (this.sentinel?.proc.alive === true) this.#sentinelFile = this.sentinel.file;
+    for (const proc of this.#procs.splice(0)) proc.kill(silent);
+    this.redis?.proc.kill(silent);
+    this.sentinel?.proc.kill(silent);
+  }
+}

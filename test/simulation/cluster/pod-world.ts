@@ -1,0 +1,47 @@
+/** What the pods of a run share, and what other parts of the simulation read from a pod. */
+import type { Disk } from "../servers/data.ts";
+import type { RedisServer } from "../servers/redis.ts";
+import type { Network, Site } from "../world/network.ts";
+import type { Host, World } from "../world/world.ts";
+import type { ApiServer, Meta, Thing } from "./api.ts";
+import type { Part, PodSettings } from "./pod-object.ts";
+
+/** the first password of the group */
+export const PASSWORD = "the-password-of-the-group";
+
+/** The readable state of a pod (pod.ts). */
+export interface PodState {
+  readonly name: string;
+  readonly uid: string;
+  readonly host: Host;
+  readonly disk: Disk;
+  readonly part: Part;
+  /** true: a roll-out deletes this pod because another pod has taken over */
+  readonly replaced: boolean;
+  readonly site: Site | undefined;
+  readonly ending: boolean;
+  readonly gone: boolean;
+  readonly object: Thing | undefined;
+}
+
+/** What all pods of a run share. */
+export interface PodWorld {
+  readonly world: World;
+  readonly network: Network;
+  readonly api: ApiServer;
+  readonly settings: PodSettings;
+  /** labels and owner of the pods of a workload that can leave the group */
+  readonly workload?: Pick<Meta, "labels" | "ownerReferences"> | undefined;
+  /** the password in the Secret now; a container gets it when it starts */
+  password(): string;
+  newAddress(): string;
+  leaveAddress(ip: string): void;
+  /** called for every Redis process that starts, so that verdict.ts can record its writes */
+  started(server: RedisServer, pod: PodState): void;
+  /** called when a sentinel votes for a candidate */
+  voted(sentinel: string, candidate: string): void;
+  /** called when a sentinel begins an election only because it counts old answers about the former master */
+  falseElection(): void;
+  /** called when the redis of a normally deleted pod ends */
+  ending(server: RedisServer, pod: PodState): void;
+}

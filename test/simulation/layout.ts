@@ -1,0 +1,36 @@
+/** The workloads and the pod settings that a shape stands for. */
+import { ANNOTATION } from "../../model/names.ts";
+import { CLUSTER, type Part, type PodSettings } from "./cluster/pod-object.ts";
+import type { Shape } from "./shape.ts";
+
+/** The number of sentinels if they have their own pods. */
+export const SENTINELS = 3;
+
+/** One workload with a sentinel beside each redis, or three Deployments: a first master, replicas, sentinels. */
+export function layout({ replicas, apart }: Shape): { name: string; replicas: number; part: Part }[] {
+  if (!apart) return [{ name: CLUSTER, replicas, part: { redis: true, sentinel: true, role: undefined } }];
+  return [
+    { name: "first", replicas: 1, part: { redis: true, sentinel: false, role: "master" } },
+    { name: "replica", replicas: replicas - 1, part: { redis: true, sentinel: false, role: "replica" } },
+    { name: "sentinel", replicas: SENTINELS, part: { redis: false, sentinel: true, role: "sentinel" } },
+  ];
+}
+
+/** The settings of all pods of the group. `service` is the name of the Service that a plain Redis already has. */
+export function podSettings(shape: Shape, service: string): PodSettings {
+  return {
+    cluster: CLUSTER,
+    persistence: shape.persistence,
+    volume: shape.volume,
+    downAfterMs: shape.downAfterMs,
+    graceS: 30,
+    diskMs: shape.diskMs ?? 0,
+    annotations: {
+      [ANNOTATION.downAfter]: `${shape.downAfterMs}ms`,
+      [ANNOTATION.failoverTimeout]: `${shape.failoverTimeoutMs}ms`,
+      [ANNOTATION.guard]: shape.guard === true ? "enabled" : "disabled",
+      [ANNOTATION.recoveryWait]: "15s",
+      ...(shape.plain === true ? { [ANNOTATION.masterService]: service } : {}),
+    },
+  };
+}

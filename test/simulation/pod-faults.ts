@@ -1,0 +1,115 @@
+/** The faults of pods and nodes: a frozen or busy Redis, deletions, power failures and roll-outs. */
+import type { SimPod } from "./cluster/pod.ts";
+import type { Fault } from "./fault.ts";
+import type { SimGroup } from "./group.ts";
+import type { Partitions } from "./partitions.ts";
+import type { Host, World } from "./world/world.ts";
+
+export class PodFaults {
+  readonly #group: SimGroup;
+  readonly #world: World;
+  readonly #network: Partitions;
+  /** calls `undo` after `ms`, or when everything is repaired */
+  readonly #whenOver: (ms: number, undo: () => void) => void;
+
+  constructor(group: SimGroup, network: Partitions, whenOver: (ms: number, undo: () => void) => void) {
+    this.#group = group;
+    this.#world = group.world;
+    this.#network = network;
+    this.#whenOver = whenOver;
+  }
+
+  /** Stops the pod's Redis process for `ms`. */
+  freezeRedis(pod: SimPod | undefined, ms: number): void {
+    const redis = pod?.redis;
+    if (redis === undefined) return;
+    const end = this.#network.troubles([redis], "frozen");
+    redis.proc.freeze();
+    this.#whenOver(ms, () => {
+      redis.proc.thaw();
+      end();
+    });
+  }
+
+  /** Blocks the server's main thread again and again. */
+  occupy(pod: SimPod | undefined, { busyMs, freeMs, ms }: Extract<Fault, { kind: "busy redis" }>): void {
+    const redis = pod?.redis;
+    if (redis === undefined) return;
+    const end = this.#network.troubles([redis], "frozen");
+    let over = false;
+    const block = (): void => {
+      if (over) return;
+      redis.proc.freeze("working");
+      this.#world.schedule(busyMs, () => {
+        if (over) return;
+        redis.proc.thaw();
+        this.#world.schedule(freeMs, block);
+      });
+    };
+    block();
+    this.#whenOver(ms, () => {
+      over = true;
+      redis.proc.thaw();
+      end();
+    });
+  }
+
+  /** kubectl delete pod --force */
+  deleteByForce(pod: SimPod | undefined): void {
+    if (pod?.redis !== undefined) this.#group.markDeletedByForce(pod.redis, pod);
+    pod?.deleteByForce();
+  }
+
+  /** Stops all pods and handlers on the host for `ms`. */
+  powerOff(host: Host | undefined, ms: number): void {
+    const { off, all, handlers, neighbour } = this.#group;
+    if (host === undefined || off.has(host)) return;
+    off.add(host);
+    const affected = [...all, ...(neighbour?.pods ?? [])].filter((pod) => pod.host === host);
+    for (const pod of affected) pod.powerOff();
+    for (const handler of handlers) if (handler.host === host) handler.kill(ms + 2000);
+    this.#whenOver(ms, () => {
+      off.delete(host);
+      for (const pod of affected) pod.powerOn();
+    });
+  }
+
+  /** Deletes the pod, and cordons the pod's node for `ms`. */
+  drain(pod: SimPod | undefined, ms: number): void {
+    const { api, cordoned } = this.#group;
+    if (pod === undefined) return;
+    const cordon = (yes: boolean): void => {
+      const node = api.get("nodes", "", pod.host.name);
+      if (node !== undefined) api.put("nodes", { ...node, spec: yes ? { unschedulable: true } : {} });
+      if (yes) cordoned.add(pod.host);
+      else cordoned.delete(pod.host);
+    };
+    cordon(true);
+    this.#world.schedule(100, () => pod.deleteGracefully());
+    this.#whenOver(ms, () => cordon(false));
+  }
+
+  /**
+   * Simulates a new pod template: replaces the Redis pods one at a time, and waits for a healthy group before each.
+   * Separate sentinel pods are not replaced.
+   */
+  rollout(): void {
+    const workloads = this.#group.workloads.filter(({ part }) => part.redis);
+    for (const workload of workloads) workload.revision = `rev-${workload.revision.length + Math.floor(this.#world.now)}`;
+    const old = this.#group.pods.filter(({ ending }) => !ending);
+    const next = (): void => {
+      const pod = old.shift();
+      if (pod === undefined) return;
+      pod.deleteGracefully();
+      const isServing = ({ ending, redis }: SimPod): boolean =>
+        !ending && redis?.proc.alive === true && (redis.following.up || redis.isMaster);
+      const wait = (): void => {
+        const whole = workloads.every(({ living, replicas }) => living.length === replicas && living.every(isServing));
+        if (pod.gone && whole) next();
+        else this.#world.schedule(300, wait);
+      };
+      this.#world.schedule(300, wait);
+    };
+    next();
+  }
+}

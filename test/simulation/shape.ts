@@ -1,0 +1,60 @@
+/** The shape of a simulated group, and how a seed chooses the shape. */
+import type { Random } from "./world/random.ts";
+
+export interface Shape {
+  /** number of Redis pods, including the master */
+  readonly replicas: number;
+  readonly stateful: boolean;
+  readonly persistence: "none" | "rdb" | "aof";
+  readonly volume: boolean;
+  readonly downAfterMs: number;
+  readonly failoverTimeoutMs: number;
+  readonly handlers: number;
+  /** the handlers run on the same nodes as pods of the group */
+  readonly shared: boolean;
+  /** three Deployments, one of them for the sentinels; absent in older plans */
+  readonly apart?: boolean;
+  /** the address of a deleted pod goes to the next new pod; absent in older plans */
+  readonly reuse?: boolean;
+  /** number of nodes, so that a node can hold several members; absent: one more than `replicas`, at least 4 */
+  readonly nodes?: number;
+  /** how long a server needs to read its data at the start, and to save it at the end, in ms; absent: a moment */
+  readonly diskMs?: number;
+  /** the workload begins as one plain Redis, to which clients write, and then joins the group; absent: no */
+  readonly plain?: boolean;
+  /** pods of another group get the addresses of ended pods; absent: no */
+  readonly strangers?: boolean;
+  /** a second group shares the handlers, the nodes and the addresses; absent: no */
+  readonly neighbour?: boolean;
+  /** pods with a sentinel run the guard; absent: no */
+  readonly guard?: boolean;
+}
+
+/** Draws a group of a usual size. */
+export function drawShape(random: Random): Shape {
+  const replicas = random.pick([3, 3, 3, 3, 2, 5]);
+  const stateful = random.chance(0.4);
+  const persistence = random.pick(["none", "none", "rdb", "aof"] as const);
+  return {
+    replicas,
+    stateful,
+    persistence,
+    volume: persistence !== "none" && random.chance(stateful ? 0.9 : 0.4),
+    downAfterMs: random.pick([2000, 3000, 5000]),
+    failoverTimeoutMs: random.pick([5000, 10_000]),
+    handlers: random.chance(0.85) ? 2 : 1,
+    shared: random.chance(0.4),
+  };
+}
+
+/** Groups of other sizes, several members on a node, and slow disks. */
+export function drawOtherShape(random: Random, shape: Shape): Shape {
+  const replicas = random.pick([3, 4, 4, 5, 7]);
+  return {
+    ...shape,
+    replicas,
+    ...(random.chance(0.5) ? { nodes: random.integer(2, Math.max(2, replicas - 1)) } : {}),
+    ...(random.chance(0.4) ? { diskMs: Math.round(random.between(1000, 20_000)) } : {}),
+    ...(random.chance(0.3) ? { apart: true } : {}),
+  };
+}

@@ -1,0 +1,120 @@
+/** Records when each Redis process had a fault and when no handler led, for the check of lost writes (verdict.ts). */
+import type { RedisServer } from "./servers/redis.ts";
+import type { Host } from "./world/world.ts";
+
+export interface Trouble {
+  /**
+   * parted: the server is cut off, but has enough replicas to take writes.
+   * ended: the server ended normally during planned work, which must lose no write.
+   * slow: some handlers get late answers or none. A promotion may miss its data, but its own writes must survive.
+   */
+  readonly kind: "died" | "ended" | "frozen" | "cut off" | "parted" | "slow";
+  readonly from: number;
+  to: number;
+}
+
+/**
+ * How long a server may still take writes after a freeze or a partition has ended, in ms. `handlers` applies if a
+ * handler holds the Lease and can demote the server. Otherwise `sentinel` applies.
+ */
+const FENCE_MS = { sentinel: 15_000, handlers: 4000 };
+/**
+ * Time in ms that the handlers need after an outage: one replica must take the expired Lease and read the group's
+ * state.
+ */
+const LEASE_MS = 6000;
+
+/** After a network path is restored, TCP may take this long to retransmit waiting data, in ms (world/network.ts). */
+const SLOW_AFTER_MS = 3500;
+
+interface HostTrouble {
+  readonly kindOf: () => Trouble["kind"];
+  readonly begun: Trouble[];
+}
+
+export class Troubles {
+  readonly #servers: readonly RedisServer[];
+  readonly #troubles = new Map<RedisServer, Trouble[]>();
+  /** faults of whole hosts that have not ended */
+  readonly #hosts = new Map<ReadonlySet<Host>, HostTrouble>();
+  readonly #away: { readonly from: number; to: number }[] = [];
+  readonly #now: () => number;
+
+  /** @param servers all Redis processes of the run; the caller appends each new process and then calls `started` */
+  constructor(now: () => number, servers: readonly RedisServer[]) {
+    this.#now = now;
+    this.#servers = servers;
+  }
+
+  /** Marks a new process if its host has a fault. */
+  started(server: RedisServer): void {
+    for (const [hosts, trouble] of this.#hosts) if (hosts.has(server.proc.host)) this.#begin(hosts, trouble);
+  }
+
+  /** Returns the marks of a process, including the marks that have ended. */
+  of(server: RedisServer): readonly Trouble[] {
+    return this.#troubles.get(server) ?? [];
+  }
+
+  /** Marks a process as faulty from now on. To end the mark, set its `to`. */
+  mark(server: RedisServer, kind: Trouble["kind"]): Trouble {
+    const trouble: Trouble = { kind, from: server.proc.world.now, to: Number.POSITIVE_INFINITY };
+    this.#troubles.set(server, [...this.of(server), trouble]);
+    return trouble;
+  }
+
+  /**
+   * Marks all redis processes on these hosts until the returned function is called.
+   * @param kindOf is called again when a process starts there
+   */
+  markHosts(hosts: ReadonlySet<Host>, kindOf: () => Trouble["kind"]): () => void {
+    const trouble: HostTrouble = { kindOf, begun: [] };
+    this.#hosts.set(hosts, trouble);
+    this.#begin(hosts, trouble);
+    return () => {
+      this.#hosts.delete(hosts);
+      for (const one of trouble.begun) one.to = Math.min(one.to, this.#now());
+    };
+  }
+
+  /** Marks the unmarked processes on these hosts as faulty. If the kind of the fault has changed, marks all anew. */
+  #begin(hosts: ReadonlySet<Host>, { kindOf, begun }: HostTrouble): void {
+    const kind = kindOf();
+    for (const one of begun) if (one.kind !== kind) one.to = Math.min(one.to, this.#now());
+    for (const server of this.#servers) {
+      if (!server.proc.alive || !hosts.has(server.proc.host)) continue;
+      const marked = this.of(server).some((one) => begun.includes(one) && one.kind === kind);
+      if (!marked) begun.push(this.mark(server, kind));
+    }
+  }
+
+  /** Marks a time in which there may be no leading handler, until the returned function is called. */
+  handlersAway(): () => void {
+    const away = { from: this.#now(), to: Number.POSITIVE_INFINITY };
+    this.#away.push(away);
+    return () => {
+      away.to = this.#now();
+    };
+  }
+
+  /** How long after the end of a fault a server may still take writes. */
+  fenceMs(endOfTrouble: number): number {
+    const away = this.#away.some(({ from, to }) => from <= endOfTrouble + FENCE_MS.handlers && to + LEASE_MS >= endOfTrouble);
+    return away ? FENCE_MS.sentinel : FENCE_MS.handlers;
+  }
+
+  /**
+   * The latest time at which a replica's report can reach a master that is cut off from `from` until `at`. TCP repeats
+   * a delayed report when another fault of the network ends, at the master or at the replica.
+   */
+  lastReportAt(server: RedisServer, at: number, from: number): number {
+    const cuts = [...this.#troubles.values()].flat().filter(({ kind }) => kind === "cut off");
+    const ends = [...this.of(server), ...cuts].filter(({ to }) => to > from && to < at).map(({ to }) => to + SLOW_AFTER_MS);
+    return Math.max(from, ...ends);
+  }
+
+  /** Whether the server has a fault at the time `at`, or had a fault shortly before. */
+  affects(server: RedisServer, at: number): boolean {
+    return this.of(server).some(({ kind, from, to }) => from <= at && at <= to + (kind === "slow" ? SLOW_AFTER_MS : 1000));
+  }
+}
