@@ -52,13 +52,14 @@ export const networks: Check = (facts) => {
 
 const portsOf = ({ redis }: GroupPods): object[] =>
   [...new Set([...redis.map(({ fact }) => fact.port), SENTINEL_PORT])].map((port) => ({ protocol: "TCP", port }));
+const podsOf = ({ cluster }: GroupPods): object => ({ podSelector: { matchLabels: { [LABEL.cluster]: cluster } } });
 const inNamespace = (name: string): object => ({ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } });
 const apply = (policy: object): string =>
   shell`echo ${JSON.stringify({ apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", ...policy })} | kubectl apply -f -`;
 
 /** Policies are additive, so one more policy is enough. It allows only the traffic of redis-ha and of the group. */
 function letIn(group: GroupPods, system: string): string {
-  const own = { podSelector: { matchLabels: { [LABEL.cluster]: group.cluster } } };
+  const own = podsOf(group);
   const handlers = { ...inNamespace(system), podSelector: { matchLabels: HANDLERS_LABELS } };
   const command = apply({
     metadata: { namespace: group.namespace, name: `${group.cluster}-let-redis-ha-in` },
@@ -75,7 +76,7 @@ function letIn(group: GroupPods, system: string): string {
 }
 
 function letOut(group: GroupPods, system: string): string {
-  const members = { ...inNamespace(group.namespace), podSelector: { matchLabels: { [LABEL.cluster]: group.cluster } } };
+  const members = { ...inNamespace(group.namespace), ...podsOf(group) };
   return apply({
     metadata: { namespace: system, name: `redis-ha-to-${group.namespace}-${group.cluster}` },
     spec: {
@@ -87,7 +88,7 @@ function letOut(group: GroupPods, system: string): string {
 }
 
 function letBetween(group: GroupPods): string {
-  const own = { podSelector: { matchLabels: { [LABEL.cluster]: group.cluster } } };
+  const own = podsOf(group);
   const command = apply({
     metadata: { namespace: group.namespace, name: `${group.cluster}-let-replication-out` },
     spec: {

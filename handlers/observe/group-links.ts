@@ -238,6 +238,7 @@ export class GroupLinks {
       events: pod.hasSentinel ? listen({ ...common, port: SENTINEL_PORT, onEvent: this.#options.onEvent }) : undefined,
       settings: new SettingsReader(),
       lastRedis: undefined,
+      missedAt: {},
       orphanSince: undefined,
     };
   }

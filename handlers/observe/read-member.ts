@@ -17,8 +17,7 @@ export interface Member {
   readonly settings: SettingsReader;
   lastRedis: RedisUp | undefined;
   /** for each server: since when every read has failed; undefined: the last read got an answer */
-  redisMissedAt?: number | undefined;
-  sentinelMissedAt?: number | undefined;
+  readonly missedAt: { redis?: number | undefined; sentinel?: number | undefined };
   orphanSince: number | undefined;
   /** since when its pod has the phase Succeeded or Failed */
   endedSince?: number;
@@ -38,7 +37,7 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
     const incomplete = info instanceof Error || config instanceof LinkError;
     const fact = incomplete ? undefined : parseCharged(link.options.cpu, () => redisFact(info, config));
     if (fact !== undefined) {
-      member.redisMissedAt = undefined;
+      member.missedAt.redis = undefined;
       if (isDue) member.settings.take(all, fact.runId);
       member.lastRedis = { ...fact, settings: withSettings ? member.settings.of(fact.runId) : undefined };
       return member.lastRedis;
@@ -46,8 +45,7 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
     if (info instanceof Error && /^(NOAUTH|NOPERM|WRONGPASS)/.test(info.message))
       return { state: "denied", forMs: link.forMs, last: member.lastRedis };
   }
-  member.redisMissedAt ??= steadyNow();
-  return { ...downFact(link), missedMs: steadyNow() - member.redisMissedAt, last: member.lastRedis };
+  return { ...noteMissed(member, "redis", link), last: member.lastRedis };
 }
 
 /** Never rejects. undefined: the pod has no sentinel. @param name the name of the group in Sentinel */
@@ -72,12 +70,17 @@ export async function readSentinel(member: Member, name: string): Promise<Sentin
     const read = (idle ? [myId, info] : replies).every((reply) => !(reply instanceof Error));
     const parse = (): SentinelFact => sentinelFact(myId, info, master, sentinels, replicas, debug, current, name);
     if (read) {
-      member.sentinelMissedAt = undefined;
+      member.missedAt.sentinel = undefined;
       return parseCharged(link.options.cpu, parse);
     }
   }
-  member.sentinelMissedAt ??= steadyNow();
-  return { ...downFact(link), missedMs: steadyNow() - member.sentinelMissedAt };
+  return noteMissed(member, "sentinel", link);
+}
+
+/** Notes that a server gave no usable answer. Returns why, and for how long the answers have been missing. */
+function noteMissed({ missedAt }: Member, part: keyof Member["missedAt"], link: Link): SentinelDown {
+  missedAt[part] ??= steadyNow();
+  return { ...downFact(link), missedMs: steadyNow() - missedAt[part] };
 }
 
 /** Why a server gave no usable answer. */

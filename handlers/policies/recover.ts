@@ -7,6 +7,7 @@ import {
   couldChooseForMs,
   electors,
   highestEpoch,
+  lastAnswer,
   livingMajority,
   livingSentinels,
   lostForMs,
@@ -57,8 +58,8 @@ const PENDING_PATIENCE_MS = 5000;
  * Whether the server of a missing pod ran before. Its files may still exist: an emptyDir lasts as long as the pod. The
  * kubelet can report a restart late, so an earlier answer at the pod's address counts too.
  */
-const mayHaveFiles = ({ pod, redis }: MemberFact): boolean =>
-  !pod.terminating && (pod.restarts > 0 || pod.containerEnded || redis?.state === "up" || redis?.last !== undefined);
+const mayHaveFiles = (member: MemberFact): boolean =>
+  !member.pod.terminating && (member.pod.restarts > 0 || member.pod.containerEnded || lastAnswer(member) !== undefined);
 
 /**
  * Acts only if the group had a master and has none now. Leaves the choice to `failover` when a sentinel can vote and a
