@@ -8,7 +8,7 @@ import { SENTINEL_PORT } from "../../model/names.ts";
 import type { Credential, UserCredential } from "./client.ts";
 import { parseCharged } from "./cpu-budget.ts";
 import { Link, type LinkOptions } from "./link.ts";
-import { downFact, type Member, readRedis, readSentinel } from "./read-member.ts";
+import { downFact, type Member, mayAnswer, readRedis, readSentinel } from "./read-member.ts";
 import { flatFields, redisFact } from "./replies.ts";
 import { listen, type SentinelEvent } from "./sentinel-events.ts";
 import { SettingsReader } from "./settings-reader.ts";
@@ -79,17 +79,16 @@ export class GroupLinks {
   }
 
   /**
-   * Closes the connections to a removed pod when its Redis does not answer, when another pod has its address, or after
-   * ORPHAN_MS. Also closes them ORPHAN_MS after a pod has ended.
+   * Closes the connections to a removed pod when its Redis no longer answers (`mayAnswer`), when another pod has its
+   * address, or after ORPHAN_MS. Also closes them ORPHAN_MS after a pod has ended.
    */
   closeUnused(pods: readonly PodFact[]): void {
     const present = new Set(pods.map((pod) => pod.uid));
     for (const [uid, member] of this.#members) {
       if (present.has(uid)) continue;
       member.orphanSince ??= steadyNow();
-      const alive = member.redis?.state === "up" || member.redis?.state === "connecting";
       const reused = pods.some((pod) => pod.ip === member.ip);
-      if (!alive || reused || steadyNow() - member.orphanSince > ORPHAN_MS) this.#drop(uid, member);
+      if (!mayAnswer(member) || reused || steadyNow() - member.orphanSince > ORPHAN_MS) this.#drop(uid, member);
     }
     for (const pod of pods) {
       const known = this.#members.get(pod.uid);

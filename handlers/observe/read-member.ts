@@ -1,6 +1,7 @@
 /** Reads the Redis and the sentinel of one pod into facts. */
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact, RedisFact, RedisUp, SentinelDown, SentinelFact } from "../../model/facts.ts";
+import { missedAnswer } from "../../model/members.ts";
 import { BOOT_REPORT_PARAMETER, TLS_REPLICATION } from "../../model/names.ts";
 import { LinkError } from "./calls.ts";
 import { parseCharged } from "./cpu-budget.ts";
@@ -75,6 +76,13 @@ export async function readSentinel(member: Member, name: string): Promise<Sentin
     }
   }
   return noteMissed(member, "sentinel", link);
+}
+
+/** Whether the member's Redis answers, or may answer again soon. One timeout does not end a member (ADR 0098). */
+export function mayAnswer(member: Member): boolean {
+  const link = member.redis;
+  if (link === undefined) return false;
+  return link.state === "up" || link.state === "connecting" || missedAnswer(noteMissed(member, "redis", link));
 }
 
 /** Notes that a server gave no usable answer. Returns why, and for how long the answers have been missing. */

@@ -1,0 +1,51 @@
+/** The server of a pod that was deleted by force still runs for a while, and can hand over its data. */
+import { expect, onTestFinished, test, vi } from "vitest";
+import { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import { Link } from "../../../handlers/observe/link.ts";
+import type { PodFact } from "../../../model/facts.ts";
+import { FAILOVER } from "../../../model/timing.ts";
+import { expand } from "../../scenarios/expand.ts";
+
+/** A group with one pod. `state` sets the state of the link to its Redis, which has just changed at each reading. */
+function setUp() {
+  vi.useFakeTimers({ toFake: ["Date", "performance"] });
+  const state = vi.spyOn(Link.prototype, "state", "get");
+  vi.spyOn(Link.prototype, "forMs", "get").mockReturnValue(0);
+  const links = new GroupLinks({ masterName: "shop.cache", wake: () => undefined, onEvent: () => undefined });
+  onTestFinished(() => {
+    links.close();
+    vi.restoreAllMocks();
+    vi.useRealTimers();
+  });
+  const [member] = expand({ redis: { a: "master 1000" } }).members;
+  const pod = { ...member?.pod, ip: "127.0.0.1", port: 1, hasSentinel: false } as PodFact;
+  links.sync([pod], undefined);
+  /** Runs a round without the pod. Returns whether the pod is still a member. */
+  const isKept = async (): Promise<boolean> => {
+    links.sync([], undefined);
+    return (await links.read([])).some((one) => one.pod.orphan);
+  };
+  return { links, pod, state, isKept };
+}
+
+test("a deleted pod stays a member after one timeout, and is dropped if the answers stay missing", async () => {
+  const { state, isKept } = setUp();
+  state.mockReturnValue("timeout");
+  expect(await isKept()).toBe(true);
+  vi.advanceTimersByTime(FAILOVER.reportMs);
+  expect(await isKept()).toBe(false);
+});
+
+test("a pod that was silent before its deletion is dropped at once", async () => {
+  const { links, pod, state, isKept } = setUp();
+  state.mockReturnValue("timeout");
+  await links.read([pod]);
+  vi.advanceTimersByTime(FAILOVER.reportMs);
+  expect(await isKept()).toBe(false);
+});
+
+test("a deleted pod that refuses connections is dropped at once", async () => {
+  const { state, isKept } = setUp();
+  state.mockReturnValue("refused");
+  expect(await isKept()).toBe(false);
+});
