@@ -1,7 +1,7 @@
 /**
  * The NetworkPolicy of a group. Only the group's own pods, redis-ha and the clients that the annotation allows can
- * connect to Redis and Sentinel. All other ports stay as open or closed as they are without the policy (ADR 0065).
- * Pure.
+ * connect to Redis and Sentinel. All other TCP and UDP ports stay as open or closed as they are without the policy
+ * (ADR 0065). Pure.
  */
 import { selects } from "../../kube/selector.ts";
 import type { NetworkPolicy, Pod } from "../../kube/types.ts";
@@ -57,7 +57,7 @@ export function networkPolicyFacts(
   };
 }
 
-/** All UDP ports, and all TCP ports except `groupPorts`. */
+/** All UDP ports, and all TCP ports except `groupPorts`. No SCTP: not every network plug-in supports it. */
 function otherPorts(groupPorts: readonly number[]): Port[] {
   const ports: Port[] = [{ protocol: "UDP", port: 1, endPort: LAST_PORT }];
   let from = 1;
