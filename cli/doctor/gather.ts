@@ -1,6 +1,6 @@
 /**
- * Reads everything that doctor checks. `unread` lists the reads that failed. It omits 404 answers, the ConfigMaps of
- * kube-proxy and Cilium, and /readyz, whose errors go to `readiness`.
+ * Reads everything that doctor checks. `unread` lists the reads that failed. It omits 404 answers and /readyz, whose
+ * errors go to `readiness`.
  */
 import { isNotFound, isUnavailable } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -99,7 +99,7 @@ export async function gather(target: Target): Promise<Facts> {
     try_("the rights of redis-ha", askRights(target, [...new Set(concerned.map(({ metadata }) => metadata?.namespace ?? ""))])),
     readyz(target, own ?? []),
     readTlsSecrets(target, all ?? [], try_),
-    readProxy(kube),
+    try_("the network", readProxy(kube)),
     try_("the labels of the namespaces", readNamespaceLabels(kube, namespace)),
   ]);
   return {

@@ -2,6 +2,7 @@
  * Finds what routes Service traffic in this cluster (kube-proxy or a replacement), and checks whether it was tested.
  */
 import type { Kube } from "../../kube/client.ts";
+import { isNotFound } from "../../kube/error.ts";
 import type { Pod } from "../../kube/types.ts";
 import { shell } from "../../model/shell.ts";
 import { type Check, type Finding, finding } from "./findings.ts";
@@ -14,19 +15,24 @@ interface ConfigMap {
 const TESTED: readonly string[] = ["iptables", "nftables"];
 
 /**
- * Returns `kube-proxy in mode MODE`, or the network plug-in that replaces kube-proxy. undefined: not known, for example
- * because the user may not read ConfigMaps in kube-system.
+ * Returns `kube-proxy in mode MODE`, or the network plug-in that replaces kube-proxy. undefined: kube-system has no
+ * ConfigMap that tells.
+ * @throws the error of a failed read, such as a 403, if the other ConfigMaps do not tell
  */
 export async function readProxy(kube: Kube): Promise<string | undefined> {
+  const failures: unknown[] = [];
   const dataOf = async (name: string): Promise<ConfigMap["data"]> =>
     await kube.get<ConfigMap>(`/api/v1/namespaces/kube-system/configmaps/${name}`).then(
       ({ data }) => data ?? {},
-      () => undefined,
+      (error: unknown): undefined => {
+        if (!isNotFound(error)) failures.push(error);
+      },
     );
   const [cilium, kubeProxy, ofEks] = await Promise.all(["cilium-config", "kube-proxy", "kube-proxy-config"].map(dataOf));
   // Older versions of Cilium have the value `strict`.
   if (["true", "strict"].includes(cilium?.["kube-proxy-replacement"] ?? "")) return "Cilium";
   const text = kubeProxy?.["config.conf"] ?? ofEks?.config;
+  if (text === undefined && failures.length > 0) throw failures[0];
   if (text === undefined) return undefined;
   // The default mode on Linux is iptables (KubeProxyConfiguration in kubeproxy.config.k8s.io/v1alpha1).
   const mode = /^\s*mode:\s*"?(\w+)"?\s*$/m.exec(text)?.[1] ?? "iptables";

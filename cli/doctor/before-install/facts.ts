@@ -44,7 +44,7 @@ export async function readCluster(kube: Kube, objects: readonly KubeObject[]): P
     readNodes(kube).catch(skip("the nodes")),
     readMissingKinds(kube, objects).catch(skip("the APIs")),
     readMissingRights(kube, rightsToInstall(objects)).catch(skip("your rights")),
-    readProxy(kube),
+    readProxy(kube).catch(() => undefined),
   ]);
   if (proxy === undefined) unread.push("the network: kube-system has no readable ConfigMap of kube-proxy or Cilium");
   return { kubernetes: gitVersion, nodes, missingKinds, missingRights, proxy, unread };

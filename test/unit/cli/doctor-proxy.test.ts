@@ -1,16 +1,18 @@
 /** Doctor names a network with which redis-ha was not tested. */
 import { expect, test } from "vitest";
 import { examine } from "../../../cli/doctor/examine.ts";
+import { gather } from "../../../cli/doctor/gather.ts";
 import { readProxy } from "../../../cli/doctor/proxy.ts";
 import type { Kube } from "../../../kube/client.ts";
+import { KubeError } from "../../../kube/error.ts";
 import { healthy, redis } from "./doctor-facts.ts";
 
-/** A cluster with these ConfigMaps in kube-system. */
-const cluster = (maps: Readonly<Record<string, object>>): Kube =>
+/** A cluster with these ConfigMaps in kube-system. Each other request fails with `status`. */
+const cluster = (maps: Readonly<Record<string, object>>, status = 404): Kube =>
   ({
     get: async (path: string) => {
       const data = maps[path.split("/").at(-1) ?? ""];
-      if (data === undefined) throw new Error("forbidden, or not found");
+      if (data === undefined) throw new KubeError({ status, reason: "", message: `status ${status}` });
       return { data };
     },
   }) as unknown as Kube;
@@ -25,11 +27,22 @@ test.each([
   ["ipvs on EKS", { "kube-proxy": {}, "kube-proxy-config": { config: "mode: ipvs" } }, "kube-proxy in mode ipvs", true],
   ["Cilium", { "cilium-config": { "kube-proxy-replacement": "true" } }, "Cilium", true],
   ["Cilium beside kube-proxy", { "cilium-config": {}, "kube-proxy": conf("iptables") }, "kube-proxy in mode iptables", false],
-  ["no rights", {}, undefined, false],
+  ["no ConfigMap", {}, undefined, false],
 ])("%s", async (_, maps, proxy, isNamed) => {
   expect(await readProxy(cluster(maps))).toBe(proxy);
   const messages = examine({ ...healthy(), proxy }).map(({ message }) => message);
   expect(messages.some((message) => message.includes("was not tested with it"))).toBe(isNamed);
+});
+
+test.each([
+  [403, {}, ["the network: status 403"]],
+  [403, { "kube-proxy": conf("iptables") }, []],
+  [404, {}, []],
+])("with the status %i and the readable ConfigMaps %j, doctor lists as not checked: %j", async (status, maps, expected) => {
+  const { get } = cluster(maps, status);
+  const kube = { get, list: get, create: get } as unknown as Kube;
+  const { unread } = await gather({ kube, namespace: "shop", system: "redis-ha" });
+  expect(unread.filter((what) => what.startsWith("the network"))).toEqual(expected);
 });
 
 test.each([
