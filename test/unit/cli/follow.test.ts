@@ -1,0 +1,36 @@
+/** How the command line follows a request for a change of master. */
+import { expect, test } from "vitest";
+import { type Following, follow } from "../../../cli/change/follow.ts";
+import { REASON } from "../../../model/reasons.ts";
+
+const refusal = (uid: string, count: number, message: string): object => ({
+  metadata: { uid },
+  count,
+  reason: REASON.RequestRefused,
+  message,
+});
+const OLD = refusal("a", 1, "an old refusal");
+
+test.each([
+  ["a new Event", [OLD, refusal("b", 1, "no such pod")]],
+  ["a repeated Event", [refusal("a", 2, "no such pod")]],
+])("a refusal is seen if the handlers write %s before the request returns", async (_, after) => {
+  let items = [OLD];
+  const kube = {
+    list: async () => ({ items }),
+    mergePatch: async () => {
+      items = after;
+    },
+  };
+  const following = {
+    target: { kube, system: "redis-ha" },
+    group: { namespace: "shop", cluster: "cache" },
+    service: "cache-master",
+    request: {},
+    before: { changes: [] },
+    withinMs: 0,
+    say: () => undefined,
+    reached: () => undefined,
+  };
+  await expect(follow(following as unknown as Following)).rejects.toThrow("the handlers did not change the master: no such pod");
+});
