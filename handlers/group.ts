@@ -63,7 +63,7 @@ export class Group {
     });
     this.#notifier = new GroupNotifier(options);
     this.#objects = new GroupObjects(options, this.#notifier);
-    this.#outsiders = new Outsiders(options, this.#links);
+    this.#outsiders = new Outsiders(options, this.#links, this.#notifier);
     this.#carryOut = new CarryOut({
       options,
       links: this.#links,

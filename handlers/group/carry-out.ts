@@ -6,7 +6,6 @@ import { steadyNow } from "../../model/clock.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Action } from "../../model/plan.ts";
-import { REASON } from "../../model/reasons.ts";
 import type { Timeline } from "../../model/timeline.ts";
 import { FAILOVER, TRANSFER } from "../../model/timing.ts";
 import { ACTIONS, act } from "../act/actions.ts";
@@ -75,21 +74,19 @@ export class CarryOut {
   }
 
   async #one(context: ActContext, action: Action): Promise<ActResult["outcome"]> {
-    const { metrics, log, group } = this.#options;
+    const { metrics } = this.#options;
     const result = await act(context, action);
     metrics.acts.inc({ kind: action.kind, result: result.outcome });
     if (result.outcome === "done") return result.outcome;
     const level = result.outcome === "failed" ? "warn" : "info";
-    log[level]({ ...group, action: action.kind, outcome: result.outcome, reason: REASON.ActFailed }, result.why);
+    this.#notifier.logFailure(result.why, { action: action.kind, outcome: result.outcome }, level);
     return result.outcome;
   }
 
   #context(): ActContext {
     const { kube, group, source, log } = this.#options;
     const background = (work: Promise<unknown>): void => {
-      work.catch((error: unknown) =>
-        log.warn({ ...group, reason: REASON.ActFailed, err: messageOf(error) }, "an action in the background failed"),
-      );
+      work.catch((error: unknown) => this.#notifier.logFailure("an action in the background failed", { err: messageOf(error) }));
     };
     const term = source.term();
     const newestFacts = (): GroupFacts => {

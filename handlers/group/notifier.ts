@@ -47,14 +47,14 @@ interface Reported {
 }
 
 export class GroupNotifier {
-  readonly #options: Pick<GroupOptions, "reporter" | "group" | "source">;
+  readonly #options: Pick<GroupOptions, "reporter" | "log" | "group" | "source">;
   /** by reason, and by subject if a reason can apply to several objects at once */
   readonly #reported = new Map<string, Reported>();
   /** the number of reports in the present period */
   readonly #counts = new Map<Reason, number>();
   #periodEndsAt = Number.NEGATIVE_INFINITY;
 
-  constructor(options: Pick<GroupOptions, "reporter" | "group" | "source">) {
+  constructor(options: Pick<GroupOptions, "reporter" | "log" | "group" | "source">) {
     this.#options = options;
   }
 
@@ -91,6 +91,12 @@ export class GroupNotifier {
   /** Reports something that was done. */
   report(reason: Reason, message: string, fields?: Readonly<Record<string, unknown>>): void {
     if (this.#admit(reason)) this.#send(reason, message, !BY_EVERY_PROCESS.has(reason) || this.#options.source.leading(), fields);
+  }
+
+  /** Logs a failed action, within RATE, because a hostile server can cause a failure in each round. Writes no Event. */
+  logFailure(message: string, fields: Readonly<Record<string, unknown>>, level: "warn" | "info" = "warn"): void {
+    const { log, group } = this.#options;
+    if (this.#admit(REASON.ActFailed)) log[level]({ ...group, ...fields, reason: REASON.ActFailed }, message);
   }
 
   /** Counts a report. Returns whether it is within RATE. */

@@ -97,7 +97,7 @@ export class GroupObjects {
    * @param before the facts of the previous round: if a server refused the password there, the Secret is read again
    */
   async ensure(pods: readonly PodFact[], settings: GroupSettings, before: GroupFacts | undefined): Promise<boolean> {
-    const { group, source, log, handlersNamespace } = this.#options;
+    const { group, source, handlersNamespace } = this.#options;
     const invalid = withoutValidSettings(pods);
     if (invalid !== undefined) this.#notifier.raise(invalid);
     else if (this.#invalid !== undefined) this.#notifier.clear(REASON.HaltedInvalidSettings);
@@ -134,10 +134,9 @@ export class GroupObjects {
       // Pass a subject. Otherwise `reportRound` would forget the notice, and each round would report it again.
       if (right !== undefined && refusedSecret(error) === undefined) this.#notifier.raise(right, group.cluster);
       if (!this.passwordKnown) this.#problem = right ?? { reason: REASON.ActFailed, message: messageOf(error) };
-      log.warn(
-        { reason: REASON.ActFailed, ...group, err: messageOf(error) },
-        "the Secret or the Services of the group could not be read or created",
-      );
+      this.#notifier.logFailure("the Secret or the Services of the group could not be read or created", {
+        err: messageOf(error),
+      });
       return this.passwordKnown;
     }
   }

@@ -4,24 +4,27 @@
  */
 import type { GroupFacts, MasterRecord, PodFact } from "../../model/facts.ts";
 import { redisMembers } from "../../model/members.ts";
-import { isClaim, REASON } from "../../model/reasons.ts";
+import { isClaim } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import { hasOwnData, mayBeOutside } from "../policies/adopt.ts";
+import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
 
 type Found = Pick<GroupFacts, "outsiders" | "outsiderSelector" | "outsidersUnread">;
 
 export class Outsiders {
-  readonly #options: Pick<GroupOptions, "source" | "log" | "group">;
+  readonly #options: Pick<GroupOptions, "source">;
   readonly #links: GroupLinks;
+  readonly #notifier: GroupNotifier;
   readonly #stopped = new AbortController();
   /** the last problem, so that it is logged once */
   #lastProblem: string | undefined;
 
-  constructor(options: Pick<GroupOptions, "source" | "log" | "group">, links: GroupLinks) {
+  constructor(options: Pick<GroupOptions, "source">, links: GroupLinks, notifier: GroupNotifier) {
     this.#options = options;
     this.#links = links;
+    this.#notifier = notifier;
   }
 
   /** Ends a search that runs or waits, so that it does not keep a stopped group in memory. */
@@ -35,7 +38,7 @@ export class Outsiders {
    * @param before the facts of the previous round, if the group had no master there
    */
   async read(pods: readonly PodFact[], before: GroupFacts | undefined): Promise<Found | undefined> {
-    const { source, log, group } = this.#options;
+    const { source } = this.#options;
     const record = source.masterService(source.masterServiceName())?.record;
     const redis = pods.filter(({ hasRedis, ended }) => hasRedis && !ended);
     const allTerminating = redis.length > 0 && redis.every(({ terminating }) => terminating);
@@ -49,7 +52,7 @@ export class Outsiders {
       if (this.#stopped.signal.aborted) return undefined;
       const why = messageOf(error);
       if (this.#lastProblem !== why)
-        log.warn({ ...group, reason: REASON.ActFailed, err: why }, "un-injected pods of the workload could not be listed");
+        this.#notifier.logFailure("un-injected pods of the workload could not be listed", { err: why });
       this.#lastProblem = why;
       // Without a master record, an unlisted plain pod may have the data. End the round, so that no empty pod is
       // promoted.

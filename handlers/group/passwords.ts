@@ -183,8 +183,7 @@ export class GroupPasswords {
     this.#writeKept()
       .catch((error: unknown) => {
         this.#keepNotBefore = steadyNow() + KEEP_AGAIN_MS;
-        const { log, group } = this.#options;
-        log.warn({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the group's passwords could not be stored");
+        this.#notifier.logFailure("the group's passwords could not be stored", { err: messageOf(error) });
         if (this.#all.length > 1) this.#standing = [notKept(messageOf(error), this.#options)];
       })
       .finally(() => {
@@ -241,7 +240,7 @@ export class GroupPasswords {
       const where = { pod: step?.login.pod, part: step?.login.part, step: step?.kind };
       if (result.status === "fulfilled")
         log.info({ reason: REASON.PasswordChanging, ...group, ...where }, DONE[step?.kind ?? "accept"]);
-      else log.warn({ reason: REASON.ActFailed, ...group, ...where }, messageOf(result.reason));
+      else this.#notifier.logFailure(messageOf(result.reason), where);
     }
     return results.every(({ status }) => status === "fulfilled");
   }

@@ -112,8 +112,7 @@ export class GroupTls {
   }
 
   readonly #failed = (error: unknown): void => {
-    const { log, group } = this.#options;
-    log.warn({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "a certificate of the group could not be read");
+    this.#notifier.logFailure("a certificate of the group could not be read", { err: messageOf(error) });
   };
 
   async #read(name: string, entry: Entry): Promise<void> {

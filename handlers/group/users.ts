@@ -52,7 +52,7 @@ export class GroupUsers {
    * @param plan the plan of the previous round
    */
   carryOut(pods: readonly PodFact[], links: GroupLinks, before: GroupFacts | undefined, plan: Plan | undefined): void {
-    const { source, log, group } = this.#options;
+    const { source } = this.#options;
     if (!source.leading()) {
       this.#done = new WeakMap();
       this.#last = undefined;
@@ -80,9 +80,7 @@ export class GroupUsers {
     );
     Promise.all(steps)
       .then((done) => this.#finish(users, !done.includes(false)))
-      .catch((error: unknown) =>
-        log.warn({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the users of the group could not be set"),
-      )
+      .catch((error: unknown) => this.#notifier.logFailure("the users of the group could not be set", { err: messageOf(error) }))
       .finally(() => {
         this.#busy = false;
       });
@@ -95,7 +93,7 @@ export class GroupUsers {
     const before = this.#done.get(link)?.users;
     this.#done.set(link, { users: failure === undefined ? users : undefined, at: steadyNow() });
     const where = { ...group, pod, part, users };
-    if (failure !== undefined) log.warn({ reason: REASON.ActFailed, ...where }, failure);
+    if (failure !== undefined) this.#notifier.logFailure(failure, where);
     else if (before !== users)
       log.info({ reason: REASON.UsersChanged, ...where }, "the server has the users that the group needs");
     return failure === undefined;

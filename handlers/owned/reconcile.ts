@@ -3,7 +3,6 @@
  * They are written in the background, so that no round waits for them.
  */
 import { steadyNow } from "../../model/clock.ts";
-import { REASON } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
@@ -60,12 +59,7 @@ export class Reconciler {
   }
 
   #failed({ kind, name, pace, refused }: Change, why: string): void {
-    const { group, log } = this.#options;
     if (refused !== undefined) this.#notifier.raise({ ...refused, message: `${refused.message}: ${why}` }, name);
-    else
-      log.warn(
-        { reason: REASON.ActFailed, ...group, err: why },
-        `${kind} ${name} could not be written; tried again in ${pace.failed / 1000} s`,
-      );
+    else this.#notifier.logFailure(`${kind} ${name} could not be written; tried again in ${pace.failed / 1000} s`, { err: why });
   }
 }

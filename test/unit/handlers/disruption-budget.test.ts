@@ -238,9 +238,9 @@ describe("when the budget is applied", () => {
       kube: { create: act("make"), jsonPatch: act("patch") },
       group: GROUP,
       source: { leading: () => leading },
-      log: { warn: () => acts.push("warn") },
     };
-    const kept = new Reconciler(options as unknown as GroupOptions, { report: () => undefined } as unknown as GroupNotifier);
+    const notifier = { report: () => undefined, logFailure: () => acts.push("warn") };
+    const kept = new Reconciler(options as unknown as GroupOptions, notifier as unknown as GroupNotifier);
     return {
       keep: (wanted: GroupSettings, owner: ServiceFact | undefined) => kept.keep(budgetChanges([facts], wanted, owner)),
     };
