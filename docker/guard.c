@@ -27,6 +27,8 @@ enum { TICK_MS = 100 };
 /* Time limits, all in ticks. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
 enum { REFRESH_LEAST = 10, REFRESH_MOST = 300 };
+/* The tries of the task `peers` are a second apart, and check_server needs two seconds to detect a busy server. */
+enum { TRIES = 3 };
 /*
  * The bits of a heartbeat. IS_ARMED: the sender pauses the writes of its Redis server if its pod is cut off. IS_STOPPED
  * and IS_BUSY: the state of that server (check_server). PORT_BITS: the result of port_bits.
@@ -97,11 +99,13 @@ static struct peer *find_peer(const char *ip) {
 static void refresh_peers(int server, bool is_armed) {
   struct task *task = &tasks[PEERS];
   /*
-   * Disarm if this task cannot reach Redis, because the task `pause` would fail too. Stay armed if a signal has stopped
-   * Redis, because a stopped server takes no writes.
+   * Disarm if this task fails TRIES times in a row, because the task `pause` would fail too (ADR 0098). Do not count a
+   * failure while Redis is stopped or busy: such a server answers no command, and so acknowledges no write.
    */
-  if (task->has_ended && task->status != 0 && needed > 0 && server != IS_STOPPED) {
-    needed = 0;
+  static int failures;
+  if (task->has_ended) failures = task->status != 0 && server == 0 ? failures + 1 : 0;
+  if (task->has_ended && task->status != 0 && needed > 0) {
+    if (failures >= TRIES) needed = 0;
     changed_at = tick;
   }
   char *text = finish(task);

@@ -1,0 +1,50 @@
+/** When the guard disarms. The real docker/guard.c runs with a fake script and a fake state of the server's process. */
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+
+const root = mkdtempSync(join(tmpdir(), "redis-ha-guard-"));
+const program = join(root, "guard");
+const source = join(import.meta.dirname, "../../docker/guard.c");
+beforeAll(() => void execFileSync("gcc", ["-std=gnu11", "-Wall", "-Wextra", "-o", program, source]), 60_000);
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+/** The task `peers` logs the number of its run, and fails if that number matches the shell pattern `failing`. */
+const script = (failing: string): string => `#!/bin/sh
+[ "$1" = peers ] || exit 0
+echo >>runs
+run=$(wc -l <runs)
+echo "run $run" >&2
+case $run in ${failing}) exit 1 ;; esac
+echo 1
+`;
+
+test.each([
+  ["one missed answer", false, { state: "S", failing: "2", runs: 4 }],
+  ["two missed answers, an answer, and another missed answer", false, { state: "S", failing: "[235]", runs: 7 }],
+  ["missed answers of a busy server", false, { state: "R", failing: "[2-9]", runs: 6 }],
+  ["missed answers of a stopped server", false, { state: "T", failing: "[2-9]", runs: 6 }],
+  ["missed answers of an idle server", true, { state: "S", failing: "[2-9]", runs: 6 }],
+])("after %s the guard disarms: %s", { timeout: 90_000 }, async (_, disarms, { state, failing, runs }) => {
+  const cwd = mkdtempSync(join(root, "pod-"));
+  writeFileSync(join(cwd, "stat"), `1 (redis-server) ${state}`);
+  writeFileSync(join(cwd, "task"), script(failing), { mode: 0o755 });
+  // The guard reads /proc/SERVER_PID/stat. With `self/cwd` as the PID, that is the file above.
+  const guard = spawn(program, ["self/cwd", "127.0.0.1", "0", "./task"], { cwd });
+  const closed = once(guard, "close");
+  let log = "";
+  guard.stderr.on("data", (text: Buffer) => {
+    log += text.toString();
+  });
+  try {
+    await vi.waitFor(() => expect(log).toMatch(new RegExp(`run ${runs}|is not armed`)), 80_000);
+    expect(log).toContain("the guard is armed");
+    expect(log.includes("is not armed"), log).toBe(disarms);
+  } finally {
+    guard.kill();
+    await closed;
+  }
+});
