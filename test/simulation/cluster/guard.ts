@@ -25,6 +25,8 @@ interface Connection {
 }
 
 const REFRESH_MS = { least: 1000, most: 30_000 };
+/** The guard disarms after this many failures of the task `peers` in a row. */
+const TRIES = 3;
 /** The time that the script of a task (guard-task.ts) needs to start. */
 const START_MS = 10;
 
@@ -44,6 +46,7 @@ export class Guard {
   #now = 0;
   #changedAt = 0;
   #refreshedAt = 0;
+  #failures = 0;
   #stoppedMs = 0;
   #workingMs = 0;
   #busyUntil = 0;
@@ -86,10 +89,11 @@ export class Guard {
     this.#refreshedAt = this.#now;
     const before = this.#peers;
     const read = peers(this.#server, this.#sentinel());
-    this.#peers = read ?? { ...before, needed: this.#stoppedMs > 0 ? before.needed : 0 };
+    this.#failures = read === undefined && this.#heartbeat.server === undefined ? this.#failures + 1 : 0;
+    this.#peers = read ?? { ...before, needed: this.#failures < TRIES ? before.needed : 0 };
     const gone = [...this.#connections.keys()].filter((ip) => !this.#peers.ips.includes(ip));
     for (const ip of gone) this.#connections.delete(ip);
-    const isNew = read?.ips.some((ip) => !before.ips.includes(ip)) ?? this.#peers.needed !== before.needed;
+    const isNew = read?.ips.some((ip) => !before.ips.includes(ip)) ?? before.needed > 0;
     if (isNew || gone.length > 0) this.#changedAt = this.#now;
   }
 
