@@ -17,7 +17,7 @@ import { processCpuMs } from "./cpu.ts";
 const INSPECTOR_PORT = 9229;
 
 export interface ProcessOptions {
-  /** set: the process accepts a profiler */
+  /** the folder for CPU profiles; if it is given, the process starts with --inspect, so that a profiler can connect */
   readonly profiles?: string | undefined;
   /** the memory limit of the container, in MiB; absent: that of the manifests */
   readonly memory?: string | undefined;
@@ -69,7 +69,7 @@ export class HandlersProcess {
     return Number(new RegExp(`^${field}:\\s+(\\d+)`, "m").exec(status)?.[1]) / 1024;
   }
 
-  /** The list of groups that a new reader of the page gets. */
+  /** The list of groups that the dashboard (docs/page.md) sends to a browser that has just connected. */
   async overview(): Promise<Overview> {
     const { body } = await fetch(`${this.#admin}${PAGE_PATH.stream}`);
     let text = "";

@@ -50,7 +50,7 @@ export class ModelServers {
   }
 }
 
-/** Returns a function that sends an order to this process. The answers come in the order of the requests. */
+/** Returns a function that sends an `Order` to the child process. Each answer resolves the oldest waiting call. */
 function connectTo(child: ChildProcess): Ask {
   const waiting: PromiseWithResolvers<void>[] = [];
   child.on("message", () => waiting.shift()?.resolve());

@@ -15,7 +15,7 @@ import { type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 import { relabel, takeOver } from "./take-over.ts";
 import { createObject } from "./write.ts";
 
-/** How long to wait before the group tries again to get a Service that it was refused. The Service may become free. */
+/** How long to wait before trying again to use a Service that the group could not use, for example another group's. */
 const REFUSED_MS = 10_000;
 
 /** Why the group does not get a Service that it names. */
@@ -70,7 +70,7 @@ export class GroupServices {
     this.#repairs.keep(serviceRepairs(source, pods, settings));
   }
 
-  /** Reports if the master Service was taken over from a person, and that person's changes make it useless. */
+  /** Reports if the type or ports of the master Service do not lead to Redis. Checks only a taken-over Service. */
   #watchTakenOver(service: Service | undefined, pods: Pods): void {
     const { name = "", annotations } = service?.metadata ?? {};
     if (service === undefined || annotations?.[MARK.originalSelector] === undefined) return;

@@ -1,6 +1,6 @@
 /**
- * Proves that the named master has ended for good, or has been replaced already (docs/architecture.md, "The master's
- * process dies"). Pure. A timeout alone is no proof.
+ * Proves that the master that the sentinels name has ended for good, or has been replaced already
+ * (docs/architecture.md, "The master's process dies"). Pure. A timeout alone is no proof.
  */
 import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
 import {
@@ -17,7 +17,7 @@ import {
 /**
  * Returns why another server may replace the master at `address`, for messages; undefined: not proven.
  * @param member the pod at that address, if there is one
- * @param begun promotions that were begun, see begunPromotions
+ * @param begun servers whose promotion has begun but is not finished, see begunPromotions
  */
 export function proof(
   facts: GroupFacts,

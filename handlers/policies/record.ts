@@ -25,7 +25,8 @@ import { toChoose } from "./promote-on-request.ts";
 export const record: Policy = ({ facts, found, memory }) => {
   const service = facts.masterService;
   if (!facts.leading || service === undefined || service.record !== undefined || found.kind !== "named") return NOTHING;
-  // After a release the Service has no record either. It needs none, because no pod of the group stays.
+  // If all Redis pods of the group are ending, no record is needed. This happens when the group has given its data
+  // back to a Redis without redis-ha (a release, see act/release.ts).
   if (facts.members.every(({ pod }) => pod.terminating || pod.ended || !pod.hasRedis) || sentinelElecting(facts)) return NOTHING;
   const { address } = found;
   const naming = monitoring(facts).filter(({ master }) => sameAddress(master.address, address));

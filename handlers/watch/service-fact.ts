@@ -18,7 +18,7 @@ export const PASSWORDS_VERSION = 16;
 /** The most characters to keep of annotations that a tenant can write. `request` is longer than any pod name. */
 const LONGEST = { request: 254, halted: 4096, record: 4096 } as const;
 
-/** The reason of a halt as the master Service stores it and the status shows it. */
+/** Shortens the text that says why a group is halted, and replaces invisible characters with `?`. */
 export const haltText = (text: string | undefined): string | undefined =>
   text === undefined ? undefined : withoutInvisible(text.slice(0, LONGEST.halted));
 
@@ -79,8 +79,8 @@ function parse(text: string | undefined): unknown {
 }
 
 /**
- * Limits a stored selector: parsed, it needs ten times the memory of its annotation, but the memory budget counts only
- * the annotation.
+ * An original selector (MARK.originalSelector) with more labels than this is ignored. A parsed selector needs ten times
+ * the memory of its annotation, but the memory budget counts only the annotation.
  */
 const MOST_LABELS = 64;
 

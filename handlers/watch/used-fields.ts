@@ -92,7 +92,7 @@ export const usedOfBudget = (budget: PodDisruptionBudget): PodDisruptionBudget =
     status: { observedGeneration: true, expectedPods: true },
   });
 
-/** Keeps the whole spec of a policy that redis-ha made. Of other policies, keeps only what they select. */
+/** Keeps the whole spec of a policy that redis-ha made. Of other specs, keeps only podSelector and policyTypes. */
 export const usedOfPolicy = (policy: NetworkPolicy): NetworkPolicy =>
   pick(policy, {
     metadata: METADATA,

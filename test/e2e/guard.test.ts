@@ -1,6 +1,6 @@
 /**
- * The guard on real pods (docs/guard.md). The tests measure no time. They use settings with which Sentinel and Redis
- * alone would give another result.
+ * The guard on real pods (docs/guard.md). The tests do not measure how fast the guard acts. Instead they choose
+ * settings, such as a very long down-after, with which they would fail without the guard.
  */
 import { expect } from "vitest";
 import { ANNOTATION, GUARD_PORT, masterName, SENTINEL_PORT } from "../../model/names.ts";

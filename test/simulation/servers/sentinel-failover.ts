@@ -234,7 +234,10 @@ export class Failover {
   }
 }
 
-/** sentinelSendSlaveOf: a transaction, which takes effect at once because it is in one packet */
+/**
+ * sentinelSendSlaveOf. The real sentinel uses MULTI and EXEC. The model needs neither, because `send` puts these three
+ * commands into one message.
+ */
 export function sendSlaveOf(one: Instance, to: { ip: string; port: number } | undefined): void {
   one.cc?.send(to === undefined ? ["SLAVEOF", "NO", "ONE"] : ["SLAVEOF", to.ip, String(to.port)]);
   one.cc?.send(["CLIENT", "KILL", "TYPE", "normal"]);
