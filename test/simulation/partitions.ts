@@ -42,7 +42,7 @@ export class Partitions {
 
   /** Like `troubles`, for all redis processes on these hosts, also for those that start there before the mark ends. */
   troublesOn(hosts: readonly Host[], kind: Trouble["kind"]): () => void {
-    return this.#group.ledger.troubles.markHosts(new Set(hosts), () => kind);
+    return this.#group.ledger.troubles.markHosts(new Set(hosts), kind);
   }
 
   /**
@@ -51,13 +51,11 @@ export class Partitions {
    * sentinels have their own pods (ADR 0069). Pods that are created during the partition do not count (ADR 0099).
    */
   severed(hosts: readonly Host[], reached = hosts): () => void {
-    const { ledger, shape } = this.#group;
-    const here = new Set(hosts);
     // This repeats the rule of ADR 0069 on purpose. A check that called the product's function could not find an error
     // in that function.
-    const minReplicas = Math.floor((shape.replicas - 1) / 2);
+    const minReplicas = Math.floor((this.#group.shape.replicas - 1) / 2);
     const writesOn = this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
-    return ledger.troubles.markHosts(here, () => (writesOn ? "parted" : "cut off"));
+    return this.troublesOn(hosts, writesOn ? "parted" : "cut off");
   }
 
   /** Marks `host` as cut off if most sentinels run on `others`, which it no longer reaches. */

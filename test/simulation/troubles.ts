@@ -28,7 +28,7 @@ const LEASE_MS = 6000;
 const SLOW_AFTER_MS = 3500;
 
 interface HostTrouble {
-  readonly kindOf: () => Trouble["kind"];
+  readonly kind: Trouble["kind"];
   readonly begun: Trouble[];
 }
 
@@ -48,7 +48,7 @@ export class Troubles {
 
   /** Marks a new process if its host has a fault. */
   started(server: RedisServer): void {
-    for (const [hosts, trouble] of this.#hosts) if (hosts.has(server.proc.host)) this.#begin(hosts, trouble);
+    for (const [hosts, { kind, begun }] of this.#hosts) if (hosts.has(server.proc.host)) begun.push(this.mark(server, kind));
   }
 
   /** Returns the marks of a process, including the marks that have ended. */
@@ -63,29 +63,15 @@ export class Troubles {
     return trouble;
   }
 
-  /**
-   * Marks all redis processes on these hosts until the returned function is called.
-   * @param kindOf is called again when a process starts there
-   */
-  markHosts(hosts: ReadonlySet<Host>, kindOf: () => Trouble["kind"]): () => void {
-    const trouble: HostTrouble = { kindOf, begun: [] };
+  /** Marks all Redis processes on these hosts, also those that start later, until the returned function is called. */
+  markHosts(hosts: ReadonlySet<Host>, kind: Trouble["kind"]): () => void {
+    const running = this.#servers.filter(({ proc }) => proc.alive && hosts.has(proc.host));
+    const trouble: HostTrouble = { kind, begun: running.map((server) => this.mark(server, kind)) };
     this.#hosts.set(hosts, trouble);
-    this.#begin(hosts, trouble);
     return () => {
       this.#hosts.delete(hosts);
       for (const one of trouble.begun) one.to = Math.min(one.to, this.#now());
     };
-  }
-
-  /** Marks the unmarked processes on these hosts as faulty. If the kind of the fault has changed, marks all anew. */
-  #begin(hosts: ReadonlySet<Host>, { kindOf, begun }: HostTrouble): void {
-    const kind = kindOf();
-    for (const one of begun) if (one.kind !== kind) one.to = Math.min(one.to, this.#now());
-    for (const server of this.#servers) {
-      if (!server.proc.alive || !hosts.has(server.proc.host)) continue;
-      const marked = this.of(server).some((one) => begun.includes(one) && one.kind === kind);
-      if (!marked) begun.push(this.mark(server, kind));
-    }
   }
 
   /** Marks a time in which there may be no leading handler, until the returned function is called. */
