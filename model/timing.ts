@@ -256,7 +256,7 @@ export const SENTINELS = {
   gossipMs: 10_000,
   /** A sentinel does not reach the master if its PING has had no answer for this long (ADR 0099). */
   unansweredMs: 1000,
-  /** The longest time for which sentinels that do not reach the master keep new replicas waiting (ADR 0099). */
+  /** A sentinel that has lost contact for this long no longer keeps new replicas waiting (ADR 0099). */
   cutOffMs: 60_000,
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
   startMs: 15_000,

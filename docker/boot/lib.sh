@@ -229,9 +229,12 @@ best_answer() {
 # A sentinel does not reach the master if its PING has had no answer for this long (ADR 0099).
 HA_UNANSWERED_MS=1000
 
-# count_reaching IP PORT: reads the lines of ask_sentinel; prints how many sentinels name this master and reach it.
-count_reaching() {
-  awk -v where="$1 $2" -v most=$HA_UNANSWERED_MS '$2 " " $3 == where && $10 + 0 < most { n++ } END { print n + 0 }'
+# is_reached IP PORT: reads the lines of ask_sentinel. True if at least half of the other pods' sentinels name this
+# master and reach it. The number of sentinels comes from DNS, because Sentinel's own number includes dead peers.
+is_reached() {
+  awk -v where="$1 $2" -v own="$HA_LOCAL" -v most=$HA_UNANSWERED_MS -v others="$(sentinel_addresses </dev/null | wc -l)" '
+    $2 " " $3 == where && $5 != own && $10 + 0 < most { reaching++ }
+    END { exit (reaching * 2 < others + 0) }'
 }
 
 # role_of HOST PORT: prints `master`, or `slave IP PORT STATE`, or nothing without an answer.

@@ -120,9 +120,9 @@ elif [ "$1 $2" = "$HA_POD_IP $HA_PORT" ]; then
 elif [ "$(role_of "$1" "$2")" != master ]; then
   # The named server is down, is a replica, or now belongs to a group with another password. Do not copy from it.
   log "starting as a waiting replica: the sentinels name $1:$2 as the master of $HA_NAME, but it does not report the role master"
-elif reaching=$(printf '%s\n' "$answers" | count_reaching "$1" "$2") && [ $((reaching * 2)) -lt "$5" ]; then
+elif ! printf '%s\n' "$answers" | is_reached "$1" "$2"; then
   # With this replica, a master that is cut off would take writes again, and they would be lost (ADR 0099).
-  log "starting as a waiting replica: only $reaching of $5 sentinels confirm that they reach $1:$2, the master of $HA_NAME"
+  log "starting as a waiting replica: too few sentinels confirm that they reach $1:$2, the master of $HA_NAME"
 else
   master_ip=$1 master_port=$2
   log "starting as a replica of $1:$2, the master of $HA_NAME (config-epoch $3)"

@@ -91,11 +91,9 @@ majority() { [ $((agreeing * 2)) -gt "$voters" ]; }
 # nearly always attach the server sooner.
 attach() {
   hold "named $named"
+  [ "$held" -ge 3 ] && majority || return 0
   # shellcheck disable=SC2086 # address and port
-  reaching=$(printf '%s\n' "$answers" | count_reaching $named)
-  [ "$held" -ge 3 ] && majority && [ $((reaching * 2)) -gt "$voters" ] || return 0
-  # shellcheck disable=SC2086
-  [ "$(role_of $named)" = master ] || return 0
+  [ "$(role_of $named)" = master ] && printf '%s\n' "$answers" | is_reached $named || return 0
   log "attaching to ${named% *}:${named#* }, which $agreeing of $voters sentinels name as the master of $HA_NAME"
   # shellcheck disable=SC2086
   cli 2 "$HA_LOCAL" "$HA_PORT" replicaof $named >/dev/null

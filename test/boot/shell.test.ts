@@ -120,15 +120,19 @@ describe.each(["dash", "ash"])("%s", (kind) => {
     expect(await sh(`settings ${folder}/loop.conf`)).toBe("hz 1\n");
   });
 
-  test("the watcher follows only a master that a majority of the sentinels reaches", async () => {
-    const attaches = async (...pingAges: number[]): Promise<boolean> => {
-      const answers = pingAges.map((ms) => `1 m 6379 2 s 2 5000 10000 1 ${ms}`).join("\n");
-      const stubs = "hold() { held=99; }; role_of() { echo master; }; cli() { :; }";
-      const script = `${stubs}; named="m 6379" agreeing=3 voters=3 answers=$1; attach 2>&1`;
-      return (await sh(script, [answers])).includes("attaching");
-    };
-    expect(await attaches(0, 400, 4000)).toBe(true);
-    expect(await attaches(0, 4000, 4000)).toBe(false);
+  test.each([
+    ["all reach the master", { own: 0, a: 0, b: 400 }, "a b", true],
+    ["one of three pods is silent", { own: 0, a: 0 }, "a b", true],
+    ["two of the three other pods are silent", { own: 0, a: 0 }, "a b c", false],
+    ["two of the three other pods get no answer to PING", { own: 0, a: 0, b: 4000, c: 4000 }, "a b c", false],
+  ])("the watcher follows only a master that enough sentinels reach: %s", async (_title, pingAges, others, expected) => {
+    const answers = Object.entries(pingAges).map(([from, ms]) => `1 m 6379 2 ${from} 2 5000 10000 1 ${ms}`);
+    const stubs = [
+      'HA_LOCAL=own named="m 6379" answers=$1',
+      "hold() { held=99; }; majority() { :; }; role_of() { echo master; }; cli() { :; }",
+      `sentinel_addresses() { printf '%s\\n' ${others}; }`,
+    ];
+    expect((await sh(`${stubs.join("; ")}; attach 2>&1`, [answers.join("\n")])).includes("attaching")).toBe(expected);
   });
 
   describe("a failover is requested only if it cannot replace data by an empty server", () => {

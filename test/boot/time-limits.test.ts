@@ -56,6 +56,7 @@ test("a new pod follows a living master at once, but not a dead one", async () =
 test("a new pod waits while the sentinels get no answer from the master", async () => {
   const pair = await startPair(sandbox);
   const [master] = pair;
+  for (const pod of pair) await pod.callSentinel("sentinel", "set", GROUP, "down-after-milliseconds", "600000");
   // Sentinel does not count an error as an answer to PING. The new pod still gets an answer to ROLE.
   await master.call("acl", "setuser", "default", "-ping");
   for (const pod of pair) {
@@ -67,7 +68,7 @@ test("a new pod waits while the sentinels get no answer from the master", async 
   const third = await sandbox.pod("2");
   third.startRedis([]);
   expect(await third.up()).toMatch(new RegExp(`^slave ${third.ip} 6378`));
-  expect(await third.redis.log()).toMatch(/only 0 of \d sentinels confirm that they reach/);
+  expect(await third.redis.log()).toContain("too few sentinels confirm that they reach");
 });
 
 test("SIGTERM ends a waiting server, and no process stays when a server is killed", async () => {

@@ -78,11 +78,12 @@ export function bestAnswer(words: readonly SentinelAnswer[]): Best | undefined {
   return { ip: best[0], epoch, agreeing: best[1], voters: Math.max(...top.map(({ others }) => others + 1)) };
 }
 
-/** count_reaching: how many sentinels name this master and reach it */
-export function countReaching(words: readonly SentinelAnswer[], master: string): number {
+/** is_reached: whether at least half of the sentinels at the addresses `others` name this master and reach it */
+export function isReached(words: readonly SentinelAnswer[], master: string, others: readonly string[]): boolean {
   const pingAge = ({ ip, fields }: SentinelAnswer): number =>
     ip === fields.get("ip") ? Number(fields.get("last-ping-sent")) : 0;
-  return words.filter((word) => word.ip === master && pingAge(word) < SENTINELS.unansweredMs).length;
+  const reaching = words.filter((word) => word.ip === master && pingAge(word) < SENTINELS.unansweredMs);
+  return reaching.filter(({ from }) => others.includes(from)).length * 2 >= others.length;
 }
 
 export async function call(

@@ -12,9 +12,9 @@ import {
   type Best,
   bestAnswer,
   call,
-  countReaching,
   entries,
   hasKeys,
+  isReached,
   replicasOf,
   roleOf,
   type SentinelAnswer,
@@ -32,6 +32,8 @@ export interface Pod extends Asker {
 export const usualDownAfter = (pod: Pod, ms: number): number =>
   ms === GUARD.downAfterMs.lost || ms === GUARD.downAfterMs.busy ? pod.downAfterMs : ms;
 
+const otherSentinels = (pod: Pod): string[] => pod.sentinels().filter((address) => address !== pod.ip);
+
 const isPlaceholder = (ip: string): boolean => ip === PLACEHOLDER.host;
 
 /**
@@ -42,7 +44,7 @@ export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number
   const words = await askSentinels(pod, pod.sentinels());
   const best = bestAnswer(words);
   const isMaster = best !== undefined && best.ip !== pod.ip && (await roleOf(pod, best.ip))[0] === "master";
-  if (isMaster && countReaching(words, best.ip) * 2 >= best.voters) return { ip: best.ip, port: REDIS_PORT };
+  if (isMaster && isReached(words, best.ip, otherSentinels(pod))) return { ip: best.ip, port: REDIS_PORT };
   return { ip: PLACEHOLDER.host, port: PLACEHOLDER.port };
 }
 
@@ -125,8 +127,7 @@ export class Watcher {
   async #attach(named: string): Promise<void> {
     const pod = this.#pod;
     if (this.#hold(`named ${named}`) < 3000 || !this.#majority) return;
-    if (countReaching(this.#words, named) * 2 <= (this.#best?.voters ?? 0)) return;
-    if ((await roleOf(pod, named))[0] !== "master") return;
+    if ((await roleOf(pod, named))[0] !== "master" || !isReached(this.#words, named, otherSentinels(pod))) return;
     pod.log(`attaching to ${named}`);
     await call(pod, pod.ip, REDIS_PORT, [["REPLICAOF", named, String(REDIS_PORT)]], 2000);
     this.#fact = "";
@@ -188,8 +189,7 @@ export async function makeSentinelFile(
   const from = Date.now();
   while (slot() === undefined && Date.now() - from < SLOT_WAIT_MS) await sleep(100);
   const myId = identity(slot() ?? uid);
-  const peers = pod.sentinels().filter((address) => address !== pod.ip);
-  const words = await askSentinels(pod, peers);
+  const words = await askSentinels(pod, otherSentinels(pod));
   const best = bestAnswer(words);
   const peer = words.find(({ epoch, ip }) => epoch === best?.epoch && ip === best.ip);
   if (best === undefined || peer === undefined) return { myId, currentEpoch: 0, master: undefined };
