@@ -1,14 +1,16 @@
 /**
  * Reads request bodies as plain JSON within a memory limit. Each request waits for its turn (turns.ts), which begins
- * when there is memory for its Content-Length. Until then, the webhook does not read from that connection. So many
+ * when there is memory for its Content-Length. Until then, the webhook reads only the beginning of the body. So many
  * concurrent large AdmissionReviews need little extra memory.
  */
 
 import { isUtf8 } from "node:buffer";
 import type { Server } from "node:https";
-import type { FastifyInstance, FastifyRequest } from "fastify";
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import type { pino } from "pino";
 import { mayHaveMoreValues, withoutLongValues } from "../model/long-values.ts";
 import { connectionLimit } from "./connections.ts";
+import { namespaceOf } from "./namespace.ts";
 import { MOST_VALUES, OVERSIZED } from "./size-limits.ts";
 import { createTurns, type Turn } from "./turns.ts";
 
@@ -46,24 +48,43 @@ const OBJECT_DEPTH = 3;
  */
 const VALUES = { each: MOST_VALUES, all: 2.5 * MOST_VALUES } as const;
 const NOTHING = Buffer.alloc(0);
+const TOO_MANY = "HTTP/1.1 429 Too Many Requests\r\nconnection: close\r\ncontent-length: 0\r\n\r\n";
 
 /** @param patienceMs how long a slow body may delay others */
-export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PATIENCE_MS): void {
+export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, patienceMs: number = PATIENCE_MS): void {
   const usual = createTurns(USUAL_ROOM, patienceMs, USUAL_SHARE);
   const large = createTurns(LARGE_ROOM, patienceMs);
   const count = connectionLimit(OPEN.room);
   const largeTurns = new WeakMap<FastifyRequest, Turn>();
+  const namespaces = new WeakMap<FastifyRequest, string>();
+
+  /** Counts these bytes against `OPEN.room` until the response is sent. */
+  const hold = (request: FastifyRequest, { raw }: FastifyReply, bytes: number): void => {
+    const { socket } = request;
+    if (socket.destroyed) return;
+    const namespace = namespaces.get(request) ?? "";
+    const refuse = (): void => {
+      if (socket.destroyed) return;
+      logger.info({ namespace, address: request.ip }, "review refused: its namespace has too many open reviews");
+      if (!raw.headersSent) socket.write(TOO_MANY);
+    };
+    raw.once("close", count(socket, bytes, { namespace, refuse }));
+  };
 
   app.addHook("preParsing", async (request, reply, payload) => {
     const bytes = lengthOf(request);
     if (bytes === 0 || bytes > BODY_LIMIT) return payload;
-    reply.raw.once("close", count(request.socket, Math.min(bytes, OPEN.ahead)));
-    const turn = (bytes > LARGE ? large : usual)(bytes, request.ip);
+    const namespace = await namespaceOf(payload, bytes);
+    namespaces.set(request, namespace);
+    // Node discards an unparsed body only if nothing has read from it. Such a body would block the connection.
+    reply.raw.once("finish", () => payload.resume());
+    hold(request, reply, Math.min(bytes, OPEN.ahead));
+    const turn = (bytes > LARGE ? large : usual)(bytes, request.ip, namespace);
     if (bytes > LARGE) largeTurns.set(request, turn);
     // `close` is also emitted if the caller disconnects or the body is refused, so the turn always ends.
     reply.raw.once("close", turn.end);
     await turn.begun;
-    if (bytes > OPEN.ahead && !request.socket.destroyed) reply.raw.once("close", count(request.socket, bytes - OPEN.ahead));
+    if (bytes > OPEN.ahead) hold(request, reply, bytes - OPEN.ahead);
     return payload;
   });
 
@@ -71,8 +92,7 @@ export function readBodies(app: FastifyInstance<Server>, patienceMs: number = PA
   // memory limit, because TLS keeps an encrypted copy.
   app.addHook("onSend", async (request, reply, payload) => {
     request.body = undefined;
-    if (typeof payload === "string" && payload.length > LONG_ANSWER && !request.socket.destroyed)
-      reply.raw.once("close", count(request.socket, 2 * Buffer.byteLength(payload)));
+    if (typeof payload === "string" && payload.length > LONG_ANSWER) hold(request, reply, 2 * Buffer.byteLength(payload));
   });
 
   // Use plain JSON.parse: fastify's parser refuses keys such as `constructor`, which is a valid label. Parsed objects

@@ -14,41 +14,65 @@ export function limitConnections(server: Server, most = MOST): void {
   server.on("connection", (socket: Socket) => socket.once("close", count(socket)));
 }
 
+/** The review for which a connection is counted. */
+export interface OpenReview {
+  readonly namespace: string;
+  /** runs just before the limit closes the connection */
+  readonly refuse: () => void;
+}
+
+interface Counted {
+  readonly namespace: string;
+  readonly weight: number;
+  readonly close: () => void;
+}
+
 interface Caller {
   weight: number;
-  /** for each connection, oldest first: the function that closes it */
-  readonly open: Set<() => void>;
+  /** oldest first */
+  readonly open: Set<Counted>;
 }
 
 /**
  * Returns a function that counts a connection with a weight (default 1). Each call returns a callback that stops
- * counting the connection. While the total weight is above `most`, the oldest connection of the address with the
- * highest weight is closed.
+ * counting the connection. While the total weight is above `most`, a connection of the address with the highest weight
+ * is closed: the oldest one of the namespace that has the highest weight at this address.
  */
-export function connectionLimit(most: number): (socket: Socket, weight?: number) => () => void {
+export function connectionLimit(most: number): (socket: Socket, weight?: number, review?: OpenReview) => () => void {
   const callers = new Map<string, Caller>();
   let sum = 0;
-  return (socket, weight = 1) => {
+  return (socket, weight = 1, review = undefined) => {
     const address = socket.remoteAddress ?? "";
     const caller = callers.get(address) ?? { weight: 0, open: new Set() };
     const release = (): void => {
-      if (!caller.open.delete(close)) return;
+      if (!caller.open.delete(counted)) return;
       sum -= weight;
       caller.weight -= weight;
       if (caller.open.size === 0) callers.delete(address);
     };
     const close = (): void => {
       release();
+      review?.refuse();
       socket.destroy();
     };
+    const counted: Counted = { namespace: review?.namespace ?? "", weight, close };
     callers.set(address, caller);
-    caller.open.add(close);
+    caller.open.add(counted);
     caller.weight += weight;
     sum += weight;
     while (sum > most) {
-      const [closeOldest] = [...callers.values()].reduce((one, other) => (other.weight > one.weight ? other : one)).open;
-      closeOldest?.();
+      const [oldest] = heaviest(byNamespace(heaviest([...callers.values()]).open)).open;
+      oldest?.close();
     }
     return release;
   };
 }
+
+const heaviest = (callers: readonly Caller[]): Caller =>
+  callers.reduce((one, other) => (other.weight > one.weight ? other : one));
+
+const byNamespace = (all: ReadonlySet<Counted>): Caller[] =>
+  [...Map.groupBy(all, ({ namespace }) => namespace).values()].map((open) => ({
+    weight: open.reduce((sum, { weight }) => sum + weight, 0),
+    open: new Set(open),
+  }));

@@ -94,7 +94,7 @@ export function createWebhook(options: WebhookOptions): Webhook {
   gateRequests(app.server, { bodies: true });
   const closing = prepareClosing(app.server);
   app.addHook("onRequest", async ({ raw }) => limitTime(raw));
-  readBodies(app, options.patienceMs);
+  readBodies(app, logger, options.patienceMs);
 
   const { clientNames } = options;
   if (options.clientCa !== undefined && clientNames !== undefined) {

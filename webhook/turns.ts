@@ -9,8 +9,8 @@ export interface Turn {
   readonly end: () => void;
 }
 
-/** Returns a turn for this many bytes from the caller with this address. */
-export type Turns = (bytes: number, address: string) => Turn;
+/** Returns a turn for this many bytes from the caller with this address, for a review of this namespace. */
+export type Turns = (bytes: number, address: string, namespace: string) => Turn;
 
 interface Waiting {
   readonly bytes: number;
@@ -20,12 +20,14 @@ interface Waiting {
 interface Caller {
   /** the bytes of its turns that have begun */
   held: number;
-  readonly waiting: Set<Waiting>;
+  /** the queue of each namespace, in the order of their next turns; no queue is empty */
+  readonly waiting: Map<string, Set<Waiting>>;
 }
 
 /**
- * Turns begin while the sum of their bytes is at most `room`. Callers alternate, and the turns of one caller begin in
- * order of arrival. After `patienceMs` the bytes of a slow turn no longer count, so that it does not delay the others.
+ * Turns begin while the sum of their bytes is at most `room`. Callers alternate, and so do the namespaces of one
+ * caller. The turns of one namespace begin in order of arrival. After `patienceMs` the bytes of a slow turn no longer
+ * count, so that it does not delay the others.
  * @param share the most bytes for one caller, so that no pod can take all of `room`. A larger turn counts as `share`
  */
 export function createTurns(room: number, patienceMs: number, share: number = room): Turns {
@@ -38,19 +40,21 @@ export function createTurns(room: number, patienceMs: number, share: number = ro
   const beginTurns = (): void => {
     // If an entry moves to the end of the Map, this loop visits it again. So a caller can begin several turns.
     for (const [address, caller] of callers) {
-      const [next] = caller.waiting;
+      const [queue] = caller.waiting.values();
+      const [next] = queue ?? [];
       if (next === undefined && caller.held === 0) callers.delete(address);
       if (next === undefined || caller.held + next.bytes > share) continue;
       if (next.bytes > free) return;
-      caller.waiting.delete(next);
       moveToEnd(address, caller);
       next.begin();
     }
   };
-  return (size, address) => {
+  return (size, address, namespace) => {
     const bytes = Math.min(size, share);
-    const caller = callers.get(address) ?? { held: 0, waiting: new Set() };
+    const caller = callers.get(address) ?? { held: 0, waiting: new Map() };
     callers.set(address, caller);
+    const queue = caller.waiting.get(namespace) ?? new Set<Waiting>();
+    caller.waiting.set(namespace, queue);
     const { promise, resolve } = Promise.withResolvers<void>();
     let patience: NodeJS.Timeout | undefined;
     const giveUpRoom = (): void => {
@@ -65,18 +69,24 @@ export function createTurns(room: number, patienceMs: number, share: number = ro
     const entry: Waiting = {
       bytes,
       begin: () => {
+        queue.delete(entry);
+        caller.waiting.delete(namespace);
+        if (queue.size > 0) caller.waiting.set(namespace, queue);
         free -= bytes;
         caller.held += bytes;
         patience = setTimeout(giveUpRoom, patienceMs).unref();
         resolve();
       },
     };
-    caller.waiting.add(entry);
+    queue.add(entry);
     beginTurns();
     const end = (): void => {
-      if (caller.waiting.delete(entry)) beginTurns();
+      if (queue.delete(entry)) {
+        if (queue.size === 0) caller.waiting.delete(namespace);
+        beginTurns();
+      }
       giveUpRoom();
     };
-    return { begun: caller.waiting.has(entry) ? promise : undefined, end };
+    return { begun: queue.has(entry) ? promise : undefined, end };
   };
 }

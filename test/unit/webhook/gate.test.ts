@@ -3,6 +3,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { FIRST_BYTES } from "../../../webhook/namespace.ts";
 import { review } from "./review.ts";
 import { type Served, startServed } from "./served.ts";
 import { redisPod } from "./support.ts";
@@ -66,16 +67,17 @@ test("a request that Node refuses itself ends the connection", async () => {
   expect(answers.match(/HTTP\/1.1/g)).toHaveLength(1);
 });
 
-test("of more than 600 connections that wait with a long body, one is closed without an answer", async () => {
-  const waiting = Array.from({ length: 601 }, () => send([`${POST}content-length: 100000\r\n\r\n`]));
-  expect(await Promise.race(waiting)).toBe("");
+test("of more than 600 connections that wait with a long body, one is refused", async () => {
+  const waiting = Array.from({ length: 601 }, () => send([`${POST}content-length: 100000\r\n\r\n`, " ".repeat(FIRST_BYTES)]));
+  expect(await Promise.race(waiting)).toMatch(/^HTTP\/1.1 429/);
   served.webhook.app.server.closeAllConnections();
 });
 
 test("300 long reviews that are open at the same time all get an answer", async () => {
   const allOpen = Promise.withResolvers<string>();
   let open = 0;
-  served.webhook.app.server.on("request", () => ++open === 300 && allOpen.resolve(BODY.padEnd(40_000)));
-  const answers = Array.from({ length: 300 }, () => send([`${POST}content-length: 40000\r\n\r\n`, allOpen.promise]));
+  served.webhook.app.server.on("request", () => ++open === 300 && allOpen.resolve(BODY.padEnd(40_000).slice(FIRST_BYTES)));
+  const beginning = `${POST}content-length: 40000\r\n\r\n${BODY.padEnd(40_000).slice(0, FIRST_BYTES)}`;
+  const answers = Array.from({ length: 300 }, () => send([beginning, allOpen.promise]));
   expect((await Promise.all(answers)).filter((answer) => !answer.startsWith("HTTP/1.1 200"))).toEqual([]);
 });

@@ -7,11 +7,15 @@ import type { AddressInfo } from "node:net";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { JsonObject } from "../../../webhook/json.ts";
+import { FIRST_BYTES } from "../../../webhook/namespace.ts";
 import { createTurns, type Turn } from "../../../webhook/turns.ts";
 import { connect } from "./client.ts";
 import { review } from "./review.ts";
 import { type Served, startServed } from "./served.ts";
 import { redisPod } from "./support.ts";
+
+/** A request asks for its turn only after this much of its body. */
+const BEGINNING = "{".padEnd(FIRST_BYTES);
 
 describe("turns", () => {
   beforeEach(() => void vi.useFakeTimers());
@@ -26,7 +30,7 @@ describe("turns", () => {
     const take = createTurns(room, PATIENCE_MS, share);
     const begun: number[] = [];
     const turns = sizes.map((bytes, index) => {
-      const turn = take(bytes, addresses[index] ?? "");
+      const turn = take(bytes, addresses[index] ?? "", "shop");
       if (turn.begun === undefined) begun.push(index);
       else void turn.begun.then(() => begun.push(index));
       return turn;
@@ -77,6 +81,14 @@ describe("turns", () => {
     expect(begun).toEqual([0, 3]);
   });
 
+  test("a namespace whose only request gives up waiting does not block the other namespaces", async () => {
+    const take = createTurns(10, PATIENCE_MS);
+    const [first, gone, last] = ["shop", "blog", "shop"].map((namespace) => take(10, "a", namespace));
+    gone?.end();
+    first?.end();
+    await expect(last?.begun).resolves.toBeUndefined();
+  });
+
   test("a request that gives up waiting is skipped", async () => {
     const { begun, turns } = taken(10, [10, 10, 10]);
     turns[1]?.end();
@@ -107,7 +119,7 @@ test("a usual review is answered beside many connections of another address that
   for (const socket of idle) {
     socket.on("error", () => undefined);
     socket.write(
-      `POST /mutate/pods HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: ${2 ** 17}\r\n\r\n{`,
+      `POST /mutate/pods HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: ${2 ** 17}\r\n\r\n${BEGINNING}`,
     );
   }
   await all;
@@ -131,14 +143,14 @@ describe("large reviews", () => {
       metadata: { ...(pod.metadata as object), managedFields: [{ big: "x".repeat(bytes) }] },
     } as JsonObject);
   };
-  /** Announces a large body, and sends only its first byte. */
+  /** Announces a large body, and sends only its beginning. */
   async function begin({ webhook, authority } = served): Promise<TLSSocket> {
     const { port } = webhook.app.server.address() as AddressInfo;
     const socket = connectTls({ host: "localhost", port, ca: authority.ca });
     socket.on("error", () => undefined);
     const reached = once(webhook.app.server, "request");
     socket.write(
-      `POST /mutate/pods HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: ${2 * MIB}\r\n\r\n{`,
+      `POST /mutate/pods HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: ${2 * MIB}\r\n\r\n${BEGINNING}`,
     );
     await reached;
     return socket;

@@ -1,0 +1,139 @@
+/** The reviews of all namespaces come from the address of the API server. A flood of one must not harm the others. */
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { type ConnectionOptions, connect, type TLSSocket } from "node:tls";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import type { JsonObject } from "../../../webhook/json.ts";
+import { review } from "./review.ts";
+import { type Served, startServed } from "./served.ts";
+import { redisPod } from "./support.ts";
+
+const KIB = 1024;
+const LARGE = 1100 * KIB;
+const API_SERVER = "127.0.0.1";
+const POD = "127.0.0.2";
+
+let served: Served;
+const sockets: TLSSocket[] = [];
+beforeEach(async () => {
+  // With this patience, a body that does not end keeps its room until the test closes its connection.
+  served = await startServed({ patienceMs: 600_000 });
+});
+afterEach(async () => {
+  for (const socket of sockets.splice(0)) socket.destroy();
+  await served.close();
+});
+
+/** A review with `name` before `namespace`, as the API server writes it. Its `uid` is the namespace. */
+function reviewOf(namespace: string, name = "cache"): string {
+  const { request, ...rest } = review(redisPod(), { uid: namespace, namespace });
+  return JSON.stringify({ ...rest, request: { name, ...(request as JsonObject) } });
+}
+
+interface Call {
+  readonly socket: TLSSocket;
+  /** resolves when the connection has closed */
+  readonly answer: Promise<string>;
+}
+
+/** Announces `bytes` bytes, and sends `sent` of them. Resolves when the webhook has the request. */
+async function send(body: string, bytes: number, { sent = bytes, from = API_SERVER } = {}): Promise<Call> {
+  const { server } = served.webhook.app;
+  const { port } = server.address() as AddressInfo;
+  const socket = connect({
+    host: "localhost",
+    port,
+    ca: served.authority.ca,
+    localAddress: from,
+    family: 4,
+  } as ConnectionOptions);
+  sockets.push(socket);
+  let text = "";
+  socket.on("error", () => undefined);
+  socket.on("data", (piece) => {
+    text += piece;
+  });
+  const answer = new Promise<string>((resolve) => socket.once("close", () => resolve(text)));
+  const head = "POST /mutate/pods HTTP/1.1\r\nhost: x\r\nconnection: close\r\ncontent-type: application/json\r\n";
+  socket.write(`${head}content-length: ${bytes}\r\n\r\n${body.padEnd(sent)}`);
+  await once(server, "request");
+  return { socket, answer };
+}
+
+async function times(count: number, call: (index: number) => Promise<Call>): Promise<Call[]> {
+  const calls = [];
+  for (let index = 0; index < count; index += 1) calls.push(await call(index));
+  return calls;
+}
+
+/** Sends only the beginning of a body, so that the review keeps its turn. */
+const stall = (namespace: string, bytes: number, from = API_SERVER): Promise<Call> =>
+  send(reviewOf(namespace), bytes, { sent: 4 * KIB, from });
+
+/** Ends the stalled review, and returns how many reviews the webhook answers before the one of `shop`. */
+async function answeredBeforeShop(stalled: Call | undefined, waiting: readonly Call[]): Promise<number> {
+  stalled?.socket.destroy();
+  for (const { answer } of waiting) expect(await answer).toMatch(/^HTTP\/1.1 200/);
+  return served.lines.filter(({ uid }) => uid !== undefined).findIndex(({ uid }) => uid === "shop");
+}
+
+test.each([
+  ["usual names", () => "cache"],
+  ["names that imitate the namespace of the victim", () => '","namespace":"shop'],
+  ["names that imitate many namespaces", (index: number) => `\\","namespace":"other-${index}","x":"`],
+])("a large review waits for one review of another namespace's flood with %s", async (_, name) => {
+  const stalled = await stall("blog", LARGE);
+  const flood = await times(10, (index) => send(reviewOf("hostile", name(index)), LARGE));
+  const shop = await send(reviewOf("shop", "x".repeat(253)), LARGE);
+  expect(await answeredBeforeShop(stalled, [...flood, shop])).toBe(1);
+});
+
+test("reviews whose names are too long for the first bytes share one queue", async () => {
+  const stalled = await stall("blog", LARGE);
+  const flood = await times(10, (index) => send(reviewOf("hostile", "x".repeat(2 * KIB + index)), LARGE));
+  const shop = await send(reviewOf("shop"), LARGE);
+  stalled.socket.destroy();
+  await Promise.all([...flood, shop].map(({ answer }) => answer));
+  expect(served.lines.findIndex(({ uid }) => uid === "shop")).toBe(1);
+});
+
+test("a usual review waits for at most one review of another namespace's flood", async () => {
+  const [stalled] = await times(4, () => stall("blog", 128 * KIB));
+  const flood = await times(20, () => send(reviewOf("hostile"), 128 * KIB));
+  const shop = await send(reviewOf("shop"), 4 * KIB);
+  expect(await answeredBeforeShop(stalled, [...flood, shop])).toBe(1);
+});
+
+test("a pod that calls the webhook itself gets no more turns by naming many namespaces", async () => {
+  const stalled = await stall("blog", LARGE, POD);
+  const flood = await times(10, (index) => send(reviewOf(`other-${index}`), LARGE, { from: POD }));
+  const shop = await send(reviewOf("shop"), LARGE);
+  expect(await answeredBeforeShop(stalled, [...flood, shop])).toBe(0);
+});
+
+test("when the memory for waiting reviews runs out, the namespace that holds most of it is refused", async () => {
+  const stalled = await stall("blog", LARGE, POD);
+  const shop = await send(reviewOf("shop"), LARGE);
+  const flood = await times(210, () => stall("hostile", LARGE));
+  const refusal = await Promise.race(flood.map(({ answer }) => answer));
+  for (const { socket } of [...flood, stalled]) socket.destroy();
+  expect(await shop.answer).toMatch(/^HTTP\/1.1 200/);
+  expect(refusal).toMatch(/^HTTP\/1.1 429/);
+  expect(new Set(served.lines.flatMap(({ namespace }) => namespace ?? []))).toEqual(new Set(["hostile"]));
+});
+
+test("a review whose first bytes arrive after its head is answered", async () => {
+  const { socket, answer } = await send("", 4 * KIB, { sent: 0 });
+  const body = reviewOf("shop").padEnd(4 * KIB);
+  await new Promise((resolve) => socket.write(body.slice(0, 100), resolve));
+  // Another answer shows that the webhook had time to read the first piece alone.
+  await served.client.post("/mutate/pods", reviewOf("blog"));
+  socket.write(body.slice(100));
+  expect(await answer).toMatch(/^HTTP\/1.1 200/);
+});
+
+test("a connection stays usable after a request whose body the webhook does not parse", async () => {
+  const first = await served.client.post("/other", " ".repeat(100 * KIB), { "content-type": "text/plain" });
+  const second = await served.client.post("/mutate/pods", reviewOf("shop"));
+  expect([first.status, second.status, second.port]).toEqual([404, 200, first.port]);
+});

@@ -1,0 +1,32 @@
+/** Reads the namespace of a review from the first bytes of its body, before the review waits for its turn (ADR 0100). */
+import type { Readable } from "node:stream";
+
+/** With the longest valid name, the API server has written `request.namespace` after about 750 bytes. */
+export const FIRST_BYTES = 1024;
+/**
+ * Before this field, a tenant controls only the value of `request.name`. That value cannot match, because JSON escapes
+ * each quote in a string.
+ */
+const NAMESPACE = /"namespace":"([^"]*)"/;
+
+/**
+ * Resolves to the namespace, or to "" if the first bytes name none. The bytes stay in the stream. Never resolves if the
+ * caller disconnects before it has sent them.
+ * @param length the announced length of the body, at least 1
+ */
+export function namespaceOf(body: Readable, length: number): Promise<string> {
+  return new Promise((resolve) => {
+    const found = (): boolean => {
+      const first: Buffer | null = body.read(Math.min(length, FIRST_BYTES));
+      if (first === null) return false;
+      body.unshift(first);
+      resolve(NAMESPACE.exec(first.toString("latin1"))?.[1] ?? "");
+      return true;
+    };
+    // Keep one listener. Node emits `readable` at once for each new listener, so `once` in a loop would never wait.
+    const retry = (): void => {
+      if (found()) body.off("readable", retry);
+    };
+    if (!found()) body.on("readable", retry);
+  });
+}
