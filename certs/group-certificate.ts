@@ -7,8 +7,8 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { TLS_FILES } from "../model/names.ts";
 import { short } from "../model/short.ts";
-import { authoritiesOf, lifeOfPair, splitBundle } from "./inspect.ts";
-import { ALLOWED_KEYS, isCostly, readPrivateKey } from "./keys.ts";
+import { authoritiesOf, blocksOf, certificatesIn, lifeOfPair, MOST_CERTIFICATES } from "./inspect.ts";
+import { ALLOWED_KEYS, hasExplicitCurve, isCostly, readPrivateKey } from "./keys.ts";
 
 export interface GroupCertificate {
   /** as PEM */
@@ -35,11 +35,6 @@ export interface InspectedCertificate {
   readonly problems: readonly string[];
 }
 
-/**
- * The most certificates in `tls.crt`: the server's own and its intermediate CAs. It also limits how many CAs are tried
- * as the issuer, because each signature check takes some milliseconds.
- */
-const MOST_CERTIFICATES = 8;
 /** How many characters of the names in a certificate a message quotes. */
 const LONGEST_NAMES = 768;
 /**
@@ -66,13 +61,14 @@ export function inspectGroupCertificate(
       large.map((key) => `has more than ${MOST_KIB} KiB in ${key}; keep only the certificates that the group needs`),
     );
   const text = (key: string): string => Buffer.from(data[key] ?? "", "base64").toString();
-  const certificates = (key: string): X509Certificate[] => splitBundle(text(key)).map((pem) => new X509Certificate(pem));
+  const explicit = [TLS_FILES.certificate, TLS_FILES.authority].filter((key) => blocksOf(text(key)).some(hasExplicitCurve));
+  if (explicit.length > 0) return unusable(explicit.map((key) => `has explicit curve parameters in ${key}; use ${ALLOWED_KEYS}`));
   const signers = authoritiesOf(text(TLS_FILES.authority), nowMs).map(({ pem }) => new X509Certificate(pem));
-  const chain = certificates(TLS_FILES.certificate);
+  const chain = certificatesIn(text(TLS_FILES.certificate));
   const [leaf, ...intermediates] = chain;
   if ([...signers, ...intermediates].some(isCostly))
     return unusable([`has a CA whose key takes too long to check; use ${ALLOWED_KEYS}`]);
-  const trusted = certificates(TLS_FILES.authority).filter((one) => !isCostly(one));
+  const trusted = certificatesIn(text(TLS_FILES.authority)).filter((one) => !isCostly(one));
   if (leaf === undefined) return unusable([`has no certificate in ${TLS_FILES.certificate}`], signers);
   // If ca.crt contains the server's certificate itself, trust that certificate even if it is not a CA. cert-manager's
   // SelfSigned issuer makes such a Secret.

@@ -1,6 +1,7 @@
 /** Reads certificates and says which parts of a Secret are usable, and until when. */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import { hasExplicitCurve } from "./keys.ts";
 
 /** The texts in the Secret. Any of them may be missing or invalid. */
 export interface Material {
@@ -38,21 +39,42 @@ export interface Inspection {
   authorities: Authority[];
 }
 
-const PEM_BLOCK = /-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----/g;
+/**
+ * The most certificates in a chain: the server's own and its CAs. It also limits how many CAs are tried as the issuer,
+ * because each signature check takes some milliseconds.
+ */
+export const MOST_CERTIFICATES = 8;
+
+const PEM_BLOCK = /-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----/g;
+
+/** The DER of each certificate block in a text. Nothing is parsed. */
+export const blocksOf = (text: string): Buffer[] =>
+  [...text.matchAll(PEM_BLOCK)].map(([, base64 = ""]) => Buffer.from(base64, "base64"));
+
+/** Returns undefined if the certificate is damaged, or would take long to parse (`hasExplicitCurve`). */
+export function parseCertificate(der: Buffer): X509Certificate | undefined {
+  if (hasExplicitCurve(der)) return undefined;
+  // Encode the checked bytes as PEM. Node searches DER for a PEM block first, and would parse that block instead.
+  const lines = der.toString("base64").match(/.{1,64}/g) ?? [];
+  try {
+    return new X509Certificate(["-----BEGIN CERTIFICATE-----", ...lines, "-----END CERTIFICATE-----"].join("\n"));
+  } catch {
+    return undefined;
+  }
+}
+
+/** The certificates in a text. Anything else is left out. */
+export const certificatesIn = (text: string): X509Certificate[] => blocksOf(text).flatMap((der) => parseCertificate(der) ?? []);
 
 /** The certificates in a text, each as PEM with a final line break. Anything else is left out. */
-export function splitBundle(text: string): string[] {
-  return [...text.matchAll(PEM_BLOCK)].map(([block]) => `${block}\n`).filter((pem) => parse(pem) !== undefined);
-}
+export const splitBundle = (text: string): string[] => certificatesIn(text).map(String);
 
 /** The CA certificates of a bundle that have not expired, without duplicates. */
 export function authoritiesOf(bundle: string, nowMs: number): Authority[] {
   const found = new Map<string, Authority>();
-  for (const pem of splitBundle(bundle)) {
-    const certificate = parse(pem);
-    if (!certificate?.ca) continue;
+  for (const certificate of certificatesIn(bundle)) {
     const life = lifeOf(certificate);
-    if (life.to > nowMs) found.set(certificate.fingerprint256, { pem: certificate.toString(), ...life });
+    if (certificate.ca && life.to > nowMs) found.set(certificate.fingerprint256, { pem: certificate.toString(), ...life });
   }
   return [...found.values()];
 }
@@ -101,13 +123,7 @@ function leafOf(material: Material, authorities: readonly Authority[], dnsNames:
 
 const bad = (why: string): { ok: false; why: string } => ({ ok: false, why });
 
-function parse(pem: string): X509Certificate | undefined {
-  try {
-    return new X509Certificate(pem);
-  } catch {
-    return undefined;
-  }
-}
+const parse = (pem: string): X509Certificate | undefined => parseCertificate(blocksOf(pem)[0] ?? Buffer.alloc(0));
 
 function keyFits(certificate: X509Certificate, key: string | undefined): boolean {
   try {

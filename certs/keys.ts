@@ -8,15 +8,30 @@ import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } fr
 const MOST = { bits: 4096, exponent: 2n ** 32n, publicBytes: 640, privateBytes: 2500 } as const;
 
 /** The allowed keys, for messages. */
-export const ALLOWED_KEYS = `an EC key, or an RSA key of at most ${MOST.bits} bits`;
+export const ALLOWED_KEYS = `an EC key with a named curve, or an RSA key of at most ${MOST.bits} bits`;
 
 const KEY_BLOCK = /-----BEGIN ((?:[A-Z]+ )?PRIVATE KEY)-----([A-Za-z0-9+/=\s]+)-----END \1-----/;
-/** How the DER of each allowed form begins, in hex. PKCS #8 names the algorithm: RSA, a named curve, or Ed25519. */
+/**
+ * How the DER of each allowed form begins, in hex. PKCS #8 names the algorithm: RSA, a named curve, or Ed25519. An EC
+ * key must follow in one piece (tag 04), because BER pieces could hide an explicit curve from `hasExplicitCurve`.
+ */
 const FORMS = [
   ["pkcs1", /^3082.{4}02010002/],
   ["sec1", /^30(?:[0-7].|81..)02010104/],
-  ["pkcs8", /^30(?:[0-7].|81..|82.{4})02010[01]30[0-7].06(?:092a864886f70d010101|072a8648ce3d020106|032b6570)/],
+  [
+    "pkcs8",
+    /^30(?:[0-7].|81..|82.{4})02010[01]30[0-7].06(?:092a864886f70d010101|072a8648ce3d020106(?:05.{10}|08.{16}|09.{18})04|032b6570)/,
+  ],
 ] as const;
+
+/** The OID 1.2.840.10045.1, with which the parameters of an explicit curve name their type of field (RFC 3279, 2.3.5). */
+const FIELD_TYPE = Buffer.from("2a8648ce3d01", "hex");
+
+/**
+ * Whether this DER has the parameters of an elliptic curve instead of its name. With chosen parameters, OpenSSL needs
+ * 0.4 s only to parse one key (ADR 0101).
+ */
+export const hasExplicitCurve = (der: Buffer): boolean => der.includes(FIELD_TYPE);
 
 /**
  * Reads the first private key of a PEM text, or returns why it is not usable ("costly": too slow to use). The size and
@@ -28,7 +43,7 @@ export function readPrivateKey(pem: string): KeyObject | "missing" | "damaged" |
   if (der.length === 0) return pem.includes("PRIVATE KEY-") ? "damaged" : "missing";
   if (!isSequence(der)) return "damaged";
   const [type] = FORMS.find(([, start]) => start.test(der.toString("hex", 0, 32))) ?? [];
-  if (type === undefined || der.length > MOST.privateBytes) return "costly";
+  if (type === undefined || der.length > MOST.privateBytes || hasExplicitCurve(der)) return "costly";
   try {
     const key = createPrivateKey({ key: der, format: "der", type });
     if (isCostly(key)) return "costly";

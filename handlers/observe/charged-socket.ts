@@ -3,6 +3,7 @@ import { connect, type Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { CpuBudget } from "./cpu-budget.ts";
+import { HandshakeCheck } from "./handshake-check.ts";
 
 export interface Peer {
   readonly host: string;
@@ -48,15 +49,22 @@ export function connectCharged({ host, port, cpu = new CpuBudget() }: Peer, rece
 }
 
 /**
- * Connects with TLS. A hostile server can send certificates that are costly to check. OpenSSL gets its bytes through a
- * stream, because its CPU time could not be measured if it read the socket itself.
+ * Connects with TLS. OpenSSL gets the server's bytes through a stream. So its CPU time can be measured, and costly
+ * certificates can be refused before it reads them. The socket then fails with the code ERR_TLS_CERT_REFUSED.
  */
 export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: Receiver): TLSSocket {
   let waitMs = 0;
+  const check = new HandshakeCheck();
   const tcp = connectCharged(peer, (bytes) => {
     waitMs = 0;
-    // Emit the bytes directly. `push` could defer the decryption until after the CPU time has been measured.
-    if (!socket.destroyed) encrypted.emit("data", bytes);
+    try {
+      // Emit the bytes directly. `push` could defer the decryption until after the CPU time has been measured.
+      check.receive(bytes, (checked) => socket.destroyed || encrypted.emit("data", checked));
+    } catch (error) {
+      socket.destroy(
+        Object.assign(new Error(`the TLS handshake is refused: ${String(error)}`), { code: "ERR_TLS_CERT_REFUSED" }),
+      );
+    }
     return waitMs;
   });
   const encrypted = new Duplex({
@@ -65,6 +73,7 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
     final: (done) => tcp.end(() => done()),
   });
   const socket: TLSSocket = connectTls({ ...tls, host: peer.host, socket: encrypted });
+  socket.on("keylog", (line) => check.keys.readKeyLog(line));
   // Node ignores `onread` for TLS over a stream, so intercept the decrypted bytes in `push`.
   const push = socket.push.bind(socket);
   socket.push = (bytes: Buffer | null) => {

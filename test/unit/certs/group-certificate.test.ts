@@ -4,7 +4,10 @@ import { createSecureContext } from "node:tls";
 import { beforeAll, expect, test } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
 import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
+import { parseCertificate } from "../../../certs/inspect.ts";
+import { readPrivateKey } from "../../../certs/keys.ts";
 import { masterNames } from "../../../model/names.ts";
+import { bareCertificate, ecPair, element, toPem } from "./bare-certificate.ts";
 
 const NOW = Date.parse("2026-11-22T12:00:00Z");
 const DAY_MS = 86_400_000;
@@ -69,7 +72,8 @@ test("an RSA key is accepted, unless a signature with it would take long", async
   expect(inspectGroupCertificate(base64(files), NAMES, NOW).problems).toEqual([]);
   const jwk = createPrivateKey(files["tls.key"] ?? "").export({ format: "jwk" });
   const wrong = createPrivateKey({ key: { ...jwk, dp: jwk.dq ?? "" }, format: "jwk" }).export({ type: "pkcs8", format: "pem" });
-  const slow = "is not usable: tls.key would take too long to use; create an EC key, or an RSA key of at most 4096 bits";
+  const slow =
+    "is not usable: tls.key would take too long to use; create an EC key with a named curve, or an RSA key of at most 4096 bits";
   expect(inspectGroupCertificate(base64({ ...files, "tls.key": wrong.toString() }), NAMES, NOW).problems[0]).toContain(
     "is damaged",
   );
@@ -197,4 +201,22 @@ test("a message quotes only the beginning of hundreds of wrong names", async () 
   const other = await issueLeaf(authority, names, DAY_MS, NOW);
   const { problems } = inspectGroupCertificate(secret({ "tls.crt": other.cert, "tls.key": other.key }), NAMES, NOW);
   expect(problems).toEqual([expect.stringMatching(/^has a certificate for .{768}…, but not for cache-master/)]);
+});
+
+test.each(["tls.crt", "ca.crt"])("a certificate with an explicit curve in %s is refused before it is parsed", (file) => {
+  const der = bareCertificate(ecPair("explicit").publicKey);
+  expect(parseCertificate(der)).toBeUndefined();
+  const { problems } = inspectGroupCertificate(secret({ [file]: `${leaf.cert}\n${toPem(der)}` }), NAMES, NOW);
+  expect(problems).toEqual([
+    expect.stringContaining(`has explicit curve parameters in ${file}; use an EC key with a named curve`),
+  ]);
+});
+
+test("a private key with an explicit curve is refused, also in BER pieces behind the name of a curve", () => {
+  const { privateKey } = ecPair("explicit");
+  const at = privateKey.indexOf("2a8648ce3d01", 0, "hex") + 3;
+  const pieces = element(0x24, element(4, privateKey.subarray(0, at)), element(4, privateKey.subarray(at)));
+  const p256 = Buffer.from("020100301306072a8648ce3d020106082a8648ce3d030107", "hex");
+  for (const inner of [element(4, privateKey), pieces])
+    expect(readPrivateKey(toPem(element(0x30, p256, inner), "PRIVATE KEY"))).toBe("costly");
 });

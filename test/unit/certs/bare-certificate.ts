@@ -1,0 +1,34 @@
+/** Makes certificates for any public key. OpenSSL parses them, but their signatures are invalid. */
+import { generateKeyPairSync } from "node:crypto";
+
+const hex = (text: string): Buffer => Buffer.from(text, "hex");
+
+/** One DER element of less than 64 KiB. */
+export function element(tag: number, ...parts: Buffer[]): Buffer {
+  const content = Buffer.concat(parts);
+  const { length } = content;
+  const encoded = length < 128 ? [length] : length < 256 ? [0x81, length] : [0x82, length >> 8, length & 255];
+  return Buffer.concat([Buffer.from([tag, ...encoded]), content]);
+}
+
+const sequence = (...parts: Buffer[]): Buffer => element(0x30, ...parts);
+
+/** Returns a certificate as DER. @param signature any bytes */
+export function bareCertificate(spki: Buffer, signature: Buffer = hex("00")): Buffer {
+  const ed25519 = sequence(hex("06032b6570"));
+  const validity = sequence(...["200101000000Z", "490101000000Z"].map((time) => element(0x17, Buffer.from(time))));
+  const signed = sequence(hex("020101"), ed25519, sequence(), validity, sequence(), spki);
+  return sequence(signed, ed25519, element(3, hex("00"), signature));
+}
+
+export const toPem = (der: Buffer, label = "CERTIFICATE"): string =>
+  `-----BEGIN ${label}-----\n${der.toString("base64").replace(/.{1,64}/g, "$&\n")}-----END ${label}-----\n`;
+
+/** A key pair on the curve P-256. "explicit": the keys contain the parameters of the curve instead of its name. */
+export const ecPair = (paramEncoding: "named" | "explicit"): { publicKey: Buffer; privateKey: Buffer } =>
+  generateKeyPairSync("ec", {
+    namedCurve: "prime256v1",
+    paramEncoding,
+    publicKeyEncoding: { type: "spki", format: "der" },
+    privateKeyEncoding: { type: "sec1", format: "der" },
+  });

@@ -1,0 +1,104 @@
+/** The handlers check the certificates of a real TLS server before OpenSSL reads them. */
+import { generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Server } from "node:net";
+import { setImmediate } from "node:timers/promises";
+import { createServer as createTlsServer, type TlsOptions } from "node:tls";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
+import { MOST_CERTIFICATES } from "../../../certs/inspect.ts";
+import { connectChargedTls } from "../../../handlers/observe/charged-socket.ts";
+import { tlsOptions } from "../../../handlers/observe/tls-options.ts";
+import { bareCertificate, ecPair, toPem } from "../certs/bare-certificate.ts";
+
+const HOUR_MS = 3_600_000;
+const authority = await makeAuthority(HOUR_MS, Date.now());
+const leaf = await issueLeaf(authority, ["cache"], HOUR_MS, Date.now());
+const named = toPem(bareCertificate(ecPair("named").publicKey));
+const explicit = toPem(bareCertificate(ecPair("explicit").publicKey));
+
+async function listen(server: Server): Promise<number> {
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+/** Starts a server that sends `chain` after its own certificate, and then "hello". */
+function serve(chain: string, options: TlsOptions): Promise<number> {
+  const server = createTlsServer({ ...options, key: leaf.key, cert: `${leaf.cert}\n${chain}` }, (socket) => {
+    socket.on("error", () => undefined).end("hello");
+  });
+  // `keylog` is the first event that passes the TLS socket. With TLS 1.3 it comes before the certificates are sent.
+  server.on("keylog", (_line, socket) => socket.setMaxSendFragment(512));
+  return listen(server);
+}
+
+/** Starts a proxy that passes on the bytes of the server in pieces of three. */
+function inPieces(port: number): Promise<number> {
+  const proxy = createServer({ noDelay: true }, async (client) => {
+    const server = connect(port, "127.0.0.1");
+    client.on("error", () => undefined).pipe(server);
+    for await (const bytes of server) {
+      for (let at = 0; at < bytes.length; at += 3) await setImmediate(client.write(bytes.subarray(at, at + 3)));
+    }
+  });
+  return listen(proxy);
+}
+
+/** Resolves to the first text from the server, or to the error of the connection. */
+function firstWords(port: number): Promise<string> {
+  return new Promise((resolve) => {
+    const socket = connectChargedTls(
+      { host: "127.0.0.1", port },
+      tlsOptions({ authority: authority.cert }, ["cache"]),
+      (bytes) => {
+        resolve(bytes.toString());
+        return 0;
+      },
+    );
+    onTestFinished(() => void socket.destroy());
+    socket.on("error", ({ code, message }: NodeJS.ErrnoException) => resolve(`${code}: ${message}`));
+  });
+}
+
+describe.each<[string, TlsOptions]>([
+  ["TLS 1.2", { maxVersion: "TLSv1.2" }],
+  ["TLS 1.3 with AES-128", { ciphers: "TLS_AES_128_GCM_SHA256" }],
+  ["TLS 1.3 with AES-256", { ciphers: "TLS_AES_256_GCM_SHA384" }],
+  ["TLS 1.3 with ChaCha20", { ciphers: "TLS_CHACHA20_POLY1305_SHA256" }],
+  ["TLS 1.3 with a HelloRetryRequest", { ecdhCurve: "P-521" }],
+  ["TLS 1.3 with a CertificateRequest", { requestCert: true, rejectUnauthorized: false }],
+])("%s", (_title, options) => {
+  test("the longest allowed chain is accepted, also if it arrives in small pieces", async () => {
+    const port = await serve(named.repeat(MOST_CERTIFICATES - 1), options);
+    expect(await firstWords(port)).toBe("hello");
+    expect(await firstWords(await inPieces(port))).toBe("hello");
+  });
+
+  test("a certificate with an explicit curve is refused", async () => {
+    const port = await serve(named + explicit, options);
+    expect(await firstWords(port)).toMatch(/^ERR_TLS_CERT_REFUSED.*named curve/);
+    expect(await firstWords(await inPieces(port))).toMatch(/^ERR_TLS_CERT_REFUSED.*named curve/);
+  });
+
+  test("a longer chain is refused", async () => {
+    expect(await firstWords(await serve(named.repeat(MOST_CERTIFICATES), options))).toMatch(/more than 8 certificates/);
+  });
+});
+
+test("a costly key is refused, also if its certificate contains the PEM text of an allowed certificate", async () => {
+  const dsa = generateKeyPairSync("dsa", { modulusLength: 2048, divisorLength: 256 }).publicKey;
+  const disguised = bareCertificate(dsa.export({ type: "spki", format: "der" }), Buffer.from(`\n${named}`));
+  expect(await firstWords(await serve(toPem(disguised), {}))).toMatch(/^ERR_TLS_CERT_REFUSED.*named curve/);
+});
+
+test.each([
+  ["a reply of Redis", Buffer.from("-ERR unknown command\r\n"), /this is not TLS/],
+  ["an encrypted record before the ServerHello", Buffer.from("170303000100", "hex"), /before its keys/],
+  ["a message of 16 MB", Buffer.from("16030300040bffffff", "hex"), /more than 32768 bytes/],
+  ["compressed certificates", Buffer.from("160303000419000000", "hex"), /compressed/],
+  ["a ServerHello without content", Buffer.from("160303000402000000", "hex"), /^ERR_TLS_CERT_REFUSED/],
+])("%s ends the connection", async (_title, bytes, expected) => {
+  const server = createServer((socket) => socket.on("error", () => undefined).once("data", () => socket.write(bytes)));
+  expect(await firstWords(await listen(server))).toMatch(expected);
+});
