@@ -28,7 +28,7 @@ interface Caller {
  * Turns begin while the sum of their bytes is at most `room`. Callers alternate, and so do the namespaces of one
  * caller. The turns of one namespace begin in order of arrival. After `patienceMs` the bytes of a slow turn no longer
  * count, so that it does not delay the others.
- * @param share the most bytes for one caller, so that no pod can take all of `room`. A larger turn counts as `share`
+ * @param share the most bytes for one caller, so that it cannot take all of `room`. A larger turn counts as `share`
  */
 export function createTurns(room: number, patienceMs: number, share: number = room): Turns {
   const callers = new Map<string, Caller>();

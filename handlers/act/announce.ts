@@ -10,9 +10,9 @@ import { makeAgree } from "./hello.ts";
 import { monitor } from "./sentinel-commands.ts";
 
 /**
- * Announces the master, and returns how many sentinels agree; that may be more than `needed`. A hello must name a known
- * peer as its sender, so a sentinel without peers gets REMOVE and MONITOR instead. That is safe, because no peer can
- * tell that sentinel the old master.
+ * Announces the master, and waits up to FAILOVER.agreeMs until `needed` sentinels agree. Returns how many agree.
+ * A hello must name a known peer as its sender, so a sentinel without peers gets REMOVE and MONITOR instead. That is
+ * safe, because no peer can tell that sentinel the old master.
  */
 export async function announceMaster(
   context: ActContext,

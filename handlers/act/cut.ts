@@ -60,7 +60,10 @@ export interface Former {
   /** the address of this server, and the address of the present master */
   readonly from: string;
   readonly to: string;
-  /** the server may have been cut off until now: disconnect its clients for longer (ROUTING.disconnectReturnedMs) */
+  /**
+   * true: the server may have been unreachable until now, so kube-proxy on its node may still send clients to it.
+   * redis-ha then repeats the disconnection for a longer time (ROUTING.disconnectReturnedMs).
+   */
   readonly returned?: boolean;
 }
 
@@ -78,8 +81,9 @@ export async function disconnectAndUnpause(context: ActContext, former: Former, 
 }
 
 /**
- * Waits, for minutes if necessary, until the Service no longer leads to this server, then disconnects the clients. The
- * master may have changed once more by then. Returns the number of closed connections.
+ * Waits, for minutes if necessary, until the Service leads to another server, then disconnects the clients. Any other
+ * server counts, because the master may change again meanwhile. If `from` equals `to`, waits until the Service leads to
+ * that address. Returns the number of closed connections.
  */
 export async function cutLate(context: ActContext, former: Former): Promise<number> {
   const { link, from, to, returned = false } = former;

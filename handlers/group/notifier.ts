@@ -75,7 +75,7 @@ export class GroupNotifier {
     const before = this.#reported.get(key);
     const led = this.#options.source.leading();
     if (before?.message === message && (before.led || !led || !WARNING.has(reason))) return;
-    // A condition over the limit is not remembered, so a later period reports it.
+    // If the report would exceed RATE, do not remember the condition. A later period can then report it.
     if (!this.#admit(reason)) return;
     this.#reported.set(key, { message, led });
     const [oldest] = this.#reported.keys();

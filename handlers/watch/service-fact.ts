@@ -15,7 +15,10 @@ export const NO_ADDRESS = "no address yet";
  */
 export const PASSWORDS_VERSION = 16;
 
-/** The most characters to keep of annotations that a tenant can write. `request` is longer than any pod name. */
+/**
+ * A tenant can write these annotations, so redis-ha keeps at most this many characters of each. The limit `request` is
+ * above the longest pod name (253 characters), so a shortened request never matches a pod.
+ */
 const LONGEST = { request: 254, halted: 4096, record: 4096 } as const;
 
 /** Shortens the text that says why a group is halted, and replaces invisible characters with `?`. */

@@ -3,8 +3,9 @@ import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
 
 /**
- * These files of test/e2e run in this order, while no other file runs. The last one checks the requests of the whole run.
- * The quickstart has a time limit that the load of other clusters could break.
+ * These files of test/e2e run in this order, while no other file runs. `quickstart` has a time limit that it could
+ * exceed under the load of other clusters. `rights` is last, because it compares the rights in the manifests with the
+ * requests to the API server during the whole run.
  */
 const ALONE = ["quickstart", "rights"];
 
