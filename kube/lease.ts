@@ -60,6 +60,11 @@ export interface Sighting {
 
 export type LeaseStep = { kind: "create" } | { kind: "take" } | { kind: "renew" } | { kind: "wait"; ms: number };
 
+/** The longest duration that counts. redis-ha writes a few seconds, but a captured pod can write years. */
+const LONGEST_LEASE_MS = 60_000;
+/** `leaseTransitions` is an int32. The API server would refuse each write with this number. */
+const TOO_MANY_TRANSITIONS = 2 ** 31;
+
 /** The next step of the election. Pure. */
 export function nextStep(
   sighting: Sighting,
@@ -72,7 +77,7 @@ export function nextStep(
   const { holderIdentity, leaseDurationSeconds } = sighting.lease.spec ?? {};
   if (holderIdentity === identity) return { kind: "renew" };
   if (!holderIdentity || succeeds(holderIdentity)) return { kind: "take" };
-  const durationMs = leaseDurationSeconds ? leaseDurationSeconds * 1000 : defaultLeaseMs;
+  const durationMs = leaseDurationSeconds ? Math.min(leaseDurationSeconds * 1000, LONGEST_LEASE_MS) : defaultLeaseMs;
   const leftMs = sighting.seenAt + durationMs - nowMs;
   return leftMs <= 0 ? { kind: "take" } : { kind: "wait", ms: leftMs };
 }
@@ -140,7 +145,7 @@ export function electLeader(options: LeaderOptions): Leadership {
     const sentAt = performance.now();
     const before = sighting.lease;
     const now = new Date().toISOString().replace("Z", "000Z");
-    const transitions = (before?.spec?.leaseTransitions ?? 0) + (step === "take" ? 1 : 0);
+    const transitions = ((before?.spec?.leaseTransitions ?? 0) + (step === "take" ? 1 : 0)) % TOO_MANY_TRANSITIONS;
     const acquireTime = step === "renew" ? (before?.spec?.acquireTime ?? now) : now;
     const body: Lease = {
       apiVersion: "coordination.k8s.io/v1",

@@ -6,7 +6,7 @@ import type { Lease } from "../../../kube/types.ts";
 import { silentLog } from "../../../report/log.ts";
 import { type FakeApi, kubeOf, startFakeApi } from "./fake-api.ts";
 
-const lease = (holderIdentity: string): Lease => ({ spec: { holderIdentity, leaseDurationSeconds: 3 } });
+const lease = (holderIdentity: string, leaseDurationSeconds = 3): Lease => ({ spec: { holderIdentity, leaseDurationSeconds } });
 
 describe("nextStep", () => {
   test.each([
@@ -15,6 +15,8 @@ describe("nextStep", () => {
     ["this process holds the Lease", lease("me"), 99_000, { kind: "renew" }],
     ["the holder is alive", lease("you"), 1000, { kind: "wait", ms: 2000 }],
     ["the holder is silent", lease("you"), 3000, { kind: "take" }],
+    ["the duration is 23 days", lease("you", 2_000_000), 1000, { kind: "wait", ms: 59_000 }],
+    ["the duration is 23 days, and the holder is silent for a minute", lease("you", 2_000_000), 60_000, { kind: "take" }],
     ["the holder was an earlier process of this pod", lease("before"), 0, { kind: "take" }],
   ])("%s", (_name, seen, nowMs, expected) => {
     expect(nextStep({ lease: seen, seenAt: 0 }, "me", nowMs, 3000, (holder) => holder === "before")).toEqual(expected);
@@ -117,5 +119,13 @@ describe("electLeader", () => {
     await until(["+a"]);
     api.drop(path);
     await vi.waitFor(() => expect((api.objects.get(path) as Lease | undefined)?.spec?.holderIdentity).toBe("a"), { interval: 5 });
+  });
+
+  test("a Lease with a future renewTime and the highest number of transitions is taken with a valid number", async () => {
+    const spec = { ...lease("thief", 1).spec, renewTime: "2999-01-01T00:00:00.000000Z", leaseTransitions: 2 ** 31 - 1 };
+    api.put(path, { metadata: { name: "leader", namespace: "ns" }, spec } as Lease);
+    elect("a");
+    await until(["+a"], 15_000);
+    expect((api.objects.get(path) as Lease).spec?.leaseTransitions).toBe(0);
   });
 });
