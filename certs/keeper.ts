@@ -125,7 +125,7 @@ export function keepCertificates(options: KeeperOptions): CertificateKeeper {
       const parts = [plan.authority === "new" ? "CA" : "", plan.leaf === "new" ? "serving certificate" : ""].filter(Boolean);
       options.reporter.report({
         reason: plan.reason,
-        message: `New ${parts.join(" and ")}: ${plan.why}`,
+        message: `New ${parts.join(" and ") || "caBundle"}: ${plan.why}`,
         involved: [refOf(written)],
       });
       return pauseAfterWrite();

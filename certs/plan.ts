@@ -5,7 +5,7 @@
  *   1. the new CA is added to the Secret, before the old one; the serving certificate is still the old CA's
  *   2. both CAs are published in the caBundle
  *   3. when all API servers know the new CA, it issues a new serving certificate
- *   4. the old CA is removed from the caBundle when it has expired
+ *   4. the old CA is removed from the caBundle when it has expired, or after SWITCH_MS if it would outlast a new CA
  */
 
 import { REASON, type Reason } from "../model/reasons.ts";
@@ -46,6 +46,12 @@ export type SecretPlan =
    * trusted.
    */
   | { kind: "write"; authority: "new" | "keep"; leaf: "new" | "keep"; trusted: Authority[]; reason: Reason; why: string };
+
+/**
+ * How long pods may still serve a former certificate, from the start of the present certificate's validity. That start
+ * is 5 minutes early (authority.ts). The rest is the time for a roll-out, for example from cert-manager with its long CA.
+ */
+const SWITCH_MS = 15 * 60_000;
 
 /** When to renew a certificate: after two thirds of its validity. */
 export const dueAt = ({ from, to }: Life): number => from + ((to - from) * 2) / 3;
@@ -93,7 +99,14 @@ export function planSecret(secret: Inspection | undefined, published: Published,
     const why = "the serving certificate is past two thirds of its life";
     return { ...write, authority: "keep", leaf: "new", reason: REASON.CertificateRenewed, why };
   }
-  return { kind: "keep", atMs: Math.min(caDueAt, dueAt(leaf.value)) };
+  const atMs = Math.min(caDueAt, dueAt(leaf.value));
+  // A captured pod may have published its own CA, which would otherwise stay trusted for any number of years.
+  const trusted = authorities.filter(({ pem, to }) => pem === signer.value.pem || to <= nowMs + config.caLifeMs);
+  if (trusted.length === authorities.length) return { kind: "keep", atMs };
+  const removeAt = Math.max(leaf.value.from + SWITCH_MS, nowMs + config.propagationMs - published.ageMs(signer.value));
+  if (nowMs < removeAt) return { kind: "keep", atMs: Math.min(atMs, removeAt) };
+  const why = "a former CA was removed, because it would outlast a new CA";
+  return { kind: "write", authority: "keep", leaf: "keep", trusted, reason: REASON.CertificateRepaired, why };
 }
 
 /** The caBundle that should be published: the CAs of the Secret, in its order. undefined: it is published already. */

@@ -161,6 +161,21 @@ describe("planSecret", () => {
     expect(plan(undefined, bundle)).toMatchObject({ ...repaired, why: "the Secret was deleted" });
   });
 
+  test.each([
+    ["lasts 100 years", 36_500 * DAY, NOW],
+    ["begins in 10 years", CONFIG.caLifeMs, NOW + 3650 * DAY],
+  ])("a former CA that %s stays trusted only until all pods serve the new certificate", async (_name, lifeMs, fromMs) => {
+    const foreign = await makeAuthority(lifeMs, fromMs);
+    const usual = await makeAuthority(CONFIG.caLifeMs, NOW - DAY);
+    const secret = material(caA, leafA, foreign.cert + usual.cert);
+    const bundle = published(9999, caA.cert, foreign.cert, usual.cert);
+    const atMs = NOW + 600_000;
+    expect(plan(secret, bundle)).toEqual({ kind: "keep", atMs });
+    expect(plan(secret, published(9999, foreign.cert), atMs), "the new CA is not published").toMatchObject({ kind: "keep" });
+    const trusted = [{ pem: caA.cert }, { pem: usual.cert }];
+    expect(plan(secret, bundle, atMs)).toMatchObject({ kind: "write", authority: "keep", leaf: "keep", trusted });
+  });
+
   test("without a webhook configuration, a new certificate is created at once", () => {
     const none: Published = { authorities: [], ageMs: () => Number.POSITIVE_INFINITY };
     expect(plan(undefined, none)).toMatchObject({ reason: "CertificateCreated" });
