@@ -1193,6 +1193,9 @@ spec:
     - expression: request.resource.resource != 'networkpolicies' || 'redis-ha.io/cluster' in object.spec.?podSelector.?matchLabels.orValue({}) || object.spec.?podSelector.?matchExpressions.orValue([]).exists(one, one.key == 'redis-ha.io/cluster' && one.operator == 'Exists')
       reason: Forbidden
       message: A NetworkPolicy of redis-ha can select only pods of groups.
+    - expression: request.resource.resource != 'networkpolicies' || object.spec.?policyTypes.orValue([]) == ['Ingress'] && object.spec.?egress.orValue([]) == []
+      reason: Forbidden
+      message: A NetworkPolicy of redis-ha can have only rules for ingress.
     - expression: request.resource.resource != 'poddisruptionbudgets' || !has(object.spec.selector) || 'redis-ha.io/cluster' in object.spec.selector.?matchLabels.orValue({})
       reason: Forbidden
       message: A PodDisruptionBudget of redis-ha can select only pods of groups.

@@ -174,6 +174,12 @@ spec:
         object.spec.?podSelector.?matchExpressions.orValue([]).exists(one, one.key == 'redis-ha.io/cluster' && one.operator == 'Exists')
       reason: Forbidden
       message: A NetworkPolicy of redis-ha can select only pods of groups.
+    # NetworkPolicies add up, so a rule for egress would lift the limits that an administrator has set for these pods.
+    - expression: >-
+        request.resource.resource != 'networkpolicies' ||
+        object.spec.?policyTypes.orValue([]) == ['Ingress'] && object.spec.?egress.orValue([]) == []
+      reason: Forbidden
+      message: A NetworkPolicy of redis-ha can have only rules for ingress.
     - expression: >-
         request.resource.resource != 'poddisruptionbudgets' || !has(object.spec.selector) ||
         'redis-ha.io/cluster' in object.spec.selector.?matchLabels.orValue({})

@@ -189,6 +189,9 @@ test("the handlers cannot redirect or isolate other applications", async ({ k8s,
   const create = (spec: object): Promise<string> =>
     as(ACCOUNT, k8s, ["-n", namespace, "create", "-f", "-"], JSON.stringify({ ...policy, spec }));
   expect(await create({ podSelector: {} })).toContain("can select only pods of groups");
+  const podSelector = { matchLabels: { [LABEL.cluster]: "probe" } };
+  for (const egress of [{ policyTypes: ["Egress"] }, { egress: [{}] }, { policyTypes: ["Ingress"], egress: [{}] }])
+    expect(await create({ podSelector, ...egress })).toContain("can have only rules for ingress");
   const { settings } = parseSettings(consent.metadata.annotations);
   for (const networkPolicy of ["none", "namespace"] as const)
     expect(await create(networkPolicySpec({ ...settings, networkPolicy }, SYSTEM, false))).toContain("created (server dry run)");

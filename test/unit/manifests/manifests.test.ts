@@ -77,6 +77,12 @@ describe("base", () => {
     expect(covered.toSorted()).toEqual(written.flatMap(({ resources }) => resources ?? []).toSorted());
   });
 
+  test("a policy lets the handlers write only NetworkPolicies for ingress", () => {
+    const { spec } = named<V1ValidatingAdmissionPolicy>("ValidatingAdmissionPolicy", "redis-ha-handlers-objects");
+    const rule = "object.spec.?policyTypes.orValue([]) == ['Ingress'] && object.spec.?egress.orValue([]) == []";
+    expect(spec?.validations?.map(({ expression }) => expression)).toContainEqual(expect.stringContaining(rule));
+  });
+
   test("the program finds the pods of the handlers by their labels", () => {
     expect(deployment(DEPLOYMENT.handlers).spec?.template.metadata?.labels).toEqual(HANDLERS_LABELS);
     expect(deployment(DEPLOYMENT.handlers).spec?.template.spec?.serviceAccountName).toBe(HANDLERS_ACCOUNT);
