@@ -7,8 +7,8 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { TLS_FILES } from "../model/names.ts";
 import { short } from "../model/short.ts";
-import { authoritiesOf, blocksOf, certificatesIn, lifeOfPair, MOST_CERTIFICATES } from "./inspect.ts";
-import { ALLOWED_KEYS, hasExplicitCurve, isCostly, readPrivateKey } from "./keys.ts";
+import { authoritiesOf, blocksOf, certificatesIn, lifeOfPair, MOST_CERTIFICATES, whyCostly } from "./inspect.ts";
+import { ALLOWED_KEYS, isCostly, readPrivateKey } from "./keys.ts";
 
 export interface GroupCertificate {
   /** as PEM */
@@ -42,6 +42,8 @@ const LONGEST_NAMES = 768;
  * would block all groups for seconds, because one process serves them all.
  */
 const MOST_KIB = 32;
+/** The most certificates in one file. A file of MOST_KIB has room for about 50 usual certificates. */
+const MOST_BLOCKS = 64;
 
 /**
  * @param data the data of the Secret, in base64 as the API returns it
@@ -61,8 +63,8 @@ export function inspectGroupCertificate(
       large.map((key) => `has more than ${MOST_KIB} KiB in ${key}; keep only the certificates that the group needs`),
     );
   const text = (key: string): string => Buffer.from(data[key] ?? "", "base64").toString();
-  const explicit = [TLS_FILES.certificate, TLS_FILES.authority].filter((key) => blocksOf(text(key)).some(hasExplicitCurve));
-  if (explicit.length > 0) return unusable(explicit.map((key) => `has explicit curve parameters in ${key}; use ${ALLOWED_KEYS}`));
+  const costly = [TLS_FILES.certificate, TLS_FILES.authority].flatMap((key) => problemOfBlocks(key, blocksOf(text(key))) ?? []);
+  if (costly.length > 0) return unusable(costly);
   const signers = authoritiesOf(text(TLS_FILES.authority), nowMs).map(({ pem }) => new X509Certificate(pem));
   const chain = certificatesIn(text(TLS_FILES.certificate));
   const [leaf, ...intermediates] = chain;
@@ -101,6 +103,13 @@ export function inspectGroupCertificate(
   if (problems.length > 0) return unusable(problems, authorities);
   const until = leaf.validToDate.getTime();
   return { usable: { certificate, key, authority, fingerprint: leaf.fingerprint256, until }, authority, problems };
+}
+
+/** Why reading the certificates of this file would take too long; undefined: they can be read. */
+function problemOfBlocks(file: string, blocks: readonly Buffer[]): string | undefined {
+  if (blocks.length > MOST_BLOCKS) return `has more than ${MOST_BLOCKS} certificates in ${file}`;
+  const why = blocks.map(whyCostly).find((one) => one !== undefined);
+  return why === undefined ? undefined : `has a certificate in ${file} with ${why}`;
 }
 
 function unusable(problems: readonly string[], authorities: readonly X509Certificate[] = []): InspectedCertificate {

@@ -74,6 +74,9 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
   });
   const socket: TLSSocket = connectTls({ ...tls, host: peer.host, socket: encrypted });
   socket.on("keylog", (line) => check.keys.readKeyLog(line));
+  // Node would also collect the issuers of the server's certificate. That never ends if two CAs have issued each other.
+  const peerCertificate = socket.getPeerCertificate.bind(socket);
+  Object.assign(socket, { getPeerCertificate: () => peerCertificate(false) });
   // Node ignores `onread` for TLS over a stream, so intercept the decrypted bytes in `push`.
   const push = socket.push.bind(socket);
   socket.push = (bytes: Buffer | null) => {

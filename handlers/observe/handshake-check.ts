@@ -2,7 +2,7 @@
  * Checks the certificates of a server's TLS handshake before OpenSSL reads them (ADR 0101). OpenSSL cannot be
  * interrupted, and a hostile chain would block all groups for minutes. Section numbers refer to RFC 8446.
  */
-import { MOST_CERTIFICATES, parseCertificate } from "../../certs/inspect.ts";
+import { MOST_CERTIFICATES, parseCertificate, whyCostly } from "../../certs/inspect.ts";
 import { ALLOWED_KEYS, isCostly } from "../../certs/keys.ts";
 import { HandshakeKeys } from "./handshake-keys.ts";
 
@@ -59,7 +59,8 @@ export class HandshakeCheck {
     if (type !== MESSAGE.certificate) return;
     for (const der of certificatesOf(body, isTls13)) {
       const certificate = parseCertificate(der);
-      if (certificate === undefined || isCostly(certificate)) throw new Error(`each certificate must have ${ALLOWED_KEYS}`);
+      if (certificate === undefined) throw new Error(`a certificate has ${whyCostly(der) ?? "an invalid format"}`);
+      if (isCostly(certificate)) throw new Error(`each certificate must have ${ALLOWED_KEYS}`);
     }
     // OpenSSL refuses a second Certificate message without parsing it, and renegotiation is off (tls-options.ts).
     this.#isChecked = true;

@@ -11,13 +11,14 @@ export function element(tag: number, ...parts: Buffer[]): Buffer {
   return Buffer.concat([Buffer.from([tag, ...encoded]), content]);
 }
 
-const sequence = (...parts: Buffer[]): Buffer => element(0x30, ...parts);
+export const sequence = (...parts: Buffer[]): Buffer => element(0x30, ...parts);
 
-/** Returns a certificate as DER. @param signature any bytes */
-export function bareCertificate(spki: Buffer, signature: Buffer = hex("00")): Buffer {
+/** Returns a certificate as DER. `signature` and the value of the extension `crlPoints` can be any bytes. */
+export function bareCertificate(spki: Buffer, { signature = hex("00"), crlPoints = sequence() } = {}): Buffer {
+  const extensions = element(0xa3, sequence(sequence(hex("0603551d1f"), element(4, crlPoints))));
   const ed25519 = sequence(hex("06032b6570"));
   const validity = sequence(...["200101000000Z", "490101000000Z"].map((time) => element(0x17, Buffer.from(time))));
-  const signed = sequence(hex("020101"), ed25519, sequence(), validity, sequence(), spki);
+  const signed = sequence(hex("a003020102"), hex("020101"), ed25519, sequence(), validity, sequence(), spki, extensions);
   return sequence(signed, ed25519, element(3, hex("00"), signature));
 }
 
@@ -32,3 +33,6 @@ export const ecPair = (paramEncoding: "named" | "explicit"): { publicKey: Buffer
     publicKeyEncoding: { type: "spki", format: "der" },
     privateKeyEncoding: { type: "sec1", format: "der" },
   });
+
+/** This many CRL distribution points with a relative name. OpenSSL copies the issuer's name for each of them. */
+export const relativePoints = (count: number): Buffer => hex("3004a002a100".repeat(count));

@@ -1,13 +1,13 @@
 /** Which parts of a group's certificate Secret can be used, and the messages that say what to fix. */
 import { createPrivateKey, generateKeyPairSync, KeyObject } from "node:crypto";
-import { createSecureContext } from "node:tls";
+import { createSecureContext, rootCertificates } from "node:tls";
 import { beforeAll, expect, test } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
 import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
-import { parseCertificate } from "../../../certs/inspect.ts";
+import { blocksOf, parseCertificate, whyCostly } from "../../../certs/inspect.ts";
 import { readPrivateKey } from "../../../certs/keys.ts";
 import { masterNames } from "../../../model/names.ts";
-import { bareCertificate, ecPair, element, toPem } from "./bare-certificate.ts";
+import { bareCertificate, ecPair, element, relativePoints, sequence, toPem } from "./bare-certificate.ts";
 
 const NOW = Date.parse("2026-11-22T12:00:00Z");
 const DAY_MS = 86_400_000;
@@ -207,9 +207,7 @@ test.each(["tls.crt", "ca.crt"])("a certificate with an explicit curve in %s is 
   const der = bareCertificate(ecPair("explicit").publicKey);
   expect(parseCertificate(der)).toBeUndefined();
   const { problems } = inspectGroupCertificate(secret({ [file]: `${leaf.cert}\n${toPem(der)}` }), NAMES, NOW);
-  expect(problems).toEqual([
-    expect.stringContaining(`has explicit curve parameters in ${file}; use an EC key with a named curve`),
-  ]);
+  expect(problems).toEqual([expect.stringContaining(`has a certificate in ${file} with explicit curve parameters; use`)]);
 });
 
 test("a private key with an explicit curve is refused, also in BER pieces behind the name of a curve", () => {
@@ -219,4 +217,29 @@ test("a private key with an explicit curve is refused, also in BER pieces behind
   const p256 = Buffer.from("020100301306072a8648ce3d020106082a8648ce3d030107", "hex");
   for (const inner of [element(4, privateKey), pieces])
     expect(readPrivateKey(toPem(element(0x30, p256, inner), "PRIVATE KEY"))).toBe("costly");
+});
+
+test.each<[string, (points: Buffer) => Buffer]>([
+  ["DER", sequence],
+  ["a list without a length", (points) => Buffer.concat([Buffer.from("3080", "hex"), points, Buffer.alloc(2)])],
+  ["a list that is marked as primitive", (points) => element(0x10, points)],
+  ["a list with a long tag", (points) => Buffer.concat([Buffer.from([0x3f]), element(0x10, points)])],
+])("a certificate with thousands of values is refused before it is parsed: %s", (_title, list) => {
+  const withPoints = (count: number): Buffer =>
+    bareCertificate(ecPair("named").publicKey, { crlPoints: list(relativePoints(count)) });
+  expect(parseCertificate(withPoints(10))).toBeDefined();
+  expect(inspectGroupCertificate(secret({ "ca.crt": toPem(withPoints(2000)) }), NAMES, NOW).problems).toEqual([
+    "has a certificate in ca.crt with more than 512 values; use fewer names and extensions",
+  ]);
+});
+
+test("all public root CAs are within the limits for reading", () => {
+  expect(blocksOf(rootCertificates.join("\n")).flatMap((der) => whyCostly(der) ?? [])).toEqual([]);
+});
+
+test("a file with more than 64 certificates is refused", () => {
+  const many = toPem(bareCertificate(ecPair("named").publicKey)).repeat(65);
+  expect(inspectGroupCertificate(secret({ "ca.crt": many }), NAMES, NOW).problems).toEqual([
+    "has more than 64 certificates in ca.crt",
+  ]);
 });

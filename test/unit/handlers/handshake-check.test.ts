@@ -3,13 +3,13 @@ import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { setImmediate } from "node:timers/promises";
-import { createServer as createTlsServer, type TlsOptions } from "node:tls";
+import { createServer as createTlsServer, type PeerCertificate, type TlsOptions } from "node:tls";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
 import { MOST_CERTIFICATES } from "../../../certs/inspect.ts";
 import { connectChargedTls } from "../../../handlers/observe/charged-socket.ts";
 import { tlsOptions } from "../../../handlers/observe/tls-options.ts";
-import { bareCertificate, ecPair, toPem } from "../certs/bare-certificate.ts";
+import { bareCertificate, ecPair, relativePoints, sequence, toPem } from "../certs/bare-certificate.ts";
 
 const HOUR_MS = 3_600_000;
 const authority = await makeAuthority(HOUR_MS, Date.now());
@@ -88,8 +88,23 @@ describe.each<[string, TlsOptions]>([
 
 test("a costly key is refused, also if its certificate contains the PEM text of an allowed certificate", async () => {
   const dsa = generateKeyPairSync("dsa", { modulusLength: 2048, divisorLength: 256 }).publicKey;
-  const disguised = bareCertificate(dsa.export({ type: "spki", format: "der" }), Buffer.from(`\n${named}`));
+  const disguised = bareCertificate(dsa.export({ type: "spki", format: "der" }), { signature: Buffer.from(`\n${named}`) });
   expect(await firstWords(await serve(toPem(disguised), {}))).toMatch(/^ERR_TLS_CERT_REFUSED.*named curve/);
+});
+
+test("a certificate with thousands of values is refused", async () => {
+  const long = bareCertificate(ecPair("named").publicKey, { crlPoints: sequence(relativePoints(2000)) });
+  expect(await firstWords(await serve(toPem(long), {}))).toMatch(/^ERR_TLS_CERT_REFUSED.*more than 512 values/);
+});
+
+// A test with CAs that have issued each other could not fail: without the repair, the process would never answer again.
+test("Node does not collect the issuers of the server's certificate", async () => {
+  const { promise, resolve } = Promise.withResolvers<PeerCertificate>();
+  const tls = { ca: authority.cert, checkServerIdentity: (_: string, seen: PeerCertificate) => void resolve(seen) };
+  const socket = connectChargedTls({ host: "127.0.0.1", port: await serve("", {}) }, tls, () => 0);
+  onTestFinished(() => void socket.destroy());
+  expect(await promise).toHaveProperty("subjectaltname", "DNS:cache");
+  expect(await promise).not.toHaveProperty("issuerCertificate");
 });
 
 test.each([

@@ -1,0 +1,39 @@
+/**
+ * Counts the ASN.1 values of a certificate without OpenSSL. Some of OpenSSL's work grows with the product of two lists,
+ * such as the parts of the issuer's name and the CRL distribution points (ADR 0101). Pure.
+ */
+
+const TAG = { constructed: 0x20, octetString: 0x04, long: 0x1f } as const;
+/** OpenSSL also accepts these BER tags: a SEQUENCE or SET that is marked as primitive, and an OCTET STRING in pieces. */
+const NOT_DER: readonly number[] = [0x10, 0x11, 0x24];
+
+/**
+ * Whether these bytes may hold more than `most` values, including those inside the extensions. Bytes that are not DER
+ * count as one value for every two bytes, because no value is shorter.
+ */
+export function hasMoreValues(der: Buffer, most: number): boolean {
+  let count = 0;
+  const walk = (bytes: Buffer, isInExtension: boolean): void => {
+    for (let rest = bytes; rest.length > 0 && count <= most; ) {
+      const value = firstValue(rest);
+      count += value === undefined ? rest.length / 2 : 1;
+      if (value === undefined) return;
+      // The value of an extension is an OCTET STRING that contains DER (RFC 5280, 4.1).
+      const isExtension = value.tag === TAG.octetString && !isInExtension;
+      if (isExtension || (value.tag & TAG.constructed) !== 0) walk(value.content, isInExtension || isExtension);
+      rest = value.rest;
+    }
+  };
+  walk(der, false);
+  return count > most;
+}
+
+/** Reads a tag and a definite length (X.690, 8.1). undefined: the bytes do not begin with a complete DER value. */
+function firstValue(bytes: Buffer): { tag: number; content: Buffer; rest: Buffer } | undefined {
+  const [tag, first] = bytes;
+  if (tag === undefined || first === undefined || (tag & TAG.long) === TAG.long || NOT_DER.includes(tag)) return undefined;
+  const start = 2 + Math.max(0, first - 0x80);
+  if (first === 0x80 || first > 0x83 || start > bytes.length) return undefined;
+  const end = start + (first < 0x80 ? first : bytes.readUIntBE(2, start - 2));
+  return end > bytes.length ? undefined : { tag, content: bytes.subarray(start, end), rest: bytes.subarray(end) };
+}
