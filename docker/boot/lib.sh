@@ -253,12 +253,13 @@ info_value() {
 # True if the server has at least one key.
 has_keys() { cli 1 "$1" "$2" info keyspace | grep -q '^db[0-9]'; }
 
-# Reads a nested reply (SENTINEL REPLICAS, SENTINEL SENTINELS); prints `IP PORT RUNID FLAGS` for each record.
+# Reads a nested reply (SENTINEL REPLICAS, SENTINEL SENTINELS); prints `IP PORT RUNID FLAGS` for each record. RUNID is
+# `-` if the sentinel has never reached that server.
 records() {
   awk '
     function put() {
       if (value["ip"] ~ /^[0-9a-fA-F.:]+$/ && value["port"] ~ /^[0-9]+$/ && value["runid"] ~ /^[0-9a-f]*$/)
-        print value["ip"], value["port"], value["runid"], value["flags"]
+        print value["ip"], value["port"], (value["runid"] == "" ? "-" : value["runid"]), value["flags"]
     }
     NR % 2 { key = $0; next }
     key == "name" { put(); split("", value) }

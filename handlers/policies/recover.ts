@@ -126,7 +126,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
     if (volumeAbsent || withVolume.length > 0 || lacking !== undefined) {
       const pods = withVolume.map(({ pod }) => `${pod.volume === undefined ? "" : `volume ${pod.volume} of `}pod ${pod.name}`);
       const what = volumeAbsent ? lastVolume(record) : pods.join(", ") || `a volume with data (${lacking})`;
-      const remainingS = Math.round((facts.settings.recoveryWaitMs - waitedMs) / 1000);
+      const remainingS = (facts.settings.recoveryWaitMs - waitedMs) / 1000;
       return {
         actions: up.flatMap(readyWhileWaiting),
         notices: [

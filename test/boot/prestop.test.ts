@@ -113,6 +113,26 @@ test("preStop does not let Sentinel promote a replica with a higher offset of an
   expect([await master.role(), await master.call("get", "last")]).toEqual(["master", ["word"]]);
 });
 
+test("preStop also checks a replica to which the sentinel is about to connect again", async () => {
+  const [master, replica] = await startPair(sandbox);
+  const other = await addReplica(master);
+  await until("its priority", async () => (await other.call("config", "get", "replica-priority"))[1] === "100");
+  await replica.callSentinel("sentinel", "debug", "info-period", "200");
+  await replica.callSentinel("sentinel", "set", GROUP, "down-after-milliseconds", "600000");
+  const listed = async (): Promise<string> => (await replica.callSentinel("sentinel", "replicas", GROUP)).join(" ");
+  await until("the sentinel to know it", async () => (await listed()).includes(`${other.ip}:6379`));
+  // Without SUBSCRIBE, the sentinel loses each new connection at once. Without a master, `other` misses the last write.
+  await other.call("acl", "setuser", "default", "-subscribe");
+  await other.call("client", "kill", "type", "pubsub");
+  await until("the flag", async () => (await listed()).includes("disconnected"));
+  await other.call("config", "set", "masterauth", "wrong");
+  await other.call("client", "kill", "type", "master");
+  await master.call("set", "last", "word");
+  const { log } = await master.preStop({ REDIS_HA_GRACE_S: "8", REDIS_HA_PRESTOP_HANDLERS_S: "0" });
+  expect(log).toContain("not every replica caught up");
+  expect(await master.role()).toBe("master");
+});
+
 test("preStop waits longer for connected handlers, and does not interfere if another process has paused the writes", async () => {
   const pods = await startPair(sandbox);
   const [master] = pods;

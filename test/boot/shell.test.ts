@@ -156,6 +156,10 @@ describe.each(["dash", "ash"])("%s", (kind) => {
       expect(await safe([replica("b", "slave"), replica("c", "slave,s_down")], [])).toBe(false);
       expect(await safe([replica("b", "slave")], ["me"])).toBe(false);
     });
+    test("a replica that the sentinel has never reached counts as missing", async () => {
+      const unreached = replica("c", "s_down,slave,disconnected").replace("abc", "");
+      expect(await safe([replica("b", "slave"), unreached], [])).toBe(false);
+    });
     test("not requested without a replica", async () => {
       expect(await safe([], ["me"])).toBe(false);
       expect(await safe([], [])).toBe(false);

@@ -46,6 +46,8 @@ const ELECTION_MS = 15_000;
  * promotion must wait for the server's data.
  */
 const LOADING_SEEN_MS = 2500;
+/** The same for a server that is not loading. The handlers try a closed port every 500 ms (observe/retry-pause.ts). */
+const START_SEEN_MS = 550;
 
 /** Records the writes, promotions and faults of a run, and judges the lost writes. */
 export class Ledger {
@@ -172,7 +174,7 @@ export class Ledger {
 
   /** Whether a promotion has to consider the data of this server. */
   #isHealthy(server: RedisServer, at: number): boolean {
-    const isKnown = !server.loading || at - (this.#startedAt.get(server) ?? at) > LOADING_SEEN_MS;
+    const isKnown = at - (this.#startedAt.get(server) ?? at) > (server.loading ? LOADING_SEEN_MS : START_SEEN_MS);
     return isKnown && !this.troubles.affects(server, at);
   }
 

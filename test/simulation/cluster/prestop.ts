@@ -80,7 +80,9 @@ async function goodReplicas(pod: Pod, maxLagS: number): Promise<string[]> {
 async function eligibleReplicas(pod: Pod, sentinel: string): Promise<string[]> {
   const eligible = new Set(await goodReplicas(pod, 6));
   for (const { ip, flags } of await replicasOf(pod, sentinel)) {
-    if (!/s_down|disconnected/.test(flags) && (await infoValue(pod, ip, "slave_priority")) !== "0") eligible.add(ip);
+    if (flags.includes("s_down")) continue;
+    const priority = await infoValue(pod, ip, "slave_priority");
+    if (priority === undefined ? !flags.includes("disconnected") : priority !== "0") eligible.add(ip);
   }
   return [...eligible];
 }
