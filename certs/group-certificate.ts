@@ -7,7 +7,8 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { TLS_FILES } from "../model/names.ts";
 import { short } from "../model/short.ts";
-import { authoritiesOf, blocksOf, certificatesIn, lifeOfPair, MOST_CERTIFICATES, whyCostly } from "./inspect.ts";
+import { whyCostly } from "./costs.ts";
+import { authoritiesOf, blocksOf, certificatesIn, lifeOfPair, MOST_CERTIFICATES } from "./inspect.ts";
 import { ALLOWED_KEYS, isCostly, readPrivateKey } from "./keys.ts";
 
 export interface GroupCertificate {
@@ -96,7 +97,7 @@ export function inspectGroupCertificate(
   const signed = issuers.slice(0, MOST_CERTIFICATES).some((issuer) => isSignedBy(leaf, issuer));
   if (authorities.length === 0) problems.push(`has no CA that is valid now in ${TLS_FILES.authority}`);
   else if (!signed) problems.push(`has a certificate that no CA in its ${TLS_FILES.authority} signed`);
-  if (!names.some((name) => leaf.checkHost(name) !== undefined))
+  if (!names.some((name) => isFor(leaf, name)))
     problems.push(
       `has a certificate for ${short(leaf.subjectAltName ?? "no name", LONGEST_NAMES)}, but not for ${names[0] ?? "?"}`,
     );
@@ -108,8 +109,8 @@ export function inspectGroupCertificate(
 /** Why reading the certificates of this file would take too long; undefined: they can be read. */
 function problemOfBlocks(file: string, blocks: readonly Buffer[]): string | undefined {
   if (blocks.length > MOST_BLOCKS) return `has more than ${MOST_BLOCKS} certificates in ${file}`;
-  const why = blocks.map(whyCostly).find((one) => one !== undefined);
-  return why === undefined ? undefined : `has a certificate in ${file} with ${why}`;
+  const why = whyCostly(blocks);
+  return why === undefined ? undefined : `is not usable: ${file} has ${why}`;
 }
 
 function unusable(problems: readonly string[], authorities: readonly X509Certificate[] = []): InspectedCertificate {
@@ -149,6 +150,15 @@ function problemOfPair(material: Material, chain: readonly X509Certificate[], no
 function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
   try {
     return certificate.verify(issuer.publicKey);
+  } catch {
+    return false;
+  }
+}
+
+/** Also false if OpenSSL cannot read the certificate's common name. */
+function isFor(certificate: X509Certificate, name: string): boolean {
+  try {
+    return certificate.checkHost(name) !== undefined;
   } catch {
     return false;
   }

@@ -1,8 +1,7 @@
 /** Reads certificates and says which parts of a Secret are usable, and until when. */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { hasMoreValues } from "./der-values.ts";
-import { ALLOWED_KEYS, hasExplicitCurve } from "./keys.ts";
+import { isDerCertificate, whyCostly } from "./costs.ts";
 
 /** The texts in the Secret. Any of them may be missing or invalid. */
 export interface Material {
@@ -45,8 +44,6 @@ export interface Inspection {
  * because each signature check takes some milliseconds.
  */
 export const MOST_CERTIFICATES = 8;
-/** The most ASN.1 values in a certificate. A usual certificate has about 100, and one more for each DNS name. */
-const MOST_VALUES = 512;
 
 const PEM_BLOCK = /-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----/g;
 
@@ -54,15 +51,9 @@ const PEM_BLOCK = /-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIF
 export const blocksOf = (text: string): Buffer[] =>
   [...text.matchAll(PEM_BLOCK)].map(([, base64 = ""]) => Buffer.from(base64, "base64"));
 
-/** Why OpenSSL must not read this certificate, for messages (ADR 0101); undefined: reading it is cheap. */
-export function whyCostly(der: Buffer): string | undefined {
-  if (hasExplicitCurve(der)) return `explicit curve parameters; use ${ALLOWED_KEYS}`;
-  return hasMoreValues(der, MOST_VALUES) ? `more than ${MOST_VALUES} values; use fewer names and extensions` : undefined;
-}
-
 /** Returns undefined if the certificate is damaged, or would take long to read (`whyCostly`). */
 export function parseCertificate(der: Buffer): X509Certificate | undefined {
-  if (whyCostly(der) !== undefined) return undefined;
+  if (!isDerCertificate(der) || whyCostly([der]) !== undefined) return undefined;
   // Encode the checked bytes as PEM. Node searches DER for a PEM block first, and would parse that block instead.
   const lines = der.toString("base64").match(/.{1,64}/g) ?? [];
   try {

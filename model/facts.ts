@@ -59,6 +59,8 @@ export interface PodFact {
   readonly settingErrors: readonly string[];
   /** no valid settings of this pod are known, so `settings` must not be used as the group's settings */
   readonly settingsInvalid?: boolean;
+  /** `serve --forbid=tls`: if the pod has a TLS Secret, redis-ha does not read it, and so cannot connect to the pod */
+  readonly tlsForbidden?: boolean;
 }
 
 export interface ReplicaSeen {

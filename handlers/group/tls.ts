@@ -87,7 +87,7 @@ export class GroupTls {
    * @param denied whether a server's certificate or password was refused
    */
   look(pods: readonly PodFact[], denied: boolean): void {
-    const names = new Set(pods.flatMap(({ settings }) => settings.tlsSecret ?? []));
+    const names = new Set(pods.flatMap(({ settings, tlsForbidden }) => (tlsForbidden ? [] : (settings.tlsSecret ?? []))));
     const now = steadyNow();
     for (const name of names) {
       const entry = this.#entries.get(name) ?? { characters: 0, namedAt: now, readAt: 0, reading: new BackgroundRead() };

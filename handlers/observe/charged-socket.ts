@@ -55,15 +55,16 @@ export function connectCharged({ host, port, cpu = new CpuBudget() }: Peer, rece
 export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: Receiver): TLSSocket {
   let waitMs = 0;
   const check = new HandshakeCheck();
+  const refuse = (why: string): void => {
+    socket.destroy(Object.assign(new Error(`the TLS handshake is refused: ${why}`), { code: "ERR_TLS_CERT_REFUSED" }));
+  };
   const tcp = connectCharged(peer, (bytes) => {
     waitMs = 0;
     try {
       // Emit the bytes directly. `push` could defer the decryption until after the CPU time has been measured.
       check.receive(bytes, (checked) => socket.destroyed || encrypted.emit("data", checked));
     } catch (error) {
-      socket.destroy(
-        Object.assign(new Error(`the TLS handshake is refused: ${String(error)}`), { code: "ERR_TLS_CERT_REFUSED" }),
-      );
+      refuse(String(error));
     }
     return waitMs;
   });
@@ -77,6 +78,8 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
   // Node would also collect the issuers of the server's certificate. That never ends if two CAs have issued each other.
   const peerCertificate = socket.getPeerCertificate.bind(socket);
   Object.assign(socket, { getPeerCertificate: () => peerCertificate(false) });
+  // OpenSSL declines a HelloRequest, but Node then checks the certificate again. One record can hold 4,000 of them.
+  socket.once("secure", () => socket.once("secure", () => refuse("the server has asked for another handshake")));
   // Node ignores `onread` for TLS over a stream, so intercept the decrypted bytes in `push`.
   const push = socket.push.bind(socket);
   socket.push = (bytes: Buffer | null) => {

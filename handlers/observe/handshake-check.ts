@@ -2,7 +2,8 @@
  * Checks the certificates of a server's TLS handshake before OpenSSL reads them (ADR 0101). OpenSSL cannot be
  * interrupted, and a hostile chain would block all groups for minutes. Section numbers refer to RFC 8446.
  */
-import { MOST_CERTIFICATES, parseCertificate, whyCostly } from "../../certs/inspect.ts";
+import { whyCostly } from "../../certs/costs.ts";
+import { MOST_CERTIFICATES, parseCertificate } from "../../certs/inspect.ts";
 import { ALLOWED_KEYS, isCostly } from "../../certs/keys.ts";
 import { HandshakeKeys } from "./handshake-keys.ts";
 
@@ -57,11 +58,7 @@ export class HandshakeCheck {
     if (type === MESSAGE.serverHello) this.keys.readServerHello(body);
     if (type === MESSAGE.compressedCertificate) throw new Error("the certificates are compressed");
     if (type !== MESSAGE.certificate) return;
-    for (const der of certificatesOf(body, isTls13)) {
-      const certificate = parseCertificate(der);
-      if (certificate === undefined) throw new Error(`a certificate has ${whyCostly(der) ?? "an invalid format"}`);
-      if (isCostly(certificate)) throw new Error(`each certificate must have ${ALLOWED_KEYS}`);
-    }
+    checkChain(certificatesOf(body, isTls13));
     // OpenSSL refuses a second Certificate message without parsing it, and renegotiation is off (tls-options.ts).
     this.#isChecked = true;
   }
@@ -75,6 +72,14 @@ function certificatesOf(body: Buffer, isTls13: boolean): Buffer[] {
     found.push(body.subarray(at + 3, end));
     at = isTls13 ? end + 2 + body.readUInt16BE(end) : end;
   }
-  if (found.length > MOST_CERTIFICATES) throw new Error(`the chain has more than ${MOST_CERTIFICATES} certificates`);
   return found;
+}
+
+function checkChain(chain: readonly Buffer[]): void {
+  const why = chain.length > MOST_CERTIFICATES ? `more than ${MOST_CERTIFICATES} certificates` : whyCostly(chain);
+  if (why !== undefined) throw new Error(`the chain has ${why}`);
+  for (const certificate of chain.map(parseCertificate)) {
+    if (certificate === undefined) throw new Error("the chain has a damaged certificate");
+    if (isCostly(certificate)) throw new Error(`each certificate must have ${ALLOWED_KEYS}`);
+  }
 }

@@ -225,7 +225,7 @@ function promotedBySentinel(fields: ReadonlyMap<string, string>, current: unknow
 /** The masters in the reply of INFO sentinel, such as `master0:name=shop.cache,status=ok,address=10.0.0.1:6379,…`. */
 function mastersOf(info: ReadonlyMap<string, string>): { readonly name: string; readonly ip: string }[] {
   return [...info].flatMap(([key, text]) => {
-    const [, name, ip] = (/^master\d+$/.test(key) && /^name=([^,]+),.*address=([^,]+):\d+/.exec(text)) || [];
+    const [, name, ip] = (/^master\d+$/.test(key) && /^name=([^,]+),status=[^,]*,address=([^,]+):\d+/.exec(text)) || [];
     return name === undefined || ip === undefined ? [] : [{ name, ip }];
   });
 }

@@ -2,7 +2,7 @@
 import type { ContainerStatus, Pod } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { lastError } from "../../model/last-error.ts";
-import { IN_SYNC_GATE, INJECTED, LABEL, MARK } from "../../model/names.ts";
+import { ANNOTATION, IN_SYNC_GATE, INJECTED, LABEL, MARK } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
 import { admittedSettings, groupOf, withFixedSettings } from "./pod-spec.ts";
 
@@ -68,6 +68,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     settings: withFixedSettings(pod, settings),
     settingErrors: errors,
     ...(isInvalid ? { settingsInvalid: true } : {}),
+    ...(forbidden?.has(ANNOTATION.tls) ? { tlsForbidden: true } : {}),
   };
 }
 

@@ -13,12 +13,15 @@ export function element(tag: number, ...parts: Buffer[]): Buffer {
 
 export const sequence = (...parts: Buffer[]): Buffer => element(0x30, ...parts);
 
-/** Returns a certificate as DER. `signature` and the value of the extension `crlPoints` can be any bytes. */
-export function bareCertificate(spki: Buffer, { signature = hex("00"), crlPoints = sequence() } = {}): Buffer {
-  const extensions = element(0xa3, sequence(sequence(hex("0603551d1f"), element(4, crlPoints))));
+/** Returns a certificate as DER. The parts can be any bytes. `extension` is the value of the extension `oid`. */
+export function bareCertificate(
+  spki: Buffer,
+  { signature = hex("00"), issuer = sequence(), oid = "551d1f", extension = sequence() } = {},
+): Buffer {
+  const extensions = element(0xa3, sequence(sequence(element(6, hex(oid)), element(4, extension))));
   const ed25519 = sequence(hex("06032b6570"));
   const validity = sequence(...["200101000000Z", "490101000000Z"].map((time) => element(0x17, Buffer.from(time))));
-  const signed = sequence(hex("a003020102"), hex("020101"), ed25519, sequence(), validity, sequence(), spki, extensions);
+  const signed = sequence(hex("a003020102"), hex("020101"), ed25519, issuer, validity, sequence(), spki, extensions);
   return sequence(signed, ed25519, element(3, hex("00"), signature));
 }
 

@@ -1,10 +1,11 @@
 /** Which parts of a group's certificate Secret can be used, and the messages that say what to fix. */
-import { createPrivateKey, generateKeyPairSync, KeyObject } from "node:crypto";
+import { createPrivateKey, generateKeyPairSync, KeyObject, X509Certificate } from "node:crypto";
 import { createSecureContext, rootCertificates } from "node:tls";
 import { beforeAll, expect, test } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
+import { whyCostly } from "../../../certs/costs.ts";
 import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
-import { blocksOf, parseCertificate, whyCostly } from "../../../certs/inspect.ts";
+import { blocksOf, parseCertificate } from "../../../certs/inspect.ts";
 import { readPrivateKey } from "../../../certs/keys.ts";
 import { masterNames } from "../../../model/names.ts";
 import { bareCertificate, ecPair, element, relativePoints, sequence, toPem } from "./bare-certificate.ts";
@@ -207,7 +208,7 @@ test.each(["tls.crt", "ca.crt"])("a certificate with an explicit curve in %s is 
   const der = bareCertificate(ecPair("explicit").publicKey);
   expect(parseCertificate(der)).toBeUndefined();
   const { problems } = inspectGroupCertificate(secret({ [file]: `${leaf.cert}\n${toPem(der)}` }), NAMES, NOW);
-  expect(problems).toEqual([expect.stringContaining(`has a certificate in ${file} with explicit curve parameters; use`)]);
+  expect(problems).toEqual([expect.stringContaining(`${file} has a certificate with explicit curve parameters; use`)]);
 });
 
 test("a private key with an explicit curve is refused, also in BER pieces behind the name of a curve", () => {
@@ -226,15 +227,17 @@ test.each<[string, (points: Buffer) => Buffer]>([
   ["a list with a long tag", (points) => Buffer.concat([Buffer.from([0x3f]), element(0x10, points)])],
 ])("a certificate with thousands of values is refused before it is parsed: %s", (_title, list) => {
   const withPoints = (count: number): Buffer =>
-    bareCertificate(ecPair("named").publicKey, { crlPoints: list(relativePoints(count)) });
+    bareCertificate(ecPair("named").publicKey, { extension: list(relativePoints(count)) });
   expect(parseCertificate(withPoints(10))).toBeDefined();
   expect(inspectGroupCertificate(secret({ "ca.crt": toPem(withPoints(2000)) }), NAMES, NOW).problems).toEqual([
-    "has a certificate in ca.crt with more than 512 values; use fewer names and extensions",
+    "is not usable: ca.crt has a certificate with more than 512 values; use fewer names and extensions",
   ]);
 });
 
 test("all public root CAs are within the limits for reading", () => {
-  expect(blocksOf(rootCertificates.join("\n")).flatMap((der) => whyCostly(der) ?? [])).toEqual([]);
+  const roots = blocksOf(rootCertificates.join("\n"));
+  expect(whyCostly(roots)).toBeUndefined();
+  expect(roots.filter((der) => parseCertificate(der) === undefined)).toEqual([]);
 });
 
 test("a file with more than 64 certificates is refused", () => {
@@ -242,4 +245,21 @@ test("a file with more than 64 certificates is refused", () => {
   expect(inspectGroupCertificate(secret({ "ca.crt": many }), NAMES, NOW).problems).toEqual([
     "has more than 64 certificates in ca.crt",
   ]);
+});
+
+test.each<[string, Parameters<typeof bareCertificate>[1], number]>([
+  ["issuer, subject or key has more than 2048 bytes", { issuer: sequence(element(0x14, Buffer.alloc(3000))) }, 1],
+  ["too many CRL distribution points", { extension: sequence(relativePoints(150)) }, 1],
+  // The tag 81 marks the list as primitive. OpenSSL still reads the constraints inside.
+  ["more than 1024 bytes of name constraints", { oid: "551d1e", extension: sequence(element(0x81, Buffer.alloc(400))) }, 3],
+])("certificates are refused before they are parsed: %s", (problem, parts, count) => {
+  const text = toPem(bareCertificate(ecPair("named").publicKey, parts)).repeat(count);
+  expect(inspectGroupCertificate(secret({ "ca.crt": text }), NAMES, NOW).problems).toEqual([expect.stringContaining(problem)]);
+});
+
+test("a certificate in BER is not parsed, because its limits cannot be checked", () => {
+  const der = bareCertificate(ecPair("named").publicKey);
+  const withoutLength = Buffer.concat([Buffer.from("3080", "hex"), der.subarray(3), Buffer.alloc(2)]);
+  expect(new X509Certificate(withoutLength).serialNumber).toBe("01");
+  expect(parseCertificate(withoutLength)).toBeUndefined();
 });

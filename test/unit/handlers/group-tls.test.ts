@@ -185,3 +185,11 @@ test("a certificate that no pod has named for five minutes is forgotten, and its
   tls.look([], false);
   expect([trusted(), hasRoom()]).toEqual(["", true]);
 });
+
+test("the Secret of a pod is not read if `tls` is forbidden", () => {
+  const get = vi.spyOn(api.kube, "get");
+  const pods = PODS.map((pod) => ({ ...pod, tlsForbidden: true }));
+  pass(31_000);
+  tls.look(pods, false);
+  expect(get).not.toHaveBeenCalled();
+});

@@ -93,8 +93,15 @@ test("a costly key is refused, also if its certificate contains the PEM text of 
 });
 
 test("a certificate with thousands of values is refused", async () => {
-  const long = bareCertificate(ecPair("named").publicKey, { crlPoints: sequence(relativePoints(2000)) });
+  const long = bareCertificate(ecPair("named").publicKey, { extension: sequence(relativePoints(2000)) });
   expect(await firstWords(await serve(toPem(long), {}))).toMatch(/^ERR_TLS_CERT_REFUSED.*more than 512 values/);
+});
+
+test("a server that asks for another handshake is disconnected", async () => {
+  const server = createTlsServer({ ...leaf, maxVersion: "TLSv1.2" }, (socket) => {
+    socket.on("error", () => undefined).renegotiate({}, () => undefined);
+  });
+  expect(await firstWords(await listen(server))).toMatch(/^ERR_TLS_CERT_REFUSED.*another handshake/);
 });
 
 // A test with CAs that have issued each other could not fail: without the repair, the process would never answer again.

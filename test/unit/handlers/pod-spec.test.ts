@@ -80,3 +80,9 @@ test("a group without a password cannot be exposed later", () => {
   expect(factOf({ auth: "none" }, { annotations })?.settings.expose).toBeUndefined();
   expect(factOf({ auth: "generated" }, { annotations })?.settings.expose).toBe("LoadBalancer");
 });
+
+test("with `tls` forbidden, a pod with a TLS volume is marked, and gets no connection without TLS", () => {
+  const pod = injected(redisPod({ cluster: "cache", tls: "secret:bank" })) as unknown as Pod;
+  const fact = podFact({ ...pod, metadata: { ...pod.metadata, name: "a", uid: "a" } }, new Set([ANNOTATION.tls]));
+  expect(fact).toMatchObject({ tlsForbidden: true, settings: { tlsSecret: "bank" } });
+});

@@ -1,11 +1,25 @@
-/**
- * Counts the ASN.1 values of a certificate without OpenSSL. Some of OpenSSL's work grows with the product of two lists,
- * such as the parts of the issuer's name and the CRL distribution points (ADR 0101). Pure.
- */
+/** Reads the structure of DER (X.690) without OpenSSL, for the limits in costs.ts. Pure. */
+
+export interface Value {
+  readonly tag: number;
+  readonly content: Buffer;
+}
 
 const TAG = { constructed: 0x20, octetString: 0x04, long: 0x1f } as const;
 /** OpenSSL also accepts these BER tags: a SEQUENCE or SET that is marked as primitive, and an OCTET STRING in pieces. */
 const NOT_DER: readonly number[] = [0x10, 0x11, 0x24];
+
+/** The values that follow each other in these bytes, without their inner values; undefined: the bytes are not DER. */
+export function valuesOf(bytes: Buffer): Value[] | undefined {
+  const values: Value[] = [];
+  for (let rest = bytes; rest.length > 0; ) {
+    const value = firstValue(rest);
+    if (value === undefined) return undefined;
+    values.push(value);
+    rest = value.rest;
+  }
+  return values;
+}
 
 /**
  * Whether these bytes may hold more than `most` values, including those inside the extensions. Bytes that are not DER
@@ -29,7 +43,7 @@ export function hasMoreValues(der: Buffer, most: number): boolean {
 }
 
 /** Reads a tag and a definite length (X.690, 8.1). undefined: the bytes do not begin with a complete DER value. */
-function firstValue(bytes: Buffer): { tag: number; content: Buffer; rest: Buffer } | undefined {
+function firstValue(bytes: Buffer): (Value & { rest: Buffer }) | undefined {
   const [tag, first] = bytes;
   if (tag === undefined || first === undefined || (tag & TAG.long) === TAG.long || NOT_DER.includes(tag)) return undefined;
   const start = 2 + Math.max(0, first - 0x80);

@@ -1,0 +1,61 @@
+/**
+ * Decides from the bytes of certificates whether OpenSSL may read them. Some of its work grows with the product of two
+ * parts, and cannot be interrupted. ADR 0101 has the attack behind each limit. Pure.
+ */
+import { hasMoreValues, type Value, valuesOf } from "./der.ts";
+import { ALLOWED_KEYS, hasExplicitCurve } from "./keys.ts";
+
+const MOST = {
+  /** ASN.1 values in a certificate. A usual certificate has about 100, and one more for each DNS name. */
+  values: 512,
+  /** bytes of each field except the extensions, such as the issuer's name */
+  fieldBytes: 2048,
+  /** ASN.1 values in the CRL distribution points of a certificate. A usual point has 4. */
+  crlValues: 64,
+  /** bytes of the name constraints in all certificates together */
+  constraintBytes: 1024,
+} as const;
+
+/** The tag of the extensions, and the OIDs of two extensions in hex (RFC 5280, 4.1, 4.2.1.10 and 4.2.1.13). */
+const EXTENSIONS_TAG = 0xa3;
+const OID = { nameConstraints: "551d1e", crlPoints: "551d1f" } as const;
+
+interface Parts {
+  readonly fields: readonly Value[];
+  readonly extensions: readonly { readonly oid: string | undefined; readonly bytes: Buffer }[];
+}
+
+/** Whether the limits of `whyCostly` can be checked. OpenSSL must not read other bytes, because it also accepts BER. */
+export const isDerCertificate = (der: Buffer): boolean => partsOf(der) !== undefined;
+
+/**
+ * Why OpenSSL must not read these certificates of one file or chain; undefined: they are within the limits. The text
+ * continues a sentence such as "the chain has".
+ */
+export function whyCostly(all: readonly Buffer[]): string | undefined {
+  if (all.some(hasExplicitCurve)) return `a certificate with explicit curve parameters; use ${ALLOWED_KEYS}`;
+  const readable = all.filter(isDerCertificate);
+  if (readable.some((der) => hasMoreValues(der, MOST.values)))
+    return `a certificate with more than ${MOST.values} values; use fewer names and extensions`;
+  const parts = readable.flatMap((der) => partsOf(der) ?? []);
+  if (parts.some(({ fields }) => fields.some(({ content }) => content.length > MOST.fieldBytes)))
+    return `a certificate whose issuer, subject or key has more than ${MOST.fieldBytes} bytes`;
+  const extensions = (wanted: string): Buffer[] =>
+    parts.flatMap((one) => one.extensions).flatMap(({ oid, bytes }) => (oid === wanted ? bytes : []));
+  if (extensions(OID.crlPoints).some((bytes) => hasMoreValues(bytes, MOST.crlValues)))
+    return "a certificate with too many CRL distribution points";
+  const isConstrained = Buffer.concat(extensions(OID.nameConstraints)).length > MOST.constraintBytes;
+  return isConstrained ? `more than ${MOST.constraintBytes} bytes of name constraints` : undefined;
+}
+
+/** Splits the signed part of a certificate (TBSCertificate). undefined: a part is not DER. */
+function partsOf(der: Buffer): Parts | undefined {
+  const insideFirst = (values: readonly Value[] | undefined): Value[] | undefined => values?.[0] && valuesOf(values[0].content);
+  const all = insideFirst(insideFirst(valuesOf(der)));
+  if (all === undefined) return undefined;
+  const wrapper = all.find(({ tag }) => tag === EXTENSIONS_TAG);
+  const list = wrapper === undefined ? [] : insideFirst(valuesOf(wrapper.content));
+  const extensions = list?.map(({ content }) => ({ oid: valuesOf(content)?.[0]?.content.toString("hex"), bytes: content }));
+  if (extensions === undefined || extensions.some(({ oid }) => oid === undefined)) return undefined;
+  return { fields: all.filter((one) => one !== wrapper), extensions };
+}
