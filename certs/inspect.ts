@@ -91,7 +91,8 @@ export function inspect(material: Material, dnsNames: readonly string[], nowMs: 
  */
 export function lifeOfPair(cert: string, key: string, nowMs: number = Date.now()): Found<Life> {
   const certificate = parse(cert);
-  if (!certificate) return bad("tls.crt is no certificate");
+  const costly = certificate ? undefined : whyCostly(blocksOf(cert));
+  if (!certificate) return bad(costly === undefined ? "tls.crt is no certificate" : `tls.crt has ${costly}`);
   if (!keyFits(certificate, key)) return bad("tls.key does not belong to tls.crt");
   const life = lifeOf(certificate);
   return life.to <= nowMs ? bad("the serving certificate has expired") : { ok: true, value: life };

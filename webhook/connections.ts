@@ -27,7 +27,8 @@ interface Counted {
   readonly close: () => void;
 }
 
-interface Caller {
+/** The connections of one address, or of one namespace at that address. */
+interface Share {
   weight: number;
   /** oldest first */
   readonly open: Set<Counted>;
@@ -39,7 +40,7 @@ interface Caller {
  * is closed: the oldest one of the namespace that has the highest weight at this address.
  */
 export function connectionLimit(most: number): (socket: Socket, weight?: number, review?: OpenReview) => () => void {
-  const callers = new Map<string, Caller>();
+  const callers = new Map<string, Share>();
   let sum = 0;
   return (socket, weight = 1, review = undefined) => {
     const address = socket.remoteAddress ?? "";
@@ -68,10 +69,9 @@ export function connectionLimit(most: number): (socket: Socket, weight?: number,
   };
 }
 
-const heaviest = (callers: readonly Caller[]): Caller =>
-  callers.reduce((one, other) => (other.weight > one.weight ? other : one));
+const heaviest = (shares: readonly Share[]): Share => shares.reduce((one, other) => (other.weight > one.weight ? other : one));
 
-const byNamespace = (all: ReadonlySet<Counted>): Caller[] =>
+const byNamespace = (all: ReadonlySet<Counted>): Share[] =>
   [...Map.groupBy(all, ({ namespace }) => namespace).values()].map((open) => ({
     weight: open.reduce((sum, { weight }) => sum + weight, 0),
     open: new Set(open),

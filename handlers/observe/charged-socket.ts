@@ -64,7 +64,7 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
       // Emit the bytes directly. `push` could defer the decryption until after the CPU time has been measured.
       check.receive(bytes, (checked) => socket.destroyed || encrypted.emit("data", checked));
     } catch (error) {
-      refuse(String(error));
+      refuse(error instanceof Error ? error.message : String(error));
     }
     return waitMs;
   });
