@@ -58,11 +58,16 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
   const refuse = (why: string): void => {
     socket.destroy(Object.assign(new Error(`the TLS handshake is refused: ${why}`), { code: "ERR_TLS_CERT_REFUSED" }));
   };
+  const toOpenSsl = (bytes: Buffer): void => {
+    // After `end`, an answer of OpenSSL would fail an assertion in Node (js_stream_socket.js) and end the process.
+    if (socket.destroyed || socket.writableEnded) return;
+    // Emit the bytes directly. `push` could defer the decryption until after the CPU time has been measured.
+    encrypted.emit("data", bytes);
+  };
   const tcp = connectCharged(peer, (bytes) => {
     waitMs = 0;
     try {
-      // Emit the bytes directly. `push` could defer the decryption until after the CPU time has been measured.
-      check.receive(bytes, (checked) => socket.destroyed || encrypted.emit("data", checked));
+      check.receive(bytes, toOpenSsl);
     } catch (error) {
       refuse(error instanceof Error ? error.message : String(error));
     }

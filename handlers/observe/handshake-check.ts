@@ -1,66 +1,86 @@
 /**
- * Checks the certificates of a server's TLS handshake before OpenSSL reads them (ADR 0101). OpenSSL cannot be
+ * Checks a server's TLS handshake, above all its certificates, before OpenSSL reads it (ADR 0101). OpenSSL cannot be
  * interrupted, and a hostile chain would block all groups for minutes. Section numbers refer to RFC 8446.
  */
 import { whyCostly } from "../../certs/costs.ts";
 import { MOST_CERTIFICATES, parseCertificate } from "../../certs/inspect.ts";
 import { ALLOWED_KEYS, isCostly } from "../../certs/keys.ts";
+import { ByteQueue } from "./byte-queue.ts";
 import { HandshakeKeys } from "./handshake-keys.ts";
 
 const RECORD = { header: 5, changeCipherSpec: 20, handshake: 22, encrypted: 23 } as const;
-const MESSAGE = { header: 4, serverHello: 2, certificate: 11, compressedCertificate: 25 } as const;
-/** The longest record or handshake message. The largest TLS Secret of a group gives a chain of 24 KiB. */
-const MOST_BYTES = 32 * 1024;
+const MESSAGE = { header: 4, serverHello: 2, certificate: 11, serverHelloDone: 14, finished: 20, compressed: 25 } as const;
+const MOST = {
+  /** a record, or the Certificate message. The largest TLS Secret of a group gives a chain of 24 KiB. */
+  bytes: 32 * 1024,
+  /** each other message. OpenSSL needs 50 bytes of memory for each byte of a hostile CertificateRequest. */
+  otherBytes: 4096,
+  /** A usual handshake has 5 to 7 records. */
+  records: 128,
+} as const;
 
 export class HandshakeCheck {
   readonly keys = new HandshakeKeys();
-  /** the beginning of an incomplete record, and of an incomplete handshake message */
-  #record: Buffer = Buffer.alloc(0);
-  #message: Buffer = Buffer.alloc(0);
-  #isChecked = false;
+  readonly #records = new ByteQueue();
+  readonly #messages = new ByteQueue();
+  #recordCount = 0;
+  #state: "begun" | "certified" | "complete" = "begun";
 
   /**
-   * Passes the server's bytes on to OpenSSL. Up to the certificates it passes on one record at a time, because OpenSSL
+   * Passes the server's bytes on to OpenSSL. During the handshake it passes on one record at a time, because OpenSSL
    * derives the keys of the next record from the ServerHello.
-   * @throws if the handshake is invalid, or its certificates would take long to check
+   * @throws if the handshake is invalid, or would take long to check
    */
   receive(bytes: Buffer, toOpenSsl: (checked: Buffer) => void): void {
-    let rest = this.#isChecked ? bytes : Buffer.concat([this.#record, bytes]);
-    while (!this.#isChecked && rest.length >= RECORD.header) {
-      const [type, end] = [rest.readUInt8(0), RECORD.header + rest.readUInt16BE(3)];
-      if (type < RECORD.changeCipherSpec || type > RECORD.encrypted || end > MOST_BYTES) throw new Error("this is not TLS");
-      if (rest.length < end) break;
-      this.#readRecord(rest.subarray(0, RECORD.header), rest.subarray(RECORD.header, end));
-      toOpenSsl(rest.subarray(0, end));
-      rest = rest.subarray(end);
+    if (this.#isComplete()) {
+      toOpenSsl(bytes);
+      return;
     }
-    this.#record = Buffer.from(this.#isChecked ? [] : rest);
-    if (this.#isChecked && rest.length > 0) toOpenSsl(rest);
+    const queue = this.#records;
+    queue.add(bytes);
+    while (!this.#isComplete() && queue.bytes.length >= RECORD.header) {
+      const [type, length] = [queue.bytes.readUInt8(0), RECORD.header + queue.bytes.readUInt16BE(3)];
+      if (type < RECORD.changeCipherSpec || type > RECORD.encrypted || length > MOST.bytes) throw new Error("this is not TLS");
+      if (queue.bytes.length < length) return;
+      const record = queue.take(length);
+      this.#readRecord(record.subarray(0, RECORD.header), record.subarray(RECORD.header));
+      toOpenSsl(record);
+    }
+    if (this.#isComplete() && queue.bytes.length > 0) toOpenSsl(queue.take(queue.bytes.length));
+  }
+
+  /** OpenSSL refuses further certificates without parsing them, and renegotiation is off (tls-options.ts). */
+  #isComplete(): boolean {
+    return this.#state === "complete";
   }
 
   /** A message can span records, and a record can hold several messages (5.1). */
   #readRecord(header: Buffer, body: Buffer): void {
+    this.#recordCount += 1;
+    if (this.#recordCount > MOST.records) throw new Error(`it has more than ${MOST.records} records`);
     const isEncrypted = header[0] === RECORD.encrypted;
     const { type, content } = isEncrypted ? this.keys.decrypt(header, body) : { type: header[0], content: body };
     if (type !== RECORD.handshake) return;
-    let rest = Buffer.concat([this.#message, content]);
-    while (!this.#isChecked && rest.length >= MESSAGE.header) {
-      const end = MESSAGE.header + rest.readUIntBE(1, 3);
-      if (end > MOST_BYTES) throw new Error(`a message has more than ${MOST_BYTES} bytes`);
-      if (rest.length < end) break;
-      this.#readMessage(rest.readUInt8(0), rest.subarray(MESSAGE.header, end), isEncrypted);
-      rest = rest.subarray(end);
+    const queue = this.#messages;
+    queue.add(content);
+    while (!this.#isComplete() && queue.bytes.length >= MESSAGE.header) {
+      const [kind, length] = [queue.bytes.readUInt8(0), MESSAGE.header + queue.bytes.readUIntBE(1, 3)];
+      const most = kind === MESSAGE.certificate ? MOST.bytes : MOST.otherBytes;
+      if (length > most) throw new Error(`a message has more than ${most} bytes`);
+      if (queue.bytes.length < length) return;
+      this.#readMessage(kind, queue.take(length).subarray(MESSAGE.header), isEncrypted);
     }
-    this.#message = Buffer.from(this.#isChecked ? [] : rest);
   }
 
-  #readMessage(type: number, body: Buffer, isTls13: boolean): void {
-    if (type === MESSAGE.serverHello) this.keys.readServerHello(body);
-    if (type === MESSAGE.compressedCertificate) throw new Error("the certificates are compressed");
-    if (type !== MESSAGE.certificate) return;
+  #readMessage(kind: number, body: Buffer, isTls13: boolean): void {
+    const isLast = kind === (isTls13 ? MESSAGE.finished : MESSAGE.serverHelloDone);
+    if (kind === MESSAGE.serverHello) this.keys.readServerHello(body);
+    if (kind === MESSAGE.compressed) throw new Error("the certificates are compressed");
+    if (isLast && this.#state === "certified") this.#state = "complete";
+    if (kind !== MESSAGE.certificate) return;
+    if (this.#state === "certified") throw new Error("it has two chains");
     checkChain(certificatesOf(body, isTls13));
-    // OpenSSL refuses a second Certificate message without parsing it, and renegotiation is off (tls-options.ts).
-    this.#isChecked = true;
+    this.#state = "certified";
   }
 }
 

@@ -104,6 +104,28 @@ test("a server that asks for another handshake is disconnected", async () => {
   expect(await firstWords(await listen(server))).toMatch(/^ERR_TLS_CERT_REFUSED.*another handshake/);
 });
 
+test("a long list of CAs after the certificates of TLS 1.2 is refused", async () => {
+  const ca = await Promise.all(Array.from({ length: 100 }, async () => (await makeAuthority(HOUR_MS, Date.now())).cert));
+  const port = await serve("", { maxVersion: "TLSv1.2", requestCert: true, ca });
+  expect(await firstWords(port)).toMatch(/^ERR_TLS_CERT_REFUSED.*more than 4096 bytes/);
+});
+
+test("an answer that arrives just after the connection was ended does not end the process", async () => {
+  const port = await serve("", { maxVersion: "TLSv1.2" });
+  // The signal and the server's answer arrive in the same turn of the event loop, in this order.
+  const signal = connect(await listen(createServer((other) => other.once("data", () => socket.end()))), "127.0.0.1");
+  onTestFinished(() => void signal.destroy());
+  await once(signal, "connect");
+  const proxy = createServer((client) => {
+    const server = connect(port, "127.0.0.1").once("data", () => signal.write("end"));
+    client.pipe(server).pipe(client);
+    for (const one of [client, server]) one.on("error", () => undefined);
+  });
+  const socket = connectChargedTls({ host: "127.0.0.1", port: await listen(proxy) }, { ca: authority.cert }, () => 0);
+  await new Promise((resolve) => socket.once("close", resolve));
+  expect(socket.writableEnded).toBe(true);
+});
+
 // A test with CAs that have issued each other could not fail: without the repair, the process would never answer again.
 test("Node does not collect the issuers of the server's certificate", async () => {
   const { promise, resolve } = Promise.withResolvers<PeerCertificate>();
@@ -118,6 +140,8 @@ test.each([
   ["a reply of Redis", Buffer.from("-ERR unknown command\r\n"), /this is not TLS/],
   ["an encrypted record before the ServerHello", Buffer.from("170303000100", "hex"), /before its keys/],
   ["a message of 16 MB", Buffer.from("16030300040bffffff", "hex"), /more than 32768 bytes/],
+  ["a CertificateRequest of 5 KB", Buffer.from("16030300040d001400", "hex"), /more than 4096 bytes/],
+  ["a message in tiny records", Buffer.from(`160303000402000200${"160303000100".repeat(200)}`, "hex"), /more than 128 records/],
   ["compressed certificates", Buffer.from("160303000419000000", "hex"), /compressed/],
   ["a ServerHello without content", Buffer.from("160303000402000000", "hex"), /^ERR_TLS_CERT_REFUSED/],
 ])("%s ends the connection", async (_title, bytes, expected) => {
