@@ -51,7 +51,7 @@ export class ServiceFaults {
     let over = false;
     const touch = (): void => {
       if (over) return;
-      this.annotate("somebody.else/was-here", String(Math.floor(this.#world.now)));
+      this.annotate("other-program.example/updated-at", String(Math.floor(this.#world.now)));
       this.#world.schedule(this.#world.random.between(2, 30), touch);
     };
     touch();
