@@ -21,6 +21,8 @@ const EXTENSIONS_TAG = 0xa3;
 const OID = { nameConstraints: "551d1e", crlPoints: "551d1f" } as const;
 
 interface Parts {
+  /** the whole certificate */
+  readonly der: Buffer;
   readonly fields: readonly Value[];
   readonly extensions: readonly { readonly oid: string | undefined; readonly bytes: Buffer }[];
 }
@@ -34,10 +36,9 @@ export const isDerCertificate = (der: Buffer): boolean => partsOf(der) !== undef
  */
 export function whyCostly(all: readonly Buffer[]): string | undefined {
   if (all.some(hasExplicitCurve)) return `a certificate with explicit curve parameters; use ${ALLOWED_KEYS}`;
-  const readable = all.filter(isDerCertificate);
-  if (readable.some((der) => hasMoreValues(der, MOST.values)))
+  const parts = all.flatMap((der) => partsOf(der) ?? []);
+  if (parts.some(({ der }) => hasMoreValues(der, MOST.values)))
     return `a certificate with more than ${MOST.values} values; use fewer names and extensions`;
-  const parts = readable.flatMap((der) => partsOf(der) ?? []);
   if (parts.some(({ fields }) => fields.some(({ content }) => content.length > MOST.fieldBytes)))
     return `a certificate whose issuer, subject or key has more than ${MOST.fieldBytes} bytes`;
   const extensions = (wanted: string): Buffer[] =>
@@ -57,5 +58,5 @@ function partsOf(der: Buffer): Parts | undefined {
   const list = wrapper === undefined ? [] : insideFirst(valuesOf(wrapper.content));
   const extensions = list?.map(({ content }) => ({ oid: valuesOf(content)?.[0]?.content.toString("hex"), bytes: content }));
   if (extensions === undefined || extensions.some(({ oid }) => oid === undefined)) return undefined;
-  return { fields: all.filter((one) => one !== wrapper), extensions };
+  return { der, fields: all.filter((one) => one !== wrapper), extensions };
 }

@@ -99,9 +99,8 @@ export function lifeOfPair(cert: string, key: string, nowMs: number = Date.now()
 }
 
 function signerOf(material: Material, authorities: readonly Authority[]): Found<Authority> {
-  const first = splitBundle(material.caCert ?? "")[0];
-  if (first === undefined) return bad("ca.crt is missing or no certificate");
-  const certificate = new X509Certificate(first);
+  const [certificate] = certificatesIn(material.caCert ?? "");
+  if (certificate === undefined) return bad("ca.crt is missing or no certificate");
   const authority = authorities.find((one) => one.pem === certificate.toString());
   if (!authority) return bad(certificate.ca ? "the CA has expired" : "ca.crt is not a CA");
   if (!keyFits(certificate, material.caKey)) return bad("ca.key is missing or does not belong to ca.crt");
