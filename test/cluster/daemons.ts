@@ -7,6 +7,9 @@ import { commandOf, startDaemon } from "./process.ts";
 /** A shell script that joins the control group of a machine, and then executes the given program. */
 const JOIN = 'echo $$ > "$1" && shift && exec "$@"';
 
+/** With these settings a Go program uses less CPU time, and up to about 600 MiB of memory (https://go.dev/doc/gc-guide). */
+const LESS_GARBAGE_COLLECTION = { GOGC: "600", GOMEMLIMIT: "600MiB" };
+
 /** A process that has just started may need this long to join its machine's control group. */
 const JOINING_MS = 2000;
 
@@ -55,7 +58,8 @@ export async function startInside(
   const [program = "", ...args] = line;
   const name = options.name ?? basename(command[0] ?? "");
   const path = [...(options.path ?? []), "/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"].join(":");
-  return await startDaemon(program, args, logOf(layout, machine, name), { ...cleanEnvironment(), PATH: path });
+  const variables = { ...cleanEnvironment(), ...LESS_GARBAGE_COLLECTION, PATH: path };
+  return await startDaemon(program, args, logOf(layout, machine, name), variables);
 }
 
 /** The environment without the variables that would change where a daemon connects or how it runs. */

@@ -15,6 +15,8 @@ import { WorkerPool } from "./worker-pool.ts";
 const SEEDS = 2000;
 /** The number of new seeds. They depend on the commit, so that a failure can be repeated. */
 const FRESH = 300;
+/** The time limit of each test. It is long, because `npm test` runs this file at the lowest priority. */
+const TEST_MS = 20 * 60_000;
 
 /** Runs all seeds in parallel; returns the broken ones and sums over all runs. */
 async function runAll(seeds: readonly number[]): Promise<{ broken: string[]; acknowledged: number; faults: number }> {
@@ -47,7 +49,7 @@ test(
     expect(acknowledged).toBeGreaterThan(SEEDS * 50);
     expect(faults).toBeGreaterThan(SEEDS);
   },
-  15 * 60_000,
+  TEST_MS,
 );
 
 test(
@@ -61,7 +63,7 @@ test(
       `${line}. To make its plan smaller and replay it: npm run simulate -- --first ${/\d+/.exec(line)?.[0]} --seeds 1`;
     expect(broken.map(replay)).toEqual([]);
   },
-  5 * 60_000,
+  TEST_MS,
 );
 
 async function withMutant(name: string, run: (pool: WorkerPool) => Promise<void>): Promise<void> {
@@ -94,7 +96,7 @@ test(
       await healthy.end();
     }
   },
-  10 * 60_000,
+  TEST_MS,
 );
 
 test(
@@ -106,7 +108,7 @@ test(
       expect(faultsOf(plan)).toBe(0);
     });
   },
-  5 * 60_000,
+  TEST_MS,
 );
 
 /** The verdict of the first seed that meets the condition. */

@@ -9,10 +9,16 @@ import { BaseSequencer } from "vitest/node";
  */
 const ALONE = ["quickstart", "rights"];
 
-/** The position in ALONE; -1 for a file that runs beside others. */
-const positionOf = (path: string): number => ALONE.findIndex((name) => path.endsWith(`/test/e2e/${name}.test.ts`));
+/** These files take longest. They begin first, so that the clusters finish at about the same time. */
+const LONG = ["total-outage", "versions", "sentinels", "guides", "users", "leave-group", "three-deployments"];
 
-export const runsAlone = (path: string): boolean => positionOf(path) >= 0;
+const indexIn = (names: readonly string[], path: string): number =>
+  names.findIndex((name) => path.endsWith(`/test/e2e/${name}.test.ts`));
+
+export const runsAlone = (path: string): boolean => indexIn(ALONE, path) >= 0;
+
+/** A file with a lower number begins earlier. */
+const positionOf = (path: string): number => (indexIn(LONG, path) >= 0 ? -2 : indexIn(ALONE, path));
 
 export class AloneLast extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -1,5 +1,6 @@
 /** Creates and quickly removes namespaces for tests. */
 import { randomBytes } from "node:crypto";
+import { PATH } from "../../../kube/paths.ts";
 import type { K8s } from "./k8s.ts";
 import { waitUntil } from "./wait.ts";
 
@@ -15,13 +16,9 @@ export async function makeNamespace(k8s: K8s): Promise<string> {
 
 /** Deletes the namespace and its pods by force, so that the next test has the machine to itself. */
 export async function removeNamespace(k8s: K8s, namespace: string): Promise<void> {
-  await k8s.kubectl(["-n", namespace, "delete", "deployments,statefulsets", "--all", "--cascade=orphan", "--wait=false"], {
-    allowFailure: true,
-  });
-  await k8s.kubectl(["-n", namespace, "delete", "replicasets,pods", "--all", "--force", "--grace-period=0", "--wait=false"], {
-    allowFailure: true,
-  });
+  // Delete the namespace first. Then the controllers cannot replace the deleted pods.
   await k8s.kube.remove(`/api/v1/namespaces/${namespace}`);
+  await k8s.kube.request({ method: "DELETE", path: PATH.pods(namespace), body: { gracePeriodSeconds: 0 } });
 }
 
 /** Runs `work` with a second namespace. */

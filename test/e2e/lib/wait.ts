@@ -5,7 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 /** After this time in ms, and then every SAY_EVERY_MS, a line says what the test waits for. */
 const SAY_AFTER_MS = 3000;
 const SAY_EVERY_MS = 10_000;
-const EVERY_MS = 100;
+/** The pause in ms between two tries. It grows during a long wait, because each try costs the API server CPU time. */
+const pauseAfter = (waitedMs: number): number => Math.min(100 + waitedMs / 15, 500);
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
@@ -34,6 +35,6 @@ export async function waitUntil<T>(what: string, withinMs: number, ask: () => Pr
       tellAt = now + SAY_EVERY_MS;
       say(`waiting for ${what} (${Math.round((now - start) / 1000)} s): ${problem}`);
     }
-    await sleep(EVERY_MS);
+    await sleep(pauseAfter(now - start));
   }
 }

@@ -1,0 +1,159 @@
+/** Runs the programs of the stages of `npm test`, and counts their tests. */
+import { spawn } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, relative } from "node:path";
+
+export interface Result {
+  passed: number;
+  failed: number;
+  skipped: number;
+  /** the names of failed and skipped tests */
+  readonly notes: string[];
+}
+
+interface Limits {
+  readonly timeMs: number;
+  /** true: the program gets only the CPU time that other programs do not use */
+  readonly inBackground: boolean;
+}
+
+export type Run = (limits: Limits) => Promise<Result>;
+
+export const ROOT = join(import.meta.dirname, "..");
+const STILL_RUNNING_MS = 10_000;
+const REASON_LINES = 12;
+
+/** Runs two checks as one stage. Each gets the whole time limit. */
+export function both(first: Run, second: Run): Run {
+  return async (limits) => {
+    const [one, other] = [await first(limits), await second(limits)];
+    return {
+      passed: one.passed + other.passed,
+      failed: one.failed + other.failed,
+      skipped: one.skipped + other.skipped,
+      notes: [...one.notes, ...other.notes],
+    };
+  };
+}
+
+/** A program that counts as one test. `attached`: it reports its own progress. */
+export function program(command: readonly string[], attached = false): Run {
+  return async (limits) => {
+    const started = performance.now();
+    const tell = (): void => console.log(`  still running (${seconds(performance.now() - started)})`);
+    const ticking = attached ? undefined : setInterval(tell, STILL_RUNNING_MS);
+    const { code, output } = await start(command, limits, attached);
+    clearInterval(ticking);
+    if (code === 0) return { passed: 1, failed: 0, skipped: 0, notes: [] };
+    process.stdout.write(output);
+    return { passed: 0, failed: 1, skipped: 0, notes: [`${command[0]} ended with ${code}`] };
+  };
+}
+
+/** The fields of Vitest's JSON report that are used here. */
+interface Report {
+  readonly testResults: readonly {
+    readonly name: string;
+    readonly status: string;
+    readonly message?: string;
+    readonly assertionResults: readonly {
+      readonly fullName: string;
+      readonly status: string;
+      readonly failureMessages?: readonly string[];
+    }[];
+  }[];
+}
+
+/** A project of vitest.config.ts. In the background, its output is printed when it ends. */
+export function vitest(project: string, reporter: string): Run {
+  return async (limits) => {
+    const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-"));
+    const file = join(folder, "report.json");
+    try {
+      const reporters = [`--reporter=${reporter}`, "--reporter=json", `--outputFile.json=${file}`];
+      const command = ["node_modules/vitest/vitest.mjs", "run", "--project", project, "--passWithNoTests", ...reporters];
+      const { code, output } = await start(command, limits, !limits.inBackground);
+      process.stdout.write(output);
+      return count(project, code, file);
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  };
+}
+
+/** Counts a crash, a file that could not be loaded, and a file without tests as failures. */
+function count(project: string, code: number, file: string): Result {
+  const result: Result = { passed: 0, failed: 0, skipped: 0, notes: [] };
+  const fail = (note: string): void => {
+    result.failed += 1;
+    result.notes.push(note);
+  };
+  let report: Report;
+  try {
+    report = JSON.parse(readFileSync(file, "utf8")) as Report;
+  } catch {
+    fail(`${project}: no report; the test runner ended with ${code}`);
+    return result;
+  }
+  for (const suite of report.testResults) {
+    const name = relative(ROOT, suite.name);
+    if (suite.assertionResults.length === 0) fail(`${name}: no test ran${suite.message ? `: ${suite.message}` : ""}`);
+    for (const test of suite.assertionResults) {
+      if (test.status === "passed") result.passed += 1;
+      else if (test.status === "failed") fail(`${name}: ${test.fullName}\n${reasonOf(test.failureMessages ?? [])}`);
+      else {
+        result.skipped += 1;
+        result.notes.push(`skipped: ${name}: ${test.fullName}`);
+      }
+    }
+  }
+  if (report.testResults.length === 0) fail(`${project}: there is no test`);
+  if (code !== 0 && result.failed === 0) fail(`${project}: the test runner ended with ${code}`);
+  return result;
+}
+
+/** The start of the error messages, indented. CI may show only the end of the output, so the summary repeats them. */
+function reasonOf(messages: readonly string[]): string {
+  const lines = messages
+    .join("\n")
+    .split("\n")
+    .filter((line) => line.trim() !== "" && !/^ +at .*node_modules/.test(line));
+  return lines
+    .slice(0, REASON_LINES)
+    .map((line) => `      ${line.slice(0, 300)}`)
+    .join("\n");
+}
+
+/** Runs a script of the repository with this Node. Ends it after its time limit. */
+async function start(command: readonly string[], limits: Limits, attached: boolean): Promise<{ code: number; output: string }> {
+  const [script = "", ...args] = command;
+  const niceness = limits.inBackground ? "19" : "0";
+  const child = spawn("nice", ["-n", niceness, process.execPath, join(ROOT, script), ...args], {
+    cwd: ROOT,
+    stdio: attached ? "inherit" : ["ignore", "pipe", "pipe"],
+    timeout: limits.timeMs,
+    killSignal: "SIGTERM",
+  });
+  // The terminal sends Ctrl-C to the child too. Wait until it has cleaned up, then report.
+  const ignore = (): void => undefined;
+  process.on("SIGINT", ignore);
+  const stop = (): boolean => child.kill("SIGTERM");
+  process.on("SIGTERM", stop);
+  const chunks: Buffer[] = [];
+  child.stdout?.on("data", (chunk: Buffer) => chunks.push(chunk));
+  child.stderr?.on("data", (chunk: Buffer) => chunks.push(chunk));
+  try {
+    const code = await new Promise<number>((resolve, reject) => {
+      child.on("error", reject);
+      child.on("close", (status, signal) => resolve(status ?? (signal === null ? 1 : 143)));
+    });
+    return { code, output: Buffer.concat(chunks).toString() };
+  } finally {
+    process.off("SIGINT", ignore);
+    process.off("SIGTERM", stop);
+  }
+}
+
+/** A duration in ms as text, in seconds. */
+export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
