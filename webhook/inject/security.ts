@@ -34,7 +34,7 @@ export function sentinelSecurity(view: PodView): JsonObject {
   const user = own ?? podWide;
   if (user === undefined || user === 0) {
     const { sentinelUser } = view.context.config;
-    return sentinelUser === undefined ? RESTRICTED : { ...RESTRICTED, runAsUser: sentinelUser };
+    return sentinelUser === undefined ? bootSecurity(view.pod) : { ...RESTRICTED, runAsUser: sentinelUser };
   }
   return own === undefined ? RESTRICTED : { ...RESTRICTED, runAsUser: own };
 }

@@ -247,6 +247,13 @@ test("settings of the installation: image, resources, pull secrets, the user lef
   expect(at(sentinel, "securityContext", "runAsUser")).toBeUndefined();
 });
 
+test("with the user left to the platform, the sentinel does not inherit root from the pod", () => {
+  const config = injectConfig("0.1.0", { sentinelUser: "platform" });
+  const pod = injected(redisPod(undefined, { securityContext: { runAsUser: 0 } }), { ...contextAt(), config });
+  const sentinel = named(at(pod, "spec", "initContainers"), "redis-ha-sentinel")?.object;
+  expect(at(sentinel, "securityContext", "runAsUser")).toBeGreaterThan(0);
+});
+
 test("the sentinel runs as the same user as the redis container", () => {
   const containers = [{ name: "redis", image: "x", securityContext: { runAsUser: 1234 } }];
   const pod = injected(redisPod(undefined, { securityContext: { runAsUser: 5 }, containers }));
