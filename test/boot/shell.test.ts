@@ -51,7 +51,7 @@ describe.each(["dash", "ash"])("%s", (kind) => {
     async (word) => {
       const quoted = await sh(`quote "$1"`, [word]);
       expect(quoted).not.toContain("\n");
-      expect(JSON.parse(quoted.replace(/\$/g, "$"))).toBe(word);
+      expect(JSON.parse(quoted)).toBe(word);
     },
   );
 

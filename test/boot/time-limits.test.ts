@@ -76,7 +76,7 @@ test("SIGTERM ends a waiting server, and no process stays when a server is kille
   pod.startRedis([]);
   await pod.up();
   await until("the placeholder server", () => pod.placeholderListens());
-  let started = Date.now();
+  const started = Date.now();
   pod.redis.signal("SIGTERM");
   expect(await pod.redis.ended).toBe(0);
   expect(Date.now() - started).toBeLessThan(STUCK_MS);
@@ -86,7 +86,6 @@ test("SIGTERM ends a waiting server, and no process stays when a server is kille
   await pod.up();
   await until("the placeholder server", () => pod.placeholderListens());
   pod.redis.signal("SIGKILL");
-  started = Date.now();
   await until("the helper and the placeholder server to end", async () => (await processes(pod)).length === 0, 5000);
 });
 
