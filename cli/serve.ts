@@ -23,6 +23,7 @@ import { injectConfig } from "../webhook/config.ts";
 import { registerWebhookMetrics } from "../webhook/metrics.ts";
 import { createWebhook, type Webhook } from "../webhook/server.ts";
 import { createAdmin } from "./admin.ts";
+import { clientCaOf } from "./client-ca.ts";
 import { isEarlierProcessOf, newIdentity, podOfIdentity } from "./identity.ts";
 import { listen, portOf } from "./listen.ts";
 import type { ServeFlags } from "./serve-flags.ts";
@@ -144,7 +145,7 @@ async function serveWebhook({ flags, kube, reporter, log, metrics }: WebhookPart
     certsDir === undefined
       ? keepCertificates({ kube, namespace, configurationName, publish, config, onPair, reporter, metrics, log })
       : watchCertificates({ directory: certsDir, onPair, metrics, log });
-  const clientCa = flags.clientCa === undefined ? {} : { clientCa: await readFile(flags.clientCa, "utf8") };
+  const clientCa = flags.clientCa === undefined ? {} : { clientCa: clientCaOf(await readFile(flags.clientCa, "utf8")) };
   const first = await keeper.firstPair;
   const created = createWebhook({
     tls: () => latest ?? first,

@@ -8,6 +8,7 @@ import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest }
 import type { pino } from "pino";
 import { admit } from "./admit.ts";
 import { readBodies } from "./bodies.ts";
+import { type ClientCa, checkClients } from "./client-check.ts";
 import { prepareClosing } from "./closing.ts";
 import type { InjectConfig } from "./config.ts";
 import { limitConnections } from "./connections.ts";
@@ -26,8 +27,8 @@ export interface CertificatePair {
 export interface WebhookOptions {
   /** the first certificate; reloadCertificates() replaces it */
   readonly tls: () => CertificatePair;
-  /** PEM; if set, a caller needs a client certificate of this CA (the API server can be configured to present one) */
-  readonly clientCa?: string;
+  /** if set, a caller needs a client certificate of this CA (the API server can be configured to present one) */
+  readonly clientCa?: ClientCa;
   /** with clientCa: the common names that may call; default: all certificates of that CA */
   readonly clientNames?: readonly string[];
   readonly config: InjectConfig;
@@ -89,6 +90,7 @@ export function createWebhook(options: WebhookOptions): Webhook {
     forceCloseConnections: "idle",
   });
 
+  if (options.clientCa !== undefined) checkClients(app.server, options.clientCa, logger);
   handshakesInTurns(app.server);
   limitConnections(app.server);
   gateRequests(app.server, { bodies: true });
@@ -183,9 +185,10 @@ const KINDS = ["Pod", "Deployment", "StatefulSet", "Service"];
  * Throws if certificate and key do not match. Node itself accepts an empty pair without an error, and then fails every
  * handshake.
  */
-function secureOptions({ cert, key }: CertificatePair, clientCa: string | undefined): object {
+function secureOptions({ cert, key }: CertificatePair, clientCa: ClientCa | undefined): object {
   if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
     throw new Error("the certificate and the key do not belong together");
-  const client = clientCa === undefined ? {} : { ca: clientCa, requestCert: true, rejectUnauthorized: true };
-  return { cert, key, minVersion: "TLSv1.2", ...client };
+  if (clientCa === undefined) return { cert, key, minVersion: "TLSv1.2" };
+  // The check of a client's handshake knows only TLS 1.3, in which a client cannot send certificates a second time.
+  return { cert, key, minVersion: "TLSv1.3", ca: clientCa.pem, requestCert: true, rejectUnauthorized: true };
 }

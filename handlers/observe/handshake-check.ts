@@ -1,7 +1,9 @@
 /**
  * Checks a server's TLS handshake, above all its certificates, before OpenSSL reads it (ADR 0101). OpenSSL cannot be
  * interrupted, and a hostile chain would block all groups for minutes. Section numbers refer to RFC 8446.
+ * The webhook checks the handshake of a client in the same way (ADR 0103).
  */
+import type { X509Certificate } from "node:crypto";
 import { whyCostly } from "../../certs/costs.ts";
 import { MOST_CERTIFICATES, parseCertificate } from "../../certs/inspect.ts";
 import { ALLOWED_KEYS, isCostly } from "../../certs/keys.ts";
@@ -9,9 +11,17 @@ import { ByteQueue } from "./byte-queue.ts";
 import { HandshakeKeys } from "./handshake-keys.ts";
 
 const RECORD = { header: 5, changeCipherSpec: 20, handshake: 22, encrypted: 23 } as const;
-const MESSAGE = { header: 4, serverHello: 2, certificate: 11, serverHelloDone: 14, finished: 20, compressed: 25 } as const;
+const MESSAGE = {
+  header: 4,
+  clientHello: 1,
+  serverHello: 2,
+  certificate: 11,
+  serverHelloDone: 14,
+  finished: 20,
+  compressed: 25,
+} as const;
 const MOST = {
-  /** a record, or the Certificate message. The largest TLS Secret of a group gives a chain of 24 KiB. */
+  /** a record, a ClientHello or the Certificate message. The largest TLS Secret of a group gives a chain of 24 KiB. */
   bytes: 32 * 1024,
   /** each other message. OpenSSL needs 50 bytes of memory for each byte of a hostile CertificateRequest. */
   otherBytes: 4096,
@@ -20,14 +30,21 @@ const MOST = {
 } as const;
 
 export class HandshakeCheck {
-  readonly keys = new HandshakeKeys();
+  readonly keys: HandshakeKeys;
+  readonly #clientCas: readonly X509Certificate[] | undefined;
   readonly #records = new ByteQueue();
   readonly #messages = new ByteQueue();
   #recordCount = 0;
   #state: "begun" | "certified" | "complete" = "begun";
 
+  /** @param clientCas if set, the peer is a client with TLS 1.3, and its chain must lead to one of these CAs */
+  constructor(clientCas?: readonly X509Certificate[]) {
+    this.#clientCas = clientCas;
+    this.keys = new HandshakeKeys(clientCas === undefined ? "SERVER" : "CLIENT");
+  }
+
   /**
-   * Passes the server's bytes on to OpenSSL. During the handshake it passes on one record at a time, because OpenSSL
+   * Passes the peer's bytes on to OpenSSL. During the handshake it passes on one record at a time, because OpenSSL
    * derives the keys of the next record from the ServerHello.
    * @throws if the handshake is invalid, or would take long to check
    */
@@ -65,7 +82,8 @@ export class HandshakeCheck {
     queue.add(content);
     while (!this.#isComplete() && queue.bytes.length >= MESSAGE.header) {
       const [kind, length] = [queue.bytes.readUInt8(0), MESSAGE.header + queue.bytes.readUIntBE(1, 3)];
-      const most = kind === MESSAGE.certificate ? MOST.bytes : MOST.otherBytes;
+      // The session ticket in a ClientHello contains the client's certificate.
+      const most = kind === MESSAGE.certificate || kind === MESSAGE.clientHello ? MOST.bytes : MOST.otherBytes;
       if (length > most) throw new Error(`a message has more than ${most} bytes`);
       if (queue.bytes.length < length) return;
       this.#readMessage(kind, queue.take(length).subarray(MESSAGE.header), isEncrypted);
@@ -76,10 +94,11 @@ export class HandshakeCheck {
     const isLast = kind === (isTls13 ? MESSAGE.finished : MESSAGE.serverHelloDone);
     if (kind === MESSAGE.serverHello) this.keys.readServerHello(body);
     if (kind === MESSAGE.compressed) throw new Error("the certificates are compressed");
-    if (isLast && this.#state === "certified") this.#state = "complete";
+    // A client that resumes a session sends no certificate.
+    if (isLast && (this.#clientCas === undefined ? this.#state === "certified" : isTls13)) this.#state = "complete";
     if (kind !== MESSAGE.certificate) return;
     if (this.#state === "certified") throw new Error("it has two chains");
-    checkChain(certificatesOf(body, isTls13));
+    checkChain(certificatesOf(body, isTls13), this.#clientCas);
     this.#state = "certified";
   }
 }
@@ -95,11 +114,18 @@ function certificatesOf(body: Buffer, isTls13: boolean): Buffer[] {
   return found;
 }
 
-function checkChain(chain: readonly Buffer[]): void {
+function checkChain(chain: readonly Buffer[], clientCas: readonly X509Certificate[] | undefined): void {
   const why = chain.length > MOST_CERTIFICATES ? `more than ${MOST_CERTIFICATES} certificates` : whyCostly(chain);
   if (why !== undefined) throw new Error(`the chain has ${why}`);
-  for (const certificate of chain.map(parseCertificate)) {
+  let issuers = clientCas;
+  // Begin at the CA, so that a stranger's chain ends the check at its first own certificate.
+  for (const der of chain.toReversed()) {
+    const certificate = parseCertificate(der);
     if (certificate === undefined) throw new Error("the chain has a damaged certificate");
     if (isCostly(certificate)) throw new Error(`each certificate must have ${ALLOWED_KEYS}`);
+    if (issuers === undefined) continue;
+    if (!issuers.some((issuer) => certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey)))
+      throw new Error("the chain does not lead to the client CA");
+    if (certificate.ca) issuers = [certificate, ...issuers];
   }
 }

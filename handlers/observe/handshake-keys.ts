@@ -1,5 +1,5 @@
 /**
- * Decrypts a copy of the server's TLS 1.3 handshake for handshake-check.ts. OpenSSL still decrypts and verifies all
+ * Decrypts a copy of the peer's TLS 1.3 handshake for handshake-check.ts. OpenSSL still decrypts and verifies all
  * records of the connection. Section numbers refer to RFC 8446.
  */
 import { createDecipheriv, createHmac, type DecipherGCM } from "node:crypto";
@@ -18,6 +18,12 @@ export class HandshakeKeys {
   #suite = 0;
   #secret: Buffer | undefined;
   #sequence = 0n;
+  readonly #label: string;
+
+  /** @param sender the side whose records are decrypted */
+  constructor(sender: "SERVER" | "CLIENT") {
+    this.#label = `${sender}_HANDSHAKE_TRAFFIC_SECRET`;
+  }
 
   readServerHello(body: Buffer): void {
     this.#suite = body.readUInt16BE(SESSION_ID_AT + 1 + body.readUInt8(SESSION_ID_AT));
@@ -26,7 +32,7 @@ export class HandshakeKeys {
   /** Takes a line of Node's event `keylog`: `LABEL CLIENT_RANDOM SECRET`. */
   readKeyLog(line: Buffer): void {
     const [label, , secret = ""] = line.toString().trim().split(" ");
-    if (label === "SERVER_HANDSHAKE_TRAFFIC_SECRET") this.#secret = Buffer.from(secret, "hex");
+    if (label === this.#label) this.#secret = Buffer.from(secret, "hex");
   }
 
   /**

@@ -20,6 +20,7 @@ const newKeys = () => webcrypto.subtle.generateKey(algorithm, true, ["sign", "ve
 export interface Authority {
   readonly ca: string;
   readonly issue: (commonName?: string) => Promise<CertificatePair>;
+  readonly intermediate: () => Promise<Authority>;
 }
 
 /** Writes the files with the names that kubelet and cert-manager use. */
@@ -28,16 +29,24 @@ export function writePair(folder: string, { cert, key }: CertificatePair): void 
   writeFileSync(join(folder, "tls.key"), key);
 }
 
-export async function createAuthority(): Promise<Authority> {
+/** @param parent the issuer; default: the CA signs its own certificate */
+export async function createAuthority(parent?: { name: string; key: webcrypto.CryptoKey }): Promise<Authority> {
   const keys = await newKeys();
-  const ca = await X509CertificateGenerator.createSelfSigned({
-    name: "CN=test authority",
-    keys,
+  const name = parent === undefined ? "CN=test authority" : "CN=intermediate authority";
+  const ca = await X509CertificateGenerator.create({
+    subject: name,
+    issuer: parent?.name ?? name,
+    publicKey: keys.publicKey,
+    signingKey: parent?.key ?? keys.privateKey,
     signingAlgorithm: algorithm,
     ...validity(),
     extensions: [new BasicConstraintsExtension(true, undefined, true), new KeyUsagesExtension(KeyUsageFlags.keyCertSign, true)],
   });
-  return { ca: ca.toString("pem"), issue: (commonName = "localhost") => issue(ca, keys.privateKey, commonName) };
+  return {
+    ca: ca.toString("pem"),
+    issue: (commonName = "localhost") => issue(ca, keys.privateKey, commonName),
+    intermediate: () => createAuthority({ name, key: keys.privateKey }),
+  };
 }
 
 async function issue(ca: X509Certificate, signingKey: webcrypto.CryptoKey, commonName: string): Promise<CertificatePair> {

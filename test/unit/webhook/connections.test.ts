@@ -6,6 +6,7 @@ import { connect as connectTcp } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { clientCaOf } from "../../../cli/client-ca.ts";
 import { limitConnections } from "../../../webhook/connections.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
 import { type Client, connect } from "./client.ts";
@@ -74,7 +75,7 @@ describe("certificates", () => {
   });
 
   test("with a client CA only clients with its certificates get an answer", async () => {
-    const strict = await startServed({ clientCa: served.authority.ca });
+    const strict = await startServed({ clientCa: clientCaOf(served.authority.ca) });
     const stranger = connect(strict.webhook, served.authority.ca);
     await expect(stranger.post("/mutate/pods", review(redisPod()))).rejects.toThrow();
     strict.webhook.reloadCertificates(await served.authority.issue("second"));
@@ -88,7 +89,7 @@ describe("certificates", () => {
 });
 
 test("with client names, another certificate of the same CA (a kubelet's) is refused", async () => {
-  const strict = await startServed({ clientCa: served.authority.ca, clientNames: ["kube-apiserver"] });
+  const strict = await startServed({ clientCa: clientCaOf(served.authority.ca), clientNames: ["kube-apiserver"] });
   const clients = await Promise.all(
     ["kube-apiserver", "kubelet"].map(async (name) =>
       connect(strict.webhook, served.authority.ca, await served.authority.issue(name)),

@@ -31,10 +31,15 @@ async function certificates(): Promise<{ authority: Authority; pair: Certificate
   return { authority, pair: await authority.issue("first") };
 }
 
+/** The CA and the first certificate that all servers of a test file use. */
+export function servedCertificates(): ReturnType<typeof certificates> {
+  made ??= certificates();
+  return made;
+}
+
 /** Starts the server. The caller must close it. */
 export async function startServed(more: Pick<WebhookOptions, "clientCa" | "clientNames" | "patienceMs"> = {}): Promise<Served> {
-  made ??= certificates();
-  const { authority, pair } = await made;
+  const { authority, pair } = await servedCertificates();
   const registry = new Registry();
   const lines: JsonObject[] = [];
   let broken = false;

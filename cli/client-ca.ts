@@ -1,0 +1,14 @@
+/** Gives the webhook the handlers' check of TLS handshakes, because the webhook must not import the handlers. */
+import { X509Certificate } from "node:crypto";
+import { blocksOf } from "../certs/inspect.ts";
+import { HandshakeCheck } from "../handlers/observe/handshake-check.ts";
+import type { ClientCa } from "../webhook/client-check.ts";
+
+/**
+ * Reads the text of the file in `--client-ca`.
+ * @throws if a certificate is damaged
+ */
+export function clientCaOf(pem: string): ClientCa {
+  const authorities = blocksOf(pem).map((der) => new X509Certificate(der));
+  return { pem, newCheck: () => new HandshakeCheck(authorities) };
+}

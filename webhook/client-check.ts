@@ -1,0 +1,68 @@
+/**
+ * Passes the bytes of each client through a check before OpenSSL reads them (ADR 0103). OpenSSL parses all certificates
+ * of a client before it verifies them, and hostile certificates would block the webhook for seconds.
+ */
+import type { Socket } from "node:net";
+import { Duplex } from "node:stream";
+import type { Server, TLSSocket } from "node:tls";
+import type { pino } from "pino";
+
+export interface ClientCa {
+  readonly pem: string;
+  /** creates the check for one connection (handlers/observe/handshake-check.ts) */
+  readonly newCheck: () => {
+    readonly keys: { readServerHello(body: Buffer): void; readKeyLog(line: Buffer): void };
+    receive(bytes: Buffer, toOpenSsl: (checked: Buffer) => void): void;
+  };
+}
+
+/** The first record of the server is an alert, or has this type and a ServerHello after two headers (RFC 8446, 5.1). */
+const HELLO = { recordType: 22, bodyAt: 9 } as const;
+
+/** Makes the server run TLS over checked streams. Call this function before adding listeners for `connection`. */
+export function checkClients(server: Server, { newCheck }: ClientCa, logger: pino.Logger): void {
+  const [startTls] = server.listeners("connection");
+  // Node does not say which stream belongs to a TLS socket. But it emits `keylog` while OpenSSL reads that stream.
+  let onKeyLog: ((line: Buffer, socket: TLSSocket) => void) | undefined;
+  server.on("keylog", (line, socket) => onKeyLog?.(line, socket));
+
+  server.removeAllListeners("connection").on("connection", (tcp: Socket) => {
+    const check = newCheck();
+    const { remoteAddress } = tcp;
+    let secure: TLSSocket | undefined;
+    let hasAnswered = false;
+    const encrypted = new Duplex({
+      allowHalfOpen: tcp.allowHalfOpen,
+      read: () => undefined,
+      write: (bytes: Buffer, _, done) => {
+        if (!hasAnswered && bytes[0] === HELLO.recordType) check.keys.readServerHello(bytes.subarray(HELLO.bodyAt));
+        hasAnswered = true;
+        tcp.write(bytes, () => done());
+      },
+      final: (done) => tcp.end(() => done()),
+    });
+    const readKeyLog = (line: Buffer, socket: TLSSocket): void => {
+      check.keys.readKeyLog(line);
+      // The limits for each caller need the address, which a socket over a stream does not have.
+      secure ??= Object.defineProperty(socket, "remoteAddress", { value: remoteAddress });
+    };
+    const toOpenSsl = (bytes: Buffer): void => {
+      // After `end`, an answer of OpenSSL would fail an assertion in Node (js_stream_socket.js) and end the process.
+      if (encrypted.writable && secure?.writableEnded !== true) encrypted.emit("data", bytes);
+    };
+    tcp.on("data", (bytes: Buffer) => {
+      onKeyLog = readKeyLog;
+      try {
+        check.receive(bytes, toOpenSsl);
+      } catch (error) {
+        logger.debug({ remoteAddress, error: String(error) }, "TLS handshake refused");
+        tcp.destroy();
+      }
+      onKeyLog = undefined;
+    });
+    for (const event of ["pause", "resume"]) encrypted.on(event, () => (encrypted.isPaused() ? tcp.pause() : tcp.resume()));
+    tcp.once("end", () => encrypted.push(null)).once("close", () => encrypted.destroy());
+    encrypted.once("close", () => tcp.destroy());
+    startTls?.call(server, encrypted);
+  });
+}
