@@ -116,10 +116,10 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     },
     onRoom: () => pods.items().forEach(onPod),
   });
-  const { memory, others } = limits;
+  const { memory, others, pace } = limits;
 
   const restarted = (kind: string) => (cause: string) => metrics.watchRestarts.inc({ kind, cause });
-  const common = { kube, log, memory, labelSelector: LABEL.cluster };
+  const common = { kube, log, memory, pace, labelSelector: LABEL.cluster };
   const pods = watchObjects<Pod>({
     ...common,
     path: PATH.pods(inNamespace),
@@ -148,6 +148,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const proxies = watchProxies({
     kube,
     log,
+    pace,
     memory: others,
     ...(inNamespace === undefined ? {} : { namespace: inNamespace }),
     onRestart: restarted("ProxyEndpointSlice"),
@@ -157,6 +158,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const budgets = watchObjects<PodDisruptionBudget>({
     kube,
     log,
+    pace,
     memory: others,
     path: PATH.podDisruptionBudgets(inNamespace),
     used: usedOfBudget,
@@ -167,6 +169,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const policies = watchObjects<NetworkPolicy>({
     kube,
     log,
+    pace,
     memory: others,
     path: PATH.networkPolicies(inNamespace),
     used: usedOfPolicy,
@@ -179,6 +182,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const ofSecrets = {
     kube,
     log,
+    pace,
     memory: limits.secrets,
     path: PATH.secrets(inNamespace),
     identityOnly: true,

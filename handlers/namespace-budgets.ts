@@ -1,5 +1,6 @@
 /** The CPU time and the memory that each namespace may cost, and the reports about a namespace that needs more. */
 import { getHeapStatistics } from "node:v8";
+import { paceEvents } from "../kube/event-pace.ts";
 import { type Cost, MemoryBudget } from "../kube/memory-budget.ts";
 import type { KubeObject, Pod } from "../kube/types.ts";
 import { steadyNow } from "../model/clock.ts";
@@ -33,6 +34,9 @@ const MESSAGE = {
   cpu:
     "the servers or certificates of this namespace cost redis-ha too much CPU time. It reads their answers late, " +
     "so failovers in this namespace can be late. Look for pods of groups that run another program than Redis or Sentinel",
+  changes:
+    "the changes of objects in this namespace cost redis-ha too much CPU time. It sees them late, " +
+    "so failovers in this namespace can be late. Look for a program that often changes large pods, Services or EndpointSlices",
   memory:
     "redis-ha has no memory for some groups of this namespace, and does not manage them. " +
     "Delete groups or large objects, or give redis-ha more memory. redis-ha tries again every 5 minutes",
@@ -64,9 +68,12 @@ export class NamespaceBudgets {
   readonly others: MemoryBudget;
   /** for the names of Secrets, with `--watch-secrets`. A cluster can have far more of them than of other objects. */
   readonly secrets: MemoryBudget;
+  /** for the events of all watches */
+  readonly pace = paceEvents((namespace) => this.#budgetOf(namespace, "changes"));
   readonly #replies: MemoryRoom;
   readonly #options: BudgetOptions;
-  readonly #cpu = new Map<string, CpuBudget>();
+  /** Changes of objects have their own budget, so that busy servers do not delay the events of their pods. */
+  readonly #cpu = { cpu: new Map<string, CpuBudget>(), changes: new Map<string, CpuBudget>() };
   readonly #exceeded = new Map<string, keyof typeof MESSAGE>();
   readonly #reportedAt = new Map<string, number>();
   /** for each namespace: an estimate of the bytes that it needs; undefined after the first lists have arrived */
@@ -118,16 +125,21 @@ export class NamespaceBudgets {
 
   /** The budget that all groups of the namespace share. */
   cpuOf(namespace: string): CpuBudget {
-    const budget = this.#cpu.get(namespace) ?? new CpuBudget(() => this.#exceeded.set(namespace, "cpu"));
-    this.#cpu.set(namespace, budget);
+    return this.#budgetOf(namespace, "cpu");
+  }
+
+  #budgetOf(namespace: string, what: "cpu" | "changes"): CpuBudget {
+    const budget = this.#cpu[what].get(namespace) ?? new CpuBudget(() => this.#exceeded.set(namespace, what));
+    this.#cpu[what].set(namespace, budget);
     return budget;
   }
 
   /** Reports exceeded budgets, and forgets the namespaces without groups. Call it every few seconds. */
   review(withGroups: ReadonlySet<string>): void {
     const now = steadyNow();
-    for (const [namespace, cpu] of this.#cpu)
-      if (!withGroups.has(namespace) && cpu.connections === 0 && cpu.waitMs() === 0) this.#cpu.delete(namespace);
+    for (const budgets of Object.values(this.#cpu))
+      for (const [namespace, cpu] of budgets)
+        if (!withGroups.has(namespace) && cpu.connections === 0 && cpu.isFull()) budgets.delete(namespace);
     for (const [namespace, at] of this.#reportedAt) if (now - at > AGAIN_MS) this.#reportedAt.delete(namespace);
     for (const namespace of this.others.incomplete()) if (withGroups.has(namespace)) this.#exceeded.set(namespace, "others");
     for (const namespace of this.memory.incomplete()) this.#exceeded.set(namespace, "memory");

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Logger, logFault } from "../report/log.ts";
 import { type Kube, type Query, queryString } from "./client.ts";
 import { isGone, KubeError } from "./error.ts";
+import { identityOf, type PacedEvent } from "./event-pace.ts";
 import type { MemoryBudget } from "./memory-budget.ts";
 import { pagesOf } from "./pages.ts";
 import { parseObject } from "./parse.ts";
@@ -45,6 +46,8 @@ export interface WatchOptions<T extends KubeObject> {
    * stored. Default: no limit.
    */
   memory?: MemoryBudget | undefined;
+  /** Delays the events of a namespace that costs too much CPU time (event-pace.ts). Default: no event waits. */
+  pace?: ((event: PacedEvent) => void) | undefined;
   /**
    * The watch restarts if it receives no data for this long. The API server sends a bookmark about once a minute.
    * Default 65 s.
@@ -92,6 +95,8 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
   let resourceVersion: string | undefined;
   let lastEventAt = 0;
   let changes = 0;
+  /** counts the lists that replace all objects */
+  let freshStarts = 0;
 
   const account = options.memory?.account();
   const store = createStore<T>((type, object) => {
@@ -110,6 +115,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
   }
 
   async function list(whileStreaming: boolean, mayRepeat = true): Promise<void> {
+    if (!whileStreaming) freshStarts += 1;
     const finish = whileStreaming ? store.beginMerge() : store.replace;
     const settle = account?.beginList();
     const answer = await pages(whileStreaming);
@@ -156,6 +162,29 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
 
   function onLine(line: string): void {
     lastEventAt = performance.now();
+    const metadata = options.pace && identityOf(line);
+    if (metadata?.namespace === undefined) {
+      resourceVersion = applyLine(line) ?? resourceVersion;
+      return;
+    }
+    resourceVersion = metadata.resourceVersion;
+    // A closure that is created here could keep `line` in memory.
+    const apply = applyUnlessOutdated(freshStarts);
+    options.pace?.({
+      namespace: metadata.namespace,
+      key: `${path} ${selectors.labelSelector} ${keyOf({ metadata })}`,
+      line,
+      apply,
+    });
+  }
+
+  /** After a fresh start a waiting event is outdated. It could add an object whose deletion the watch has missed. */
+  function applyUnlessOutdated(receivedIn: number): (line: string) => void {
+    return (line) => guarded(() => receivedIn === freshStarts && !stopping.signal.aborted && applyLine(line));
+  }
+
+  /** Returns the resourceVersion of the event. */
+  function applyLine(line: string): string | undefined {
     const { type, object } = parseObject(line, 2) as {
       type: string;
       object: T & { code?: number; reason?: string; message?: string };
@@ -168,11 +197,12 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
         message: object.message ?? "watch error",
       });
     }
-    resourceVersion = object.metadata?.resourceVersion ?? resourceVersion;
-    if (type === "BOOKMARK") return;
+    const version = object.metadata?.resourceVersion;
+    if (type === "BOOKMARK") return version;
     if (type === "DELETED") account?.release(keyOf(object));
     const kept = type === "DELETED" ? reduce(object) : keep(object);
     if (kept !== undefined) store.apply(type as Change, kept);
+    return version;
   }
 
   async function stream(): Promise<void> {

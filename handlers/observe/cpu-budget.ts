@@ -1,4 +1,5 @@
 /** Limits the CPU time that the servers and certificates of one namespace cost redis-ha (ADR 0082). */
+import { ConnectPace } from "./connect-pace.ts";
 
 /**
  * A token bucket, in ms of CPU time. Its size `atOnce` is small enough for the leader to renew its Lease in time. Each
@@ -25,6 +26,8 @@ const CLOCKS: Clocks = {
 export class CpuBudget {
   /** the number of open connections of the namespace */
   connections = 0;
+  /** Attempts to connect are counted instead of measured, because most of their work is asynchronous. */
+  readonly attempts = new ConnectPace();
   readonly #onExceeded: () => void;
   readonly #clocks: Clocks;
   #left: number = CPU_MS.atOnce;
@@ -44,6 +47,11 @@ export class CpuBudget {
     this.#left = Math.min(CPU_MS.atOnce, this.#left + (now - this.#at) * share);
     this.#at = now;
     return Math.max(0, -this.#left / share);
+  }
+
+  /** Whether a new budget would be the same, so that this one can be forgotten. */
+  isFull(): boolean {
+    return this.waitMs() === 0 && this.#left === CPU_MS.atOnce;
   }
 
   /** Runs synchronous work, and takes its CPU time from the budget. Ask `waitMs` first. */

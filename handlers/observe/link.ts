@@ -138,6 +138,14 @@ export class Link {
     this.#changed();
   }
 
+  /** Connects again, at once unless the links of the namespace try too often. */
+  #connectInTurn(): void {
+    const kind = !this.#everUp ? "new" : this.#state === "connecting" ? "lost" : "down";
+    const waitMs = this.options.cpu?.attempts.waitMs(kind) ?? 0;
+    if (waitMs === 0) this.#connect();
+    else this.#timer = setTimeout(() => this.#connect(), waitMs);
+  }
+
   #connect(): void {
     if (this.#closed) return;
     this.#password = this.#nextPassword();
@@ -215,7 +223,7 @@ export class Link {
   #tryAgain(): void {
     this.#mayTryAgain = false;
     this.#drop();
-    this.#connect();
+    this.#connectInTurn();
   }
 
   #up(redis: Redis): void {
@@ -246,12 +254,12 @@ export class Link {
     this.#drop();
     // A server counts as denied only if it refuses every password of the group.
     if (outcome === "denied" && this.#anotherPassword()) {
-      this.#connect();
+      this.#connectInTurn();
       return;
     }
     this.#set(upForMs === undefined || outcome === "invalid" ? outcome : "connecting");
     this.#timer = setTimeout(
-      () => this.#connect(),
+      () => this.#connectInTurn(),
       this.#pause.next(outcome === "invalid", upForMs, this.#handshake || (outcome === "denied" && this.#tls !== undefined)),
     );
   }

@@ -4,6 +4,7 @@
  */
 
 import type { Kube } from "../../kube/client.ts";
+import type { PacedEvent } from "../../kube/event-pace.ts";
 import type { MemoryBudget } from "../../kube/memory-budget.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { EndpointSlice } from "../../kube/types.ts";
@@ -28,6 +29,7 @@ export function watchProxies(options: {
   kube: Kube;
   log: Logger;
   memory?: MemoryBudget;
+  pace?: (event: PacedEvent) => void;
   namespace?: string;
   onRestart?: (cause: string) => void;
 }): ProxyWatch {
@@ -39,6 +41,7 @@ export function watchProxies(options: {
     path: PATH.endpointSlices(namespace),
     labelSelector: NOT_HEADLESS,
     memory: options.memory,
+    pace: options.pace,
     identityOnly: true,
     onEvent: () => {
       schedule = afterChange(schedule, performance.now());

@@ -123,6 +123,8 @@ export function replaceRuntime(): void {
     value: () => (world?.current === undefined ? RealDate.now() - startedAt : world.now + 1000),
   });
   Object.defineProperty(performance, "timeOrigin", { value: START_TIME_MS - 1000 });
+  // A run must not depend on real CPU time, which the handlers charge to each namespace.
+  process.threadCpuUsage = () => ({ user: 0, system: 0 });
   Math.random = () => (world === undefined ? 0.5 : world.random.next());
   Object.assign(crypto, { randomBytes: (size: number) => Buffer.from(world?.random.hex(2 * size) ?? "", "hex") });
   Object.assign(timers, { setTimeout: sleep });

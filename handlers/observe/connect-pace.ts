@@ -1,0 +1,25 @@
+/** Limits how often the links of one namespace connect again (ADR 0103). A refused attempt costs about 0.25 ms. */
+import { steadyNow } from "../../model/clock.ts";
+
+/**
+ * Each kind of link gets `atOnce` attempts without delay, and then one every `everyMs`. A link tries twice a second, so 125
+ * links (about 40 pods) can be down for any time without a delay.
+ */
+export const ATTEMPTS = { atOnce: 1000, everyMs: 4 } as const;
+
+/** "lost": the first attempt after a lost connection. "down": the later attempts. "new": the link was never up. */
+export type LinkKind = "lost" | "down" | "new";
+
+export class ConnectPace {
+  readonly #lastTurn = new Map<LinkKind, number>();
+
+  /**
+   * Takes the next turn, and returns how many ms to wait for it. Each kind has its own turns. So pods that never
+   * answer do not delay the link to a restarting server, and many dead servers do not delay the next failover.
+   */
+  waitMs(kind: LinkKind, now = steadyNow()): number {
+    const turn = Math.max(this.#lastTurn.get(kind) ?? 0, now - ATTEMPTS.atOnce * ATTEMPTS.everyMs) + ATTEMPTS.everyMs;
+    this.#lastTurn.set(kind, turn);
+    return Math.max(0, turn - now);
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Charges the CPU time for each watch event to its namespace (ADR 0103). All namespaces share a watch's stream, so the
+ * stream cannot pause. Instead the events of a namespace wait unparsed while its budget is used up.
+ */
+import type { KubeObject } from "./types.ts";
+
+/** The most characters in the waiting events of all namespaces. A usual pod has about 20,000. */
+export const MOST_WAITING = 4 * 1024 * 1024;
+
+export interface Budget {
+  waitMs(): number;
+  charge(work: () => void): void;
+}
+
+export interface PacedEvent {
+  readonly namespace: string;
+  /** identifies the object among all watches */
+  readonly key: string;
+  readonly line: string;
+  /** parses and applies the line; must not throw */
+  readonly apply: (line: string) => void;
+}
+
+interface Queue {
+  characters: number;
+  /** the newest event of each object, in the order in which the objects began to wait */
+  readonly events: Map<string, PacedEvent>;
+}
+
+/**
+ * Returns a function that applies an event now or later. A newer event replaces the waiting event of its object. Beyond
+ * MOST_WAITING, the namespace with the most characters loses its oldest event. The next list repairs that loss.
+ */
+export function paceEvents(budgetOf: (namespace: string) => Budget): (event: PacedEvent) => void {
+  const queues = new Map<string, Queue>();
+  let characters = 0;
+  const count = (queue: Queue, more: number): void => {
+    queue.characters += more;
+    characters += more;
+  };
+  const takeOldest = (queue: Queue): PacedEvent | undefined => {
+    const [oldest] = queue.events.values();
+    if (oldest !== undefined && queue.events.delete(oldest.key)) count(queue, -oldest.line.length);
+    return oldest;
+  };
+  const drainLater = (namespace: string, queue: Queue): void => {
+    const applyOldest = (): void => {
+      const oldest = takeOldest(queue);
+      budgetOf(namespace).charge(() => oldest?.apply(oldest.line));
+      if (queue.events.size === 0) queues.delete(namespace);
+      else drainLater(namespace, queue);
+    };
+    setTimeout(applyOldest, budgetOf(namespace).waitMs()).unref();
+  };
+
+  return (event) => {
+    const { namespace, key, line, apply } = event;
+    const budget = budgetOf(namespace);
+    if (!queues.has(namespace) && budget.waitMs() === 0) return budget.charge(() => apply(line));
+    const queue = queues.get(namespace) ?? { characters: 0, events: new Map() };
+    if (!queues.has(namespace)) drainLater(namespace, queue);
+    queues.set(namespace, queue);
+    count(queue, line.length - (queue.events.get(key)?.line.length ?? 0));
+    // Copy the line. It is a slice of a longer text, and would keep that text in memory.
+    queue.events.set(key, { ...event, line: structuredClone(line) });
+    while (characters > MOST_WAITING)
+      takeOldest([...queues.values()].reduce((one, other) => (other.characters > one.characters ? other : one)));
+  };
+}
+
+/** The API server writes only names and the UID before this field. No name can match, because JSON escapes quotes. */
+const VERSION = /"resourceVersion":"\d+"/;
+
+/** Reads namespace, name and resourceVersion from the beginning of an event. undefined: the line has another form. */
+export function identityOf(line: string): KubeObject["metadata"] {
+  const found = VERSION.exec(line);
+  if (found === null) return undefined;
+  try {
+    return (JSON.parse(`${line.slice(0, found.index)}${found[0]}}}}`) as { object?: KubeObject }).object?.metadata;
+  } catch {
+    return undefined;
+  }
+}
