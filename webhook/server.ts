@@ -3,7 +3,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { Server } from "node:https";
-import type { TLSSocket } from "node:tls";
+import type { PeerCertificate, TLSSocket } from "node:tls";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { pino } from "pino";
 import { admit } from "./admit.ts";
@@ -101,8 +101,9 @@ export function createWebhook(options: WebhookOptions): Webhook {
   const { clientNames } = options;
   if (options.clientCa !== undefined && clientNames !== undefined) {
     app.addHook("onRequest", async (request, reply) => {
-      const { subject } = (request.raw.socket as TLSSocket).getPeerCertificate();
-      if (clientNames.includes(String(subject?.CN))) return;
+      // The certificate is null if the connection has already closed.
+      const certificate: PeerCertificate | null = (request.raw.socket as TLSSocket).getPeerCertificate();
+      if (clientNames.includes(String(certificate?.subject?.CN))) return;
       return reply.code(403).send({ error: "the common name of the client certificate is not in --client-names" });
     });
   }

@@ -17,7 +17,7 @@ const caller = await authority.issue("kube-apiserver");
 let served: Served;
 
 beforeEach(async () => {
-  served = await startServed({ clientCa: clientCaOf(authority.ca) });
+  served = await startServed({ clientCa: clientCaOf(authority.ca), clientNames: ["kube-apiserver"] });
 });
 afterEach(() => served.close());
 
@@ -50,7 +50,7 @@ test.each<[string, ConnectionOptions]>([
 });
 
 test("a chain with an intermediate CA and the root is accepted", async () => {
-  const { cert, key } = await intermediate.issue();
+  const { cert, key } = await intermediate.issue("kube-apiserver");
   expect((await ask({ key, cert: [cert, intermediate.ca, authority.ca].join("\n") })).answer).toBe(ANSWERED);
 });
 
@@ -73,6 +73,12 @@ test("TLS 1.2 is refused, also after the webhook's certificate was renewed", asy
   served.webhook.reloadCertificates(served.pair);
   expect((await ask({ ...caller, maxVersion: "TLSv1.2" })).answer).toBe("");
   expect(refusals()).toBe("");
+});
+
+test("a connection that closes just after its request is not logged as a bug", async () => {
+  served.webhook.app.server.prependListener("request", ({ socket }) => socket.destroy());
+  expect((await ask(caller)).answer).toBe("");
+  expect(served.lines.filter(({ err }) => err !== undefined)).toEqual([]);
 });
 
 test("large reviews that wait for their turn are answered, and the socket has the caller's address", async () => {
