@@ -30,6 +30,12 @@ const OWN_BYTES = 70 * 1024 * 1024;
  */
 const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
 
+/**
+ * On a busy node the handlers may get only a quarter of a core, which is the whole budget of one namespace. So the
+ * duration of a change counts, up to this many times its CPU time.
+ */
+const MOST_SLOWDOWN = { cpu: 1, changes: 4 } as const;
+
 const MESSAGE = {
   cpu:
     "the servers or certificates of this namespace cost redis-ha too much CPU time. It reads their answers late, " +
@@ -129,7 +135,8 @@ export class NamespaceBudgets {
   }
 
   #budgetOf(namespace: string, what: "cpu" | "changes"): CpuBudget {
-    const budget = this.#cpu[what].get(namespace) ?? new CpuBudget(() => this.#exceeded.set(namespace, what));
+    const budget =
+      this.#cpu[what].get(namespace) ?? new CpuBudget(() => this.#exceeded.set(namespace, what), undefined, MOST_SLOWDOWN[what]);
     this.#cpu[what].set(namespace, budget);
     return budget;
   }

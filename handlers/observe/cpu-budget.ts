@@ -30,13 +30,18 @@ export class CpuBudget {
   readonly attempts = new ConnectPace();
   readonly #onExceeded: () => void;
   readonly #clocks: Clocks;
+  readonly #mostSlowdown: number;
   #left: number = CPU_MS.atOnce;
   #at: number;
 
-  /** @param onExceeded called after each piece of work that leaves the budget below zero */
-  constructor(onExceeded: () => void = () => undefined, clocks = CLOCKS) {
+  /**
+   * @param onExceeded called after each piece of work that leaves the budget below zero
+   * @param mostSlowdown on a busy machine, work costs its duration, but at most this many times its CPU time
+   */
+  constructor(onExceeded: () => void = () => undefined, clocks = CLOCKS, mostSlowdown = 1) {
     this.#onExceeded = onExceeded;
     this.#clocks = clocks;
+    this.#mostSlowdown = mostSlowdown;
     this.#at = clocks.now();
   }
 
@@ -56,11 +61,12 @@ export class CpuBudget {
 
   /** Runs synchronous work, and takes its CPU time from the budget. Ask `waitMs` first. */
   charge<T>(work: () => T): T {
-    const before = this.#clocks.cpu();
+    const [before, startedAt] = [this.#clocks.cpu(), this.#clocks.now()];
     try {
       return work();
     } finally {
-      this.#left -= this.#clocks.cpu() - before;
+      const used = this.#clocks.cpu() - before;
+      this.#left -= Math.max(used, Math.min(this.#clocks.now() - startedAt, this.#mostSlowdown * used));
       if (this.#left < 0) this.#onExceeded();
     }
   }

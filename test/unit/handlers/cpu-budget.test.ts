@@ -8,10 +8,10 @@ import { connectChargedTls } from "../../../handlers/observe/charged-socket.ts";
 import { CpuBudget } from "../../../handlers/observe/cpu-budget.ts";
 import { Link } from "../../../handlers/observe/link.ts";
 
-function newBudget() {
+function newBudget(mostSlowdown = 1) {
   const time = { cpu: 0, now: 0 };
   const exceeded = vi.fn();
-  const cpu = new CpuBudget(exceeded, { cpu: () => time.cpu, now: () => time.now });
+  const cpu = new CpuBudget(exceeded, { cpu: () => time.cpu, now: () => time.now }, mostSlowdown);
   const pass = (clock: keyof typeof time, ms: number): undefined => {
     time[clock] += ms;
   };
@@ -34,6 +34,14 @@ test("waiting for a busy machine costs nothing", () => {
   const { cpu, pass } = newBudget();
   cpu.charge(() => pass("now", 60_000));
   expect(cpu.waitMs()).toBe(0);
+});
+
+test("with a slowdown, work on a busy machine costs its duration, but at most that many times its CPU time", () => {
+  const { cpu, pass, exceeded } = newBudget(4);
+  cpu.charge(() => [pass("cpu", 200), pass("now", 60_000)]);
+  expect(exceeded).not.toHaveBeenCalled();
+  cpu.charge(() => [pass("cpu", 100), pass("now", 300)]);
+  expect(exceeded).toHaveBeenCalled();
 });
 
 test("the connections of 1,000 groups may use most of a core, but not all of it", () => {
