@@ -1,6 +1,7 @@
 /** The selector of a group's master Service, and whether it leads to the master. Pure. */
 import type { GroupId, PodFact, ServiceFact } from "./facts.ts";
 import { LABEL } from "./names.ts";
+import { listed } from "./short.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -24,8 +25,7 @@ export function selectorDifference(selector: Labels, cluster: string, instance: 
   const removed = Object.keys(wanted).filter((key) => !(key in selector));
   const differences = [...added, ...removed.map((key) => `no ${key}`)];
   if (differences.length === 0) return undefined;
-  const [shown, hidden] = [differences.slice(0, MOST_SHOWN), differences.length - MOST_SHOWN];
-  return hidden > 0 ? `${shown.join(", ")} and ${hidden} more` : shown.join(", ");
+  return listed(differences, MOST_SHOWN);
 }
 
 /** A message names at most this many differences. */

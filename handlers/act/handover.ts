@@ -4,6 +4,7 @@
  */
 import type { HandoverAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
+import { listed } from "../../model/short.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import {
   type ActContext,
@@ -28,7 +29,7 @@ export async function handover(context: ActContext, action: HandoverAction): Pro
   if (link === undefined) return refused(`redis-ha is not connected to the master ${from.name}`);
   if (!context.leading()) return refused(NOT_LEADING);
   const watch = new Stopwatch("handover", cause, from.name);
-  const names = action.candidates.map(({ pod }) => pod.name).join(", ");
+  const names = listed(action.candidates.map(({ pod }) => pod.name));
   context.say(REASON.HandoverStarted, `${cause}; handing over from ${from.name} to the best of ${names}`);
   const end = await transfer(context, {
     old: { ...from, link },

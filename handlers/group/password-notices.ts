@@ -3,6 +3,7 @@ import type { Login } from "../../model/login.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
+import { listed } from "../../model/short.ts";
 import { type SecretPlace, secretOf } from "../owned/password-secret.ts";
 import type { PasswordPlan } from "../policies/password.ts";
 import type { GroupOptions } from "./source.ts";
@@ -65,4 +66,4 @@ export const changedTo = (options: Options): string =>
 
 const placeOf = ({ group, source }: Options): SecretPlace => secretOf(group, source.settings()) ?? { name: "", key: "" };
 
-const podsOf = (logins: readonly Login[]): string => [...new Set(logins.map(({ pod }) => pod))].sort().join(", ");
+const podsOf = (logins: readonly Login[]): string => listed([...new Set(logins.map(({ pod }) => pod))].sort());

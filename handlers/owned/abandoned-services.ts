@@ -13,6 +13,7 @@ import { readOnce } from "../../model/derived.ts";
 import type { Address } from "../../model/facts.ts";
 import { LABEL, PREFIX } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
+import { listed } from "../../model/short.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Reporter } from "../../report/report.ts";
 import { givenBack, originalOf } from "../act/give-back.ts";
@@ -163,7 +164,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     // Conditional on the version that was read: refused if the Service has changed since, for example because the group
     // has pods and a master again.
     await kube.mergePatch(PATH.services(namespace, name), givenBack(service, originalOf(service), selector));
-    const pods = plain.map((pod) => pod.name).join(", ");
+    const pods = listed(plain.map((pod) => pod.name));
     options.reporter.report({
       reason: REASON.ServiceGivenBack,
       message:

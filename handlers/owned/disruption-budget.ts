@@ -3,6 +3,7 @@ import type { ServiceFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
+import { listed } from "../../model/short.ts";
 import type { Change, Pace } from "./change.ts";
 import { same } from "./same.ts";
 
@@ -75,12 +76,12 @@ export function planBudget(facts: BudgetFacts, { cluster, disruptionBudget }: Gr
   const retire = (why: string, atOnce: boolean): BudgetPlan => ({ act: "retire", atOnce, why });
   if (disruptionBudget === "none") return retire(`${ANNOTATION.disruptionBudget} is none`, true);
   if (ofUsers.length > 0) {
-    const names = ofUsers.join(", ");
+    const names = listed(ofUsers);
     return retire(`${names} selects the same pods, and Kubernetes evicts no pod that two budgets select`, true);
   }
   if (unscaled.length > 0)
     return retire(
-      `no Deployment or StatefulSet manages ${unscaled.join(", ")}, and Kubernetes evicts no such pod under a budget`,
+      `no Deployment or StatefulSet manages ${listed(unscaled)}, and Kubernetes evicts no such pod under a budget`,
       false,
     );
   // Count the pods that the workloads want, not the pods that exist: the budget must stay while an evicted pod is

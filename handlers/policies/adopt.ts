@@ -16,6 +16,7 @@ import {
 } from "../../model/members.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
+import { listed } from "../../model/short.ts";
 import { CAUGHT_UP_BYTES } from "./marks.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
@@ -182,7 +183,7 @@ const hasTakenOver = ({ masterService }: GroupFacts, plain: RedisUp, old: RedisU
  */
 function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly RedisMember[]): Step {
   const step = wait(
-    `${source.pod}, which runs without redis-ha, and ${own.map(({ member }) => member.pod.name).join(", ")} have different data. ` +
+    `${source.pod}, which runs without redis-ha, and ${listed(own.map(({ member }) => member.pod.name))} have different data. ` +
       `To keep the data of ${source.pod}, delete the pods of the group and their data. ` +
       `To keep the data of a pod of the group, run: ${toChoose(facts.masterService?.name ?? "")}`,
   );

@@ -2,6 +2,7 @@
 import type { MemberFact } from "../../model/facts.ts";
 import { firstMaster, highestEpoch, nameOf, type RedisMember, redisMembers, redisUp, sentinelsUp } from "../../model/members.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
+import { listed } from "../../model/short.ts";
 import { CHECKS_PLAIN_PODS } from "./adopt.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { isLateWithKeys, missesItsFiles, missingFiles, rankForRecovery } from "./rank-for-recovery.ts";
@@ -29,7 +30,7 @@ export const bootstrap: Policy = (context): Step => {
   const claimed =
     claim === undefined ? undefined : up.find(({ member }) => member.pod.uid === claim.uid && !member.pod.terminating);
   const loading = up.filter(({ redis }) => redis.loading);
-  if (loading.length > 0) return waiting(`${loading.map(({ member }) => nameOf(member)).join(", ")} is loading its data`);
+  if (loading.length > 0) return waiting(`${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
   const late = redisMembers(facts).find(isLateWithKeys);
   if (late !== undefined) return waiting(`${nameOf(late)} has data, and does not answer at the moment`);
   const dataSomewhere = up.some(({ redis }) => redis.keys > 0);

@@ -1,6 +1,7 @@
 /** Reports when the EndpointSlices of the master Service do not match its selector. */
 import { whyNotRouted } from "../../model/master-selector.ts";
 import { REASON } from "../../model/reasons.ts";
+import { listed } from "../../model/short.ts";
 import { ROUTING } from "../../model/timing.ts";
 import type { Policy, Step } from "./policy.ts";
 
@@ -20,7 +21,7 @@ export const endpoints: Policy = ({ facts, found, memory }): Step => {
   if (facts.at - late.since < ROUTING.waitMs) return { actions: [], memory: { endpointsLate: late } };
   const others = facts.members.filter(({ pod }) => facts.endpoints.includes(pod.uid)).map(({ pod }) => pod.name);
   const message =
-    `Service ${service.name} has selected master ${name} since ${new Date(late.since).toISOString()}, but its EndpointSlices lead to ${others.join(", ") || "no pod of the group"}. ` +
+    `Service ${service.name} has selected master ${name} since ${new Date(late.since).toISOString()}, but its EndpointSlices lead to ${listed(others) || "no pod of the group"}. ` +
     "New connections do not reach the master. Check that kube-controller-manager runs, which updates EndpointSlices";
   return {
     actions: [],

@@ -20,6 +20,7 @@ import {
 import type { Memory } from "../../model/memory.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
+import { listed } from "../../model/short.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { wayOf } from "./attempts.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
@@ -60,7 +61,7 @@ export const failover: Policy = (context): Step => {
   const everybody = sentinelMembers(facts).every((one) => watching.some(({ member }) => member === one));
   if (byAnnotation && !everybody)
     return waitForSentinel(
-      `${message}; ${begun.map(({ member }) => nameOf(member)).join(", ")} was promoted, but redis-ha cannot configure every sentinel now. redis-ha waits until Sentinel names the new master`,
+      `${message}; ${listed(begun.map(({ member }) => nameOf(member)))} was promoted, but redis-ha cannot configure every sentinel now. redis-ha waits until Sentinel names the new master`,
     );
   const chosen = candidates[0];
   return {
@@ -180,7 +181,7 @@ function tooFewVoters(problem: string, watching: number, needed: number): Step {
 
 /** Waits a short time for silent replicas, because they may have newer data than the replicas that answer. */
 function waitForSilent(silent: readonly MemberFact[], problem: string): Step {
-  const names = silent.map(nameOf).join(", ");
+  const names = listed(silent.map(nameOf));
   const message = `${problem}. redis-ha waits up to ${FAILOVER.silentReplicaMs} ms for an answer from ${names}, which may have newer writes than the other replicas`;
   return { actions: [], notices: [{ reason: REASON.WaitingForReplica, message }], state: "masterless", stop: true };
 }

@@ -6,6 +6,7 @@ import { highestEpoch, lastAnswer, missedAnswer, nameOf, redisMembers, redisUp, 
 import { REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
+import { listed } from "../../model/short.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
 /** The command with which a person chooses a master, for messages. */
@@ -36,7 +37,7 @@ export const promoteOnRequest: Policy = (context): Step => {
       const message = `a user chose ${nameOf(silent)} as master, but ${asked} does not answer yet`;
       return { actions: [], notices: [{ reason: REASON.WaitingForPods, message }] };
     }
-    const names = members.map(nameOf).join(", ");
+    const names = listed(members.map(nameOf));
     return refuse(context, `the group has no redis pod ${asked}. It has: ${names}`);
   }
   if (chosen.redis.loading) return NOTHING;

@@ -13,6 +13,7 @@ import {
   sentinelElecting,
 } from "../../model/members.ts";
 import { REASON } from "../../model/reasons.ts";
+import { listed } from "../../model/short.ts";
 import { SENTINELS } from "../../model/timing.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
@@ -44,7 +45,7 @@ export const record: Policy = ({ facts, found, memory }) => {
   const pods = redisUp(facts).map(({ member, redis }) => `${member.pod.name} (${redis.keys} keys)`);
   const message =
     `Service ${service.name} has no record of a master. Sentinels that name ${address.ip} as the master: ${naming.length}; needed to restore the record: ${majority(facts)}. ` +
-    `Choose the master from ${pods.join(", ")} with: ${toChoose(service.name)}`;
+    `Choose the master from ${listed(pods)} with: ${toChoose(service.name)}`;
   return {
     actions: [{ kind: "mark-service", halted: `${REASON.HaltedRecordMissing}: ${message}`, clearRequests: [] }],
     notices: [{ reason: REASON.HaltedRecordMissing, message }],

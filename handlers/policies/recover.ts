@@ -25,6 +25,7 @@ import {
 import type { Action } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
+import { listed } from "../../model/short.ts";
 import { CHECKS_PLAIN_PODS, mayBeOutside } from "./adopt.ts";
 import { awaitVolumes, volumesBetweenPods } from "./awaited-volumes.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
@@ -101,9 +102,9 @@ function newVoters({ facts, found }: Context): Action[] {
 function choose({ facts, memory }: Context, up: readonly RedisMember[], record: MasterRecord): Step {
   const waitedMs = couldChooseForMs(facts, memory);
   const loading = up.filter(({ redis }) => redis.loading);
-  if (loading.length > 0) return waitFor(`${loading.map(({ member }) => nameOf(member)).join(", ")} is loading its data`);
+  if (loading.length > 0) return waitFor(`${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
   const connecting = redisMembers(facts).filter((one) => one.redis?.state === "unknown" || isLateWithKeys(one));
-  if (connecting.length > 0) return waitFor(`${connecting.map(nameOf).join(", ")} has not answered yet`);
+  if (connecting.length > 0) return waitFor(`${listed(connecting.map(nameOf))} has not answered yet`);
   const missing = redisMembers(facts).filter((member) => !member.pod.orphan && !up.some((one) => one.member === member));
   const lasts = up.filter((one) => isLastMaster(one, record));
   const newest = unlessReplaced(facts, record);
@@ -125,7 +126,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
     const withVolume = missing.filter(({ pod, redis }) => pod.volume !== undefined || redis?.state === "timeout");
     if (volumeAbsent || withVolume.length > 0 || lacking !== undefined) {
       const pods = withVolume.map(({ pod }) => `${pod.volume === undefined ? "" : `volume ${pod.volume} of `}pod ${pod.name}`);
-      const what = volumeAbsent ? lastVolume(record) : pods.join(", ") || `a volume with data (${lacking})`;
+      const what = volumeAbsent ? lastVolume(record) : listed(pods) || `a volume with data (${lacking})`;
       const remainingS = (facts.settings.recoveryWaitMs - waitedMs) / 1000;
       return {
         actions: up.flatMap(readyWhileWaiting),
@@ -141,12 +142,12 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
       };
     }
     const between = volumesBetweenPods(facts, memory);
-    if (between.length > 0) return waitFor(`no pod has the volume ${between.join(", ")} yet`, up.flatMap(readyWhileWaiting));
+    if (between.length > 0) return waitFor(`no pod has the volume ${listed(between)} yet`, up.flatMap(readyWhileWaiting));
     // Wait for a missing pod's files if the best server is empty, or if servers save their data. But do not wait if the
     // best server has keys and is terminating: its pod may end during the wait, and its data would be lost.
     const filesMatter = best.redis.keys === 0 || (best.redis.saves && !best.member.pod.terminating);
     const pending = missing.filter((one) => waitedMs < PENDING_PATIENCE_MS || (filesMatter && mayHaveFiles(one)));
-    if (pending.length > 0) return waitFor(`not up yet: ${pending.map(({ pod }) => pod.name).join(", ")}`);
+    if (pending.length > 0) return waitFor(`not up yet: ${listed(pending.map(({ pod }) => pod.name))}`);
   }
   if (lacking !== undefined) {
     const halted = halt(
@@ -222,8 +223,8 @@ function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record
   if (absent !== undefined) return `volume ${absent.pod.volume} of pod ${nameOf(absent)} is not there`;
   const volumes = up.flatMap(({ member }) => member.pod.volume ?? []);
   if (volumes.length === 0) return undefined;
-  if (halted) return `the files on ${volumes.join(", ")} were written after the outage`;
-  return up.some((one) => fileTime(one) > 0) ? undefined : `no data file from before the outage is on ${volumes.join(", ")}`;
+  if (halted) return `the files on ${listed(volumes)} were written after the outage`;
+  return up.some((one) => fileTime(one) > 0) ? undefined : `no data file from before the outage is on ${listed(volumes)}`;
 }
 
 /**

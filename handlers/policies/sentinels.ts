@@ -16,6 +16,7 @@ import {
 import type { Action, SentinelSettings } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { wantedSettings } from "../../model/sentinel-settings.ts";
+import { listed } from "../../model/short.ts";
 import { GUARD, SENTINELS } from "../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
@@ -257,7 +258,7 @@ export const forget: Policy = (context): Step => {
     notices: [
       {
         reason: REASON.SentinelGhostForgotten,
-        message: `redis-ha resets sentinel ${first.member.pod.name}, which lists sentinels or replicas that no longer exist: ${ips.join(", ")}`,
+        message: `redis-ha resets sentinel ${first.member.pod.name}, which lists sentinels or replicas that no longer exist: ${listed(ips)}`,
       },
     ],
     memory: { deadSince, forgotAt: facts.at },

@@ -3,6 +3,7 @@ import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { missedAnswer, redisUp } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
+import { listed } from "../../model/short.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 
 export const serverErrors: Policy = ({ facts }) => {
@@ -28,7 +29,7 @@ function unsaved(facts: GroupFacts): Notice | undefined {
   const pods = redisUp(facts).flatMap(({ member, redis }) => (redis.cannotSave && !member.pod.orphan ? [member.pod.name] : []));
   if (pods.length === 0) return undefined;
   const message =
-    `${pods.join(", ")} cannot write to the data folder. As master such a pod refuses writes. ` +
+    `${listed(pods)} cannot write to the data folder. As master such a pod refuses writes. ` +
     "Free some space on its volume, or give the container's user write access to the folder";
   return { reason: REASON.CannotSave, message };
 }

@@ -6,6 +6,7 @@ import { ANNOTATION } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
+import { listed } from "../../model/short.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 
 /**
@@ -60,7 +61,7 @@ function mixed({ members }: GroupFacts): Notice | undefined {
   return {
     reason: REASON.SettingsDiffer,
     message:
-      `${tls.join(", ")} use TLS and ${plain.join(", ")} do not, so they cannot connect to each other. ` +
+      `${listed(tls)} use TLS and ${listed(plain)} do not, so they cannot connect to each other. ` +
       `Give all workloads of the group the same ${ANNOTATION.tls}, or undo the roll-out; docs/tls.md says how a running group gets TLS`,
   };
 }
@@ -91,7 +92,7 @@ function different({ members, settings: group, wallTime }: GroupFacts): Notice |
   return {
     reason: REASON.SettingsDiffer,
     message:
-      `the redis pods have different values for ${keys.map(annotationOf).join(", ")}. redis-ha uses those of the newest pod, not those of ${who.join(", ")}. ` +
+      `the redis pods have different values for ${listed(keys.map(annotationOf))}. redis-ha uses those of the newest pod, not those of ${listed(who)}. ` +
       "Give all workloads of the group the same annotations",
   };
 }

@@ -72,6 +72,13 @@ const three = ["a", "b", "c"].map((name) => pod(name));
 const plan = (pods: Pod[], budgets: PodDisruptionBudget[], wish?: string): BudgetPlan =>
   planBudget(budgetFacts("redis", "cache", pods, budgets), settings(wish));
 
+test("the message about thousands of other budgets is short, because each group keeps its message", () => {
+  const many = Array.from({ length: 6000 }, (_, at) => budget(`other-${at}`));
+  const planned = plan(three, [managed(), ...many]);
+  expect(planned).toMatchObject({ act: "retire", why: expect.stringContaining("and 5980 more") });
+  expect(JSON.stringify(planned).length).toBeLessThan(1000);
+});
+
 describe("the planned budget", () => {
   const nothing = { act: "nothing" };
   const retire = (atOnce: boolean) => ({ act: "retire", atOnce });
