@@ -974,6 +974,7 @@ spec:
           - leases
         operations:
           - CREATE
+          - UPDATE
   matchConditions:
     - name: is-an-account-of-redis-ha
       expression: request.userInfo.username in ['system:serviceaccount:redis-ha-system:redis-ha', 'system:serviceaccount:redis-ha-system:redis-ha-webhook']
@@ -1006,9 +1007,9 @@ spec:
     - expression: "!variables.isSecretOfWebhook || variables.foreignKeys.size() == 0"
       reason: Forbidden
       messageExpression: "'The webhook of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') + '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'"
-    - expression: "!variables.isSecretOfWebhook || object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) && object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))"
+    - expression: "!variables.isSecretOfWebhook && request.resource.resource != 'leases' || object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) && object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))"
       reason: Forbidden
-      message: The webhook of redis-ha cannot change owners or finalizers.
+      message: The ServiceAccounts of redis-ha cannot change owners or finalizers.
     - expression: request.resource.resource != 'leases' || object.metadata.name == 'redis-ha-handlers'
       reason: Forbidden
       message: The handlers of redis-ha can create only their own Lease.

@@ -21,7 +21,7 @@ spec:
       - apiGroups: [coordination.k8s.io]
         apiVersions: [v1]
         resources: [leases]
-        operations: [CREATE]
+        operations: [CREATE, UPDATE]
   matchConditions:
     - name: is-an-account-of-redis-ha
       expression: >-
@@ -73,12 +73,13 @@ spec:
       messageExpression: >-
         'The webhook of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') +
         '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'
+    # A finalizer would keep an administrator from deleting the Secret or the Lease after an attack.
     - expression: >-
-        !variables.isSecretOfWebhook ||
+        !variables.isSecretOfWebhook && request.resource.resource != 'leases' ||
         object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) &&
         object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
       reason: Forbidden
-      message: The webhook of redis-ha cannot change owners or finalizers.
+      message: The ServiceAccounts of redis-ha cannot change owners or finalizers.
     # Otherwise the handlers could take the Lease of another program, or fill etcd with Leases.
     - expression: "request.resource.resource != 'leases' || object.metadata.name == 'redis-ha-handlers'"
       reason: Forbidden

@@ -127,6 +127,11 @@ test("the ServiceAccounts of redis-ha can change only what redis-ha changes", as
     );
   expect(await lease("another")).toContain("can create only their own Lease");
   expect(await lease(LEASE)).toContain("already exists");
+  const { stdout: held } = await k8s.kubectl(["-n", SYSTEM, "get", "lease", LEASE, "-o", "json"]);
+  const withFinalizer = { ...JSON.parse(held), metadata: { name: LEASE, finalizers: ["example.org/stay"] } };
+  expect(await as(ACCOUNT, k8s, ["-n", SYSTEM, "create", "-f", "-"], JSON.stringify(withFinalizer))).toContain(
+    "cannot change owners or finalizers",
+  );
 
   const everything = [{ apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], operations: ["*"], scope: "*" }];
   const refused = "can change only the caBundle";
