@@ -7,7 +7,7 @@ import { BaseSequencer } from "vitest/node";
  * exceed under the load of other clusters. `rights` is last, because it compares the rights in the manifests with the
  * requests to the API server during the whole run.
  */
-const ALONE = ["quickstart", "rights"];
+const ALONE = ["tls", "quickstart", "rights"];
 
 /** These files take longest. They begin first, so that the clusters finish at about the same time. */
 const LONG = ["total-outage", "versions", "sentinels", "guides", "users", "leave-group", "three-deployments"];
