@@ -16,6 +16,16 @@ const MOST = {
   constraintBytes: 1024,
 } as const;
 
+/**
+ * The most text in one file of a TLS Secret, in KiB and in characters of base64. A CA certificate has about 2 KiB.
+ * Reading 1 MiB of certificates would take seconds.
+ */
+export const MOST_KIB = 32;
+export const MOST_BASE64 = Math.floor((MOST_KIB * 1024 * 4) / 3);
+
+/** OpenSSL's memory for each character of PEM, in bytes. Measured with a certificate whose name has 950 parts. */
+export const BYTES_PER_CHARACTER = 30;
+
 /** The tag of the extensions, and the OIDs of two extensions in hex (RFC 5280, 4.1, 4.2.1.10 and 4.2.1.13). */
 const EXTENSIONS_TAG = 0xa3;
 const OID = { nameConstraints: "551d1e", crlPoints: "551d1f" } as const;

@@ -7,7 +7,7 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { TLS_FILES } from "../model/names.ts";
 import { short } from "../model/short.ts";
-import { whyCostly } from "./costs.ts";
+import { MOST_BASE64, MOST_KIB, whyCostly } from "./costs.ts";
 import { authoritiesOf, blocksOf, certificatesIn, lifeOfPair, MOST_CERTIFICATES } from "./inspect.ts";
 import { ALLOWED_KEYS, isCostly, readPrivateKey } from "./keys.ts";
 
@@ -38,11 +38,6 @@ export interface InspectedCertificate {
 
 /** How many characters of the names in a certificate a message quotes. */
 const LONGEST_NAMES = 768;
-/**
- * The most text in one file of the Secret, in KiB. A CA certificate has about 2 KiB. Reading 1 MiB of certificates
- * would block all groups for seconds, because one process serves them all.
- */
-const MOST_KIB = 32;
 /** The most certificates in one file. A file of MOST_KIB has room for about 50 usual certificates. */
 const MOST_BLOCKS = 64;
 
@@ -58,7 +53,7 @@ export function inspectGroupCertificate(
 ): InspectedCertificate {
   const missing = Object.values(TLS_FILES).filter((key) => (data[key] ?? "") === "");
   if (missing.length > 0) return unusable(missing.map((key) => `has no key ${key}`));
-  const large = Object.values(TLS_FILES).filter((key) => (data[key] ?? "").length > (MOST_KIB * 1024 * 4) / 3);
+  const large = Object.values(TLS_FILES).filter((key) => (data[key] ?? "").length > MOST_BASE64);
   if (large.length > 0)
     return unusable(
       large.map((key) => `has more than ${MOST_KIB} KiB in ${key}; keep only the certificates that the group needs`),

@@ -59,7 +59,7 @@ export class Group {
         this.#hints.add(event, this.#links.masterName);
         this.wake();
       },
-      tls: (secretName) => this.#objects.tls.optionsFor(secretName),
+      tls: (secretName) => this.#objects.tls.clientFor(secretName),
     });
     this.#notifier = new GroupNotifier(options);
     this.#objects = new GroupObjects(options, this.#notifier);
@@ -105,7 +105,7 @@ export class Group {
       group,
       plan: this.#plan,
       facts: this.#facts,
-      halted: this.#objects.halted,
+      halted: this.#objects.halted ?? this.#objects.tls.halted,
       waitedUntil: this.#rounds.waitedUntil,
       timelines: mergeTimelines(this.#timelines, source.timelines()),
       ...(certificate === undefined ? {} : { certificateUntil: certificate.until }),
@@ -168,6 +168,8 @@ export class Group {
     if (this.#rounds.isStopped) return;
     const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts);
     if (outsiders === undefined || this.#rounds.isStopped) return;
+    // While the TLS process is interrupted, a missing answer says nothing about a server (ADR 0102).
+    if (this.#objects.tls.isInterrupted) return;
     const facts = this.#gather(members, settings, outsiders, masterService);
     const decided = performance.now();
     const decision = decide(facts, this.#memory);

@@ -12,6 +12,8 @@ import { CertificateMemory } from "./group/certificate-memory.ts";
 import type { GroupOptions } from "./group/source.ts";
 import { CpuBudget } from "./observe/cpu-budget.ts";
 import { ReplyMemory } from "./observe/reply-memory.ts";
+import { NamespaceTls } from "./tls/namespace-tls.ts";
+import { TlsSupervisor } from "./tls/supervisor.ts";
 import { podRef } from "./watch/workloads.ts";
 
 /** How often to repeat a report, in ms. */
@@ -77,6 +79,7 @@ export class NamespaceBudgets {
   /** for the events of all watches */
   readonly pace = paceEvents((namespace) => this.#budgetOf(namespace, "changes"));
   readonly #replies: MemoryRoom;
+  readonly #tls: TlsSupervisor;
   readonly #options: BudgetOptions;
   /** Changes of objects have their own budget, so that busy servers do not delay the events of their pods. */
   readonly #cpu = { cpu: new Map<string, CpuBudget>(), changes: new Map<string, CpuBudget>() };
@@ -97,6 +100,10 @@ export class NamespaceBudgets {
     this.others = new MemoryBudget({ bytes: OF_HEAP.others * heap });
     this.secrets = new MemoryBudget({ bytes: OF_HEAP.secrets * heap });
     this.#replies = new MemoryRoom(OF_HEAP.replies * heap);
+    this.#tls = new TlsSupervisor({
+      onOverBudget: (namespace) => this.#exceeded.set(namespace, "cpu"),
+      onFailure: (message, fields) => options.reporter.report({ reason: REASON.TlsProcessFailed, message, fields, involved: [] }),
+    });
   }
 
   #costOf(object: KubeObject, size: number): Cost {
@@ -121,11 +128,12 @@ export class NamespaceBudgets {
   }
 
   /** The limits for a new group of this namespace. */
-  forGroupIn(namespace: string): Required<Pick<GroupOptions, "cpu" | "replies" | "certificates">> {
+  forGroupIn(namespace: string): Required<Pick<GroupOptions, "cpu" | "replies" | "certificates" | "tls">> {
     return {
       cpu: this.cpuOf(namespace),
       replies: () => new ReplyMemory(this.#replies, namespace),
       certificates: new CertificateMemory(this.memory.room, namespace),
+      tls: new NamespaceTls(this.#tls, namespace),
     };
   }
 

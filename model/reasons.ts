@@ -19,6 +19,7 @@ export const REASON = {
   GroupCertificateRenewed: "GroupCertificateRenewed",
   GroupCertificateStale: "GroupCertificateStale",
   GroupCertificateUnusable: "GroupCertificateUnusable",
+  TlsProcessFailed: "TlsProcessFailed",
   ServiceCreated: "ServiceCreated",
   NetworkPolicyChanged: "NetworkPolicyChanged",
   DisruptionBudgetChanged: "DisruptionBudgetChanged",
@@ -30,6 +31,7 @@ export const REASON = {
   ServiceUnusable: "ServiceUnusable",
   HaltedServiceMissing: "HaltedServiceMissing",
   HaltedInvalidSettings: "HaltedInvalidSettings",
+  HaltedTlsSuspended: "HaltedTlsSuspended",
   NamespaceOverBudget: "NamespaceOverBudget",
   RightsMissing: "RightsMissing",
   StartRefused: "StartRefused",
@@ -99,6 +101,7 @@ export const HALTED: ReadonlySet<Reason> = new Set<Reason>([
   REASON.HaltedSecretMissing,
   REASON.HaltedServiceMissing,
   REASON.HaltedInvalidSettings,
+  REASON.HaltedTlsSuspended,
 ]);
 
 /** These reasons mean that a pod has become master. */
@@ -127,6 +130,7 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   REASON.CertificateRepaired,
   REASON.GroupCertificateStale,
   REASON.GroupCertificateUnusable,
+  REASON.TlsProcessFailed,
   REASON.ServiceTypeRefused,
   REASON.ServiceRepaired,
   REASON.ServiceUnusable,

@@ -32,6 +32,8 @@ export async function buildProgram(folder: string, images?: Images): Promise<Met
     // With "esm", Node would compile the program more slowly. It would also read all exports of each built-in module,
     // which loads undici (30 ms, 5 MiB).
     format: "cjs",
+    // The handlers start this file again as their TLS process (handlers/tls/command.ts).
+    define: { "import.meta.filename": "__filename" },
     // Minifying halves the file. Names stay, for the stack traces in the log.
     minifySyntax: true,
     minifyWhitespace: true,

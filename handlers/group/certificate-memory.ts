@@ -2,16 +2,11 @@
  * Counts the memory that OpenSSL needs for the certificates of one group. This memory is outside V8's heap, and a
  * tenant decides how large the certificates are (ADR 0083).
  */
+import { BYTES_PER_CHARACTER } from "../../certs/costs.ts";
 import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
 
-/** Bytes of memory for each character of PEM. Measured with a certificate whose name has 950 parts. */
-const BYTES_PER_CHARACTER = 30;
 /** The characters of a usual certificate and its CA. The reservation of every group covers them. */
 const USUAL_CHARACTERS = 4096;
-/** How many bytes of unused certificates may wait for the garbage collector, in the whole process. */
-const MOST_GARBAGE = 8 * 1024 * 1024;
-
-let garbage = 0;
 
 const extraBytes = (characters: number): number => BYTES_PER_CHARACTER * Math.max(0, characters - USUAL_CHARACTERS);
 
@@ -28,15 +23,4 @@ export class CertificateMemory {
   resize(characters: number): boolean {
     return this.#room.resize(this.#holding, extraBytes(characters));
   }
-}
-
-/**
- * Call this after certificates of this many characters were parsed. Starts the garbage collector (--expose-gc in the
- * manifest) when needed, because V8 does not know how much memory the parsed objects hold.
- */
-export function collectParsed(characters: number): void {
-  garbage += extraBytes(characters);
-  if (garbage < MOST_GARBAGE) return;
-  garbage = 0;
-  globalThis.gc?.();
 }

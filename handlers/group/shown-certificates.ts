@@ -3,7 +3,6 @@
  * keeps the old certificate. Only reports; the pods load a renewed certificate by themselves (docker/boot/tls.sh).
  */
 
-import type { ConnectionOptions, TLSSocket } from "node:tls";
 import type { GroupCertificate } from "../../certs/group-certificate.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
@@ -11,14 +10,12 @@ import { SENTINEL_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CERTIFICATES } from "../../model/timing.ts";
 import { type Logger, logFault } from "../../report/log.ts";
-import { connectChargedTls, type Peer } from "../observe/charged-socket.ts";
-import type { CpuBudget } from "../observe/cpu-budget.ts";
+import type { TlsClient } from "../tls/namespace-tls.ts";
 import type { GroupNotifier } from "./notifier.ts";
 
 /** How often to check, in ms: PENDING_MS while a server's certificate differs from the Secret's, otherwise CHECK_MS. */
 const PENDING_MS = 10_000;
 const CHECK_MS = 300_000;
-const ANSWER_MS = 1000;
 
 interface Server {
   readonly name: string;
@@ -28,21 +25,19 @@ interface Server {
 
 interface Known {
   readonly certificate: GroupCertificate;
-  readonly options: ConnectionOptions;
+  readonly client: TlsClient;
 }
 
 export class ShownCertificates {
   readonly #notifier: GroupNotifier;
   readonly #log: Logger;
-  readonly #cpu: CpuBudget | undefined;
   #askedAt = 0;
   #asking = false;
   /** since when redis-ha waits until all servers present the Secret's certificate; undefined: it does not wait */
   #pendingSince: number | undefined;
   #stale = false;
 
-  constructor(notifier: GroupNotifier, log: Logger, cpu?: CpuBudget) {
-    this.#cpu = cpu;
+  constructor(notifier: GroupNotifier, log: Logger) {
     this.#notifier = notifier;
     this.#log = log;
   }
@@ -78,7 +73,7 @@ export class ShownCertificates {
       const secret = pod.settings.tlsSecret === undefined ? undefined : known(pod.settings.tlsSecret);
       return secret === undefined || pod.terminating ? [] : serversOf(pod).map((server) => ({ server, secret }));
     });
-    const shown = await Promise.all(checks.map(({ server, secret }) => shownBy({ ...server, cpu: this.#cpu }, secret.options)));
+    const shown = await Promise.all(checks.map(({ server, secret }) => secret.client.fingerprintOf(server)));
     // Ignore a server that does not answer: its certificate is unknown.
     const others = checks.filter(
       ({ secret }, index) => shown[index] !== undefined && shown[index] !== secret.certificate.fingerprint,
@@ -118,22 +113,4 @@ function serversOf({ name, ip, port, hasRedis, hasSentinel, ended }: PodFact): S
     ...(hasRedis ? [{ name, host: ip, port }] : []),
     ...(hasSentinel ? [{ name: `the sentinel of ${name}`, host: ip, port: SENTINEL_PORT }] : []),
   ];
-}
-
-/**
- * The fingerprint of the certificate that a server presents; undefined: no answer. Does not verify the certificate:
- * after a change of the CA, a server may still present an old certificate that is no longer trusted.
- */
-function shownBy(server: Peer, options: ConnectionOptions): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    const end = (socket: TLSSocket, fingerprint?: string): void => {
-      socket.destroy();
-      resolve(fingerprint);
-    };
-    const socket = connectChargedTls(server, { ...options, rejectUnauthorized: false }, () => 0);
-    socket.once("secureConnect", () => end(socket, socket.getPeerX509Certificate()?.fingerprint256));
-    socket.once("close", () => end(socket));
-    socket.on("error", () => end(socket));
-    socket.setTimeout(ANSWER_MS, () => end(socket));
-  });
 }

@@ -13,6 +13,7 @@ import type { CpuBudget } from "../observe/cpu-budget.ts";
 import type { ReplyMemory } from "../observe/reply-memory.ts";
 import type { BudgetFacts } from "../owned/disruption-budget.ts";
 import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
+import type { NamespaceTls } from "../tls/namespace-tls.ts";
 import type { Endpoints } from "../watch/endpoints-view.ts";
 import type { Rival } from "../watch/rivals.ts";
 import type { PlainPods } from "../watch/workloads.ts";
@@ -79,6 +80,8 @@ export interface GroupOptions {
   readonly replies?: () => ReplyMemory;
   /** limits the memory for the group's certificates; default: no limit */
   readonly certificates?: CertificateMemory;
+  /** the TLS process, for the group's namespace; absent: the group cannot use TLS */
+  readonly tls?: NamespaceTls;
 }
 
 /** A group as its loop sees it, for the admin port. */

@@ -4,21 +4,21 @@
  * pods that use it, and only Sentinel can fail over.
  */
 
-import type { ConnectionOptions } from "node:tls";
-import { type GroupCertificate, inspectGroupCertificate } from "../../certs/group-certificate.ts";
+import { isDeepStrictEqual } from "node:util";
+import type { GroupCertificate, InspectedCertificate } from "../../certs/group-certificate.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Secret } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { masterNames } from "../../model/names.ts";
+import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CERTIFICATES } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
-import { CpuBudget } from "../observe/cpu-budget.ts";
-import { type TlsMaterial, tlsOptions } from "../observe/tls-options.ts";
+import type { Identity } from "../tls/messages.ts";
+import type { TlsClient } from "../tls/namespace-tls.ts";
 import { BackgroundRead } from "./background-read.ts";
-import { collectParsed } from "./certificate-memory.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { secretPeriodMs } from "./schedule.ts";
 import { ShownCertificates } from "./shown-certificates.ts";
@@ -30,11 +30,14 @@ const DENIED_MS = 5000;
 /** How long to keep a Secret that no pod names any more, in ms. The server of a deleted pod may still run. */
 const UNUSED_MS = 300_000;
 
+/** The notifier keeps a condition with a subject until `clear` is called. */
+const SUBJECT = "tls";
+
 const NO_ROOM = "has certificates for which redis-ha has no memory in this namespace. Use smaller certificates, or fewer groups";
 
 interface Known {
   readonly certificate: GroupCertificate;
-  readonly options: ConnectionOptions;
+  readonly client: TlsClient;
   /** the CA before the last change, which stays trusted until this time */
   readonly former: { readonly authority: string; readonly until: number } | undefined;
 }
@@ -43,11 +46,11 @@ interface Known {
 interface Entry {
   known?: Known;
   /**
-   * The TLS options for new connections. Until the Secret has a usable certificate, the options contain only the CA.
+   * The client for new connections. Until the Secret has a usable certificate, the client has only the CA.
    * redis-ha can then still connect to servers that present an older certificate from the same CA.
    */
-  options?: ConnectionOptions;
-  /** the length of the certificates in `options` */
+  client?: TlsClient | undefined;
+  /** the length of the certificates in `client` */
   characters: number;
   /** when a pod last named the Secret */
   namedAt: number;
@@ -64,22 +67,35 @@ export class GroupTls {
   readonly #entries = new Map<string, Entry>();
   /** the sum of `characters` of all entries */
   #characters = 0;
+  /** whether a pod of the group uses TLS */
+  #isUsed = false;
   readonly #shown: ShownCertificates;
 
   constructor(options: GroupOptions, notifier: GroupNotifier) {
     this.#options = options;
     this.#notifier = notifier;
-    this.#shown = new ShownCertificates(notifier, options.log, options.cpu);
+    this.#shown = new ShownCertificates(notifier, options.log);
   }
 
   /** How to connect to a server that uses the certificate of this Secret; undefined: not known yet. */
-  optionsFor(secretName: string): ConnectionOptions | undefined {
-    return this.#entries.get(secretName)?.options;
+  clientFor(secretName: string): TlsClient | undefined {
+    return this.#entries.get(secretName)?.client;
   }
 
   /** The certificate that the group's newest pods should present; undefined: not known, or no TLS. */
   certificateOf(secretName: string | undefined): GroupCertificate | undefined {
     return secretName === undefined ? undefined : this.#entries.get(secretName)?.known?.certificate;
+  }
+
+  /** Why the group gets no TLS connections; undefined: it gets them, or it has no TLS. */
+  get halted(): Notice | undefined {
+    const message = this.#isUsed ? this.#options.tls?.suspension() : undefined;
+    return message === undefined ? undefined : { reason: REASON.HaltedTlsSuspended, message };
+  }
+
+  /** Whether the TLS process, and not the servers, may be the cause of missing answers. */
+  get isInterrupted(): boolean {
+    return this.#isUsed && this.#options.tls?.isInterrupted() === true;
   }
 
   /**
@@ -89,6 +105,10 @@ export class GroupTls {
   look(pods: readonly PodFact[], denied: boolean): void {
     const names = new Set(pods.flatMap(({ settings, tlsForbidden }) => (tlsForbidden ? [] : (settings.tlsSecret ?? []))));
     const now = steadyNow();
+    this.#isUsed = names.size > 0;
+    const { halted } = this;
+    if (halted === undefined) this.#notifier.clear(REASON.HaltedTlsSuspended, SUBJECT);
+    else this.#notifier.raise(halted, SUBJECT);
     for (const name of names) {
       const entry = this.#entries.get(name) ?? { characters: 0, namedAt: now, readAt: 0, reading: new BackgroundRead() };
       this.#entries.set(name, entry);
@@ -107,6 +127,7 @@ export class GroupTls {
     for (const [name, entry] of this.#entries) {
       if (entry.namedAt >= namedBefore) continue;
       this.#resize(entry, 0);
+      entry.client?.release();
       this.#entries.delete(name);
     }
   }
@@ -116,7 +137,7 @@ export class GroupTls {
   };
 
   async #read(name: string, entry: Entry): Promise<void> {
-    const { kube, group, cpu = new CpuBudget() } = this.#options;
+    const { kube, group, source, tls } = this.#options;
     const secret = await kube.get<Secret>(PATH.secrets(group.namespace, name)).catch((error: unknown) => {
       if (isNotFound(error)) return undefined;
       throw error;
@@ -132,39 +153,39 @@ export class GroupTls {
     const version = secret.metadata?.resourceVersion;
     if (version !== undefined && last?.version === version && steadyNow() - last.at < secretPeriodMs(this.#options.schedule))
       return;
-    // The namespace has used up its CPU budget. The next read of the Secret inspects the certificate.
-    if (cpu.waitMs() > 0) return;
+    const names = masterNames(group.namespace, source.masterServiceName());
+    const inspected = await tls?.inspect(secret.data ?? {}, names, Date.now());
+    // Without a result, the next read of the Secret inspects the certificate.
+    if (inspected === undefined || this.#entries.get(name) !== entry) return;
     entry.inspected = { version, at: steadyNow() };
-    cpu.charge(() => {
-      this.#inspect(name, entry, secret);
-      collectParsed(Object.values(secret.data ?? {}).reduce((sum, base64) => sum + (base64.length * 3) / 4, 0));
-    });
+    this.#take(name, entry, inspected, names);
   }
 
-  #inspect(name: string, entry: Entry, secret: Secret): void {
-    const { group, source } = this.#options;
-    const names = masterNames(group.namespace, source.masterServiceName());
-    const { usable, authority: trusted, problems } = inspectGroupCertificate(secret.data ?? {}, names, Date.now());
+  #take(name: string, entry: Entry, inspected: InspectedCertificate, names: Identity["names"]): void {
+    const { usable, authority: trusted, problems } = inspected;
     const before = entry.known;
     if (usable === undefined) {
-      if (before === undefined && trusted !== undefined) this.#keepOptions(entry, { authority: trusted }, names);
+      if (before === undefined && trusted !== undefined) this.#keepClient(entry, { material: { authority: trusted }, names });
       this.#report(name, problems);
       return;
     }
     const former = formerOf(before, usable, Date.now());
     const authority = former === undefined ? usable.authority : `${usable.authority}\n${former.authority}`;
-    const options = this.#keepOptions(entry, { ...usable, authority }, names);
-    this.#report(name, options === undefined ? [NO_ROOM] : problems);
-    if (options === undefined) return;
-    entry.known = { certificate: usable, former, options };
+    const client = this.#keepClient(entry, { material: { ...usable, authority }, names });
+    this.#report(name, client === undefined ? [NO_ROOM] : problems);
+    if (client === undefined) return;
+    entry.known = { certificate: usable, former, client };
     if (before !== undefined && before.certificate.fingerprint !== usable.fingerprint) this.#shown.renewed();
   }
 
-  /** Replaces the options of the entry, and returns them. undefined: the namespace has no memory for them. */
-  #keepOptions(entry: Entry, material: TlsMaterial, names: Parameters<typeof tlsOptions>[1]): ConnectionOptions | undefined {
-    if (!this.#resize(entry, material.authority.length + (material.certificate?.length ?? 0))) return undefined;
-    entry.options = tlsOptions(material, names);
-    return entry.options;
+  /** Gives the entry a client with this identity, and returns the client. undefined: the namespace has no memory. */
+  #keepClient(entry: Entry, identity: Identity): TlsClient | undefined {
+    if (isDeepStrictEqual(entry.client?.identity, identity)) return entry.client;
+    const { authority, certificate = "" } = identity.material;
+    if (!this.#resize(entry, authority.length + certificate.length)) return undefined;
+    entry.client?.release();
+    entry.client = this.#options.tls?.client(identity);
+    return entry.client;
   }
 
   #resize(entry: Entry, characters: number): boolean {

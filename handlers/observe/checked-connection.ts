@@ -4,9 +4,8 @@
  */
 
 import type { Socket } from "node:net";
-import type { ConnectionOptions } from "node:tls";
 import { AbstractConnector, type Redis } from "ioredis";
-import { connectCharged, connectChargedTls, type Peer } from "./charged-socket.ts";
+import { connectCharged, type Peer, type TlsConnector } from "./charged-socket.ts";
 import { REPLY_BYTES, type ReplyMemory } from "./reply-memory.ts";
 import { InvalidReply, type Reply, ReplyReader } from "./reply-reader.ts";
 import { stringLists } from "./string-lists.ts";
@@ -14,7 +13,7 @@ import { stringLists } from "./string-lists.ts";
 export interface Target extends Peer {
   readonly memory?: ReplyMemory | undefined;
   /** absent: no TLS */
-  readonly tls?: ConnectionOptions;
+  readonly tls?: TlsConnector;
   /** the socket is destroyed if the server does not close its side within this time */
   readonly disconnectMs: number;
 }
@@ -108,7 +107,7 @@ function open(target: Target, client: () => Redis): Socket {
     }
     return waitMs;
   };
-  const socket: Socket = target.tls === undefined ? connectCharged(target, read) : connectChargedTls(target, target.tls, read);
+  const socket: Socket = target.tls === undefined ? connectCharged(target, read) : target.tls.connect(target, read);
   socket.once("close", () => reader.clear());
   return socket;
 }

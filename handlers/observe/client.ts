@@ -3,9 +3,8 @@
  * reports every error.
  */
 
-import type { ConnectionOptions } from "node:tls";
 import { Redis } from "ioredis";
-import type { Peer } from "./charged-socket.ts";
+import { KEEP_ALIVE_MS, type Peer, type TlsConnector } from "./charged-socket.ts";
 import { checkedConnector } from "./checked-connection.ts";
 import type { ReplyMemory } from "./reply-memory.ts";
 
@@ -24,10 +23,10 @@ export interface Endpoint extends Peer {
    */
   readonly passwords?: () => readonly Credential[];
   /**
-   * returns the TLS options, or undefined while the certificate is not known; no connection is made then. Called for
+   * returns the TLS connector, or undefined while the certificate is not known; no connection is made then. Called for
    * each attempt to connect, because certificates are renewed. Absent: no TLS
    */
-  readonly tls?: () => ConnectionOptions | undefined;
+  readonly tls?: () => TlsConnector | undefined;
   /** counts the large replies of the server; absent: no limit */
   readonly memory?: ReplyMemory | undefined;
   /** shown in CLIENT LIST */
@@ -59,7 +58,6 @@ export function newClient(endpoint: Endpoint, connectTimeoutMs: number, credenti
     port,
     ...checkedConnector({ target, client: () => client }),
     ...(typeof credential === "string" ? { password: credential } : credential),
-    ...(tls === undefined ? {} : { tls }),
     connectionName: name,
     protocol: 2,
     lazyConnect: true,
@@ -71,7 +69,7 @@ export function newClient(endpoint: Endpoint, connectTimeoutMs: number, credenti
     maxRetriesPerRequest: 0,
     autoResubscribe: false,
     disableClientInfo: true,
-    keepAlive: 5000,
+    keepAlive: KEEP_ALIVE_MS,
   });
   return client;
 }

@@ -1,10 +1,10 @@
 /** All connections of one group. Opens and closes them as pods come and go, and reads all servers into facts. */
 
-import type { ConnectionOptions } from "node:tls";
 import { steadyNow } from "../../model/clock.ts";
 import type { Address, MemberFact, OutsiderFact, PodFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
+import type { TlsConnector } from "./charged-socket.ts";
 import type { Credential, UserCredential } from "./client.ts";
 import { parseCharged } from "./cpu-budget.ts";
 import { Link, type LinkOptions } from "./link.ts";
@@ -35,8 +35,8 @@ interface Options extends Pick<LinkOptions, "cpu" | "replies"> {
   readonly masterName: string;
   readonly wake: () => void;
   readonly onEvent: (event: SentinelEvent) => void;
-  /** the TLS options for a server with the certificate of this Secret; undefined: not known yet */
-  readonly tls?: (secretName: string) => ConnectionOptions | undefined;
+  /** the TLS connector for a server with the certificate of this Secret; undefined: not known yet */
+  readonly tls?: (secretName: string) => TlsConnector | undefined;
 }
 
 export class GroupLinks {

@@ -2,11 +2,12 @@
  * The connection to one Redis or Sentinel, which is opened again after each loss: its state, a callback when the state
  * changes, and commands with a time limit.
  */
-import type { ConnectionOptions } from "node:tls";
+
 import type { Redis } from "ioredis";
 import { steadyNow } from "../../model/clock.ts";
 import { CONNECTION } from "../../model/timing.ts";
 import { callAll, LinkError } from "./calls.ts";
+import type { TlsConnector } from "./charged-socket.ts";
 import { type Credential, type Endpoint, newClient, patience } from "./client.ts";
 import { type ConnectionFault, faultOf, replyMeansUp } from "./connection-error.ts";
 import type { ReplyMemory } from "./reply-memory.ts";
@@ -46,8 +47,8 @@ export class Link {
   /** the password of the newest connection, and the passwords refused since the server last accepted one */
   #password: Credential | undefined;
   readonly #refused = new Set<Credential>();
-  /** the TLS options of the newest connection; undefined: without TLS, or not known yet */
-  #tls: ConnectionOptions | undefined;
+  /** the TLS connector of the newest connection; undefined: without TLS, or not known yet */
+  #tls: TlsConnector | undefined;
   /** the newest connection has exchanged certificates */
   #handshake = false;
 

@@ -4,9 +4,12 @@ import type { AddressInfo } from "node:net";
 import { createServer } from "node:tls";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
-import { connectChargedTls } from "../../../handlers/observe/charged-socket.ts";
 import { CpuBudget } from "../../../handlers/observe/cpu-budget.ts";
 import { Link } from "../../../handlers/observe/link.ts";
+import { connectChargedTls } from "../../../handlers/tls/child/tls-socket.ts";
+import { namespaceTls } from "./tls-process.ts";
+
+const shop = await namespaceTls();
 
 function newBudget(mostSlowdown = 1) {
   const time = { cpu: 0, now: 0 };
@@ -81,7 +84,7 @@ test("after a costly handshake the connections of this namespace wait and lose n
 test("a server with a wrong certificate gets no password, and a closed link no longer counts", async () => {
   const { cpu } = newBudget();
   const server = await tlsServer();
-  const tls = { ca: server.ca, servername: "another" };
+  const tls = shop.client({ material: { authority: server.ca }, names: ["another"] });
   const link = new Link({ ...server, cpu, tls: () => tls, passwords: () => ["secret"], name: "test", onChange: vi.fn() });
   await expect.poll(() => link.state, { timeout: 30_000 }).toBe("denied");
   link.close();
@@ -91,7 +94,7 @@ test("a server with a wrong certificate gets no password, and a closed link no l
 
 test("replies are checked also with TLS", async () => {
   const server = await tlsServer("*1\r\n".repeat(10));
-  const tls = { ca: server.ca, servername: "x" };
+  const tls = shop.client({ material: { authority: server.ca }, names: ["x"] });
   const link = new Link({ ...server, tls: () => tls, name: "test", onChange: vi.fn() });
   onTestFinished(() => link.close());
   await expect.poll(() => link.invalidReply, { timeout: 30_000 }).toContain("nested too deeply");

@@ -15,6 +15,7 @@ import { silentLog } from "../../../report/log.ts";
 import type { Reporter } from "../../../report/report.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { type FakeApi, startFakeApi } from "../kube/fake-api.ts";
+import { namespaceTls } from "./tls-process.ts";
 
 const HOUR_MS = 3_600_000;
 const GROUP = { namespace: "shop", cluster: "cache" };
@@ -26,6 +27,8 @@ const PODS: PodFact[] = expand({ redis: { a: "master 1000" }, sentinels: { a: "a
   ip: undefined,
   settings: { ...pod.settings, tlsSecret: "cache-tls" },
 }));
+
+const shop = await namespaceTls();
 
 let authorities: readonly [PemPair, PemPair];
 beforeAll(async () => {
@@ -44,7 +47,15 @@ beforeEach(async () => {
   const reporter: Reporter = { report: ({ reason, message }) => void reports.push([reason, message]) };
   room = new MemoryRoom(4 * 1024 * 1024);
   const certificates = new CertificateMemory(room, GROUP.namespace);
-  const options = { kube: api.kube, group: GROUP, log: silentLog(), source, reporter, certificates } as unknown as GroupOptions;
+  const options = {
+    kube: api.kube,
+    group: GROUP,
+    log: silentLog(),
+    source,
+    reporter,
+    certificates,
+    tls: shop,
+  } as unknown as GroupOptions;
   tls = new GroupTls(options, new GroupNotifier(options));
 });
 afterEach(async () => {
@@ -60,14 +71,14 @@ async function put(authority: PemPair, names: readonly string[] = NAMES): Promis
 }
 
 const pass = (ms: number): void => void vi.advanceTimersByTime(ms);
-const trusted = (): string => String(tls.optionsFor("cache-tls")?.ca ?? "");
+const trusted = (): string => tls.clientFor("cache-tls")?.identity.material.authority ?? "";
 
 test("the certificate is available after the first read, and read again every 30 s; the former CA stays trusted for 30 minutes", async () => {
   const [first, second] = authorities;
   await put(first);
   tls.look(PODS, false);
   await expect.poll(trusted).toBe(first.cert);
-  expect(tls.optionsFor("other")).toBeUndefined();
+  expect(tls.clientFor("other")).toBeUndefined();
 
   await put(second);
   tls.look(PODS, false);
@@ -134,12 +145,12 @@ test("a key that does not match the certificate: the former certificate stays in
   await put(authorities[0]);
   tls.look(PODS, false);
   await expect.poll(trusted).toBe(authorities[0].cert);
-  const before = tls.optionsFor("cache-tls");
+  const before = tls.clientFor("cache-tls");
   await putWrongKey();
   pass(31_000);
   tls.look(PODS, false);
   await expect.poll(() => reports).toEqual([WRONG_KEY]);
-  expect(tls.optionsFor("cache-tls")).toBe(before);
+  expect(tls.clientFor("cache-tls")).toBe(before);
 });
 
 test("a key that does not match at the start: the CA is enough to check running servers, and no promise rejects unhandled", async () => {
@@ -147,8 +158,7 @@ test("a key that does not match at the start: the CA is enough to check running 
   await putWrongKey();
   tls.look(reachable, false);
   await expect.poll(() => reports).toEqual([WRONG_KEY]);
-  expect(tls.optionsFor("cache-tls")).toMatchObject({ ca: authorities[0].cert });
-  expect(tls.optionsFor("cache-tls")?.key).toBeUndefined();
+  expect(tls.clientFor("cache-tls")?.identity.material).toEqual({ authority: authorities[0].cert });
   // The next round requests the servers' certificates. If that causes an unhandled rejection, Vitest fails the run.
   pass(3000);
   tls.look(reachable, false);
@@ -165,7 +175,7 @@ test("a large certificate is not used while its namespace has no memory, and an 
   await putLarge();
   tls.look(PODS, false);
   await expect.poll(() => reports).toEqual([[REASON.GroupCertificateUnusable, expect.stringContaining("has no memory")]]);
-  expect(tls.optionsFor("cache-tls")).toBeUndefined();
+  expect(tls.clientFor("cache-tls")).toBeUndefined();
   room.limit = undefined;
   pass(31_000);
   tls.look(PODS, false);

@@ -3,18 +3,22 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ConnectionOptions, connect as connectTls, createServer as createTlsServer } from "node:tls";
+import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import { Link, type LinkState } from "../../../handlers/observe/link.ts";
-import { tlsOptions } from "../../../handlers/observe/tls-options.ts";
+import { tlsOptions } from "../../../handlers/tls/child/tls-options.ts";
+import type { TlsClient } from "../../../handlers/tls/namespace-tls.ts";
 import { masterNames } from "../../../model/names.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { freePort, redisServer, startServer, type TestServer } from "./server.ts";
+import { namespaceTls } from "./tls-process.ts";
 
 const HOUR_MS = 3_600_000;
 const NAMES = masterNames("shop", "cache-master");
+
+const shop = await namespaceTls();
 
 let folder = "";
 let binary = "";
@@ -45,10 +49,13 @@ async function server(port: number, more: readonly string[] = []): Promise<TestS
   return started;
 }
 
-const options = (more: Partial<{ authority: string; names: readonly [string, ...string[]] }> = {}): ConnectionOptions =>
-  tlsOptions({ certificate: leaf.cert, key: leaf.key, authority: more.authority ?? authority.cert }, more.names ?? NAMES);
+const options = (more: Partial<{ authority: string; names: readonly [string, ...string[]] }> = {}): TlsClient =>
+  shop.client({
+    material: { certificate: leaf.cert, key: leaf.key, authority: more.authority ?? authority.cert },
+    names: more.names ?? NAMES,
+  });
 
-function open(port: number, tls: () => ConnectionOptions | undefined): Link {
+function open(port: number, tls: () => TlsClient | undefined): Link {
   const link = new Link({ host: "127.0.0.1", port, passwords: () => [], name: "test", onChange: () => undefined, tls });
   cleanups.push(() => link.close());
   return link;
@@ -101,7 +108,7 @@ test("a server without TLS: silent, never refused", async () => {
 test("no connection before the certificate is available", async () => {
   const port = await freePort();
   await server(port);
-  let available: ConnectionOptions | undefined;
+  let available: TlsClient | undefined;
   const link = open(port, () => available);
   await become(link, "timeout");
   expect(link.everUp).toBe(false);
@@ -140,7 +147,11 @@ test("a connection offers no cipher with DHE", async () => {
   const listener = createServer((socket) => socket.once("data", hello.resolve)).listen(0, "127.0.0.1");
   cleanups.push(() => listener.close());
   await expect.poll(() => listener.listening).toBe(true);
-  const client = connectTls({ ...options(), host: "127.0.0.1", port: (listener.address() as AddressInfo).port });
+  const client = connectTls({
+    ...tlsOptions({ authority: authority.cert }, NAMES),
+    host: "127.0.0.1",
+    port: (listener.address() as AddressInfo).port,
+  });
   cleanups.push(() => client.destroy());
   // The ClientHello (RFC 5246, 7.4.1.2) with its headers: byte 43 is the length of the session ID. The list of ciphers
   // comes after that ID.
@@ -161,7 +172,11 @@ test("a server cannot ask for another handshake on an open connection", async ()
   }).listen(0, "127.0.0.1");
   cleanups.push(() => hostile.close());
   await expect.poll(() => hostile.listening).toBe(true);
-  const client = connectTls({ ...options(), host: "127.0.0.1", port: (hostile.address() as AddressInfo).port });
+  const client = connectTls({
+    ...tlsOptions({ authority: authority.cert }, NAMES),
+    host: "127.0.0.1",
+    port: (hostile.address() as AddressInfo).port,
+  });
   client.on("error", () => undefined);
   cleanups.push(() => client.destroy());
   expect(await answer.promise).toMatch(/no renegotiation/);

@@ -6,15 +6,16 @@ import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority
 import { type GroupCertificate, inspectGroupCertificate } from "../../../certs/group-certificate.ts";
 import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import { ShownCertificates } from "../../../handlers/group/shown-certificates.ts";
-import { tlsOptions } from "../../../handlers/observe/tls-options.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { masterNames } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { silentLog } from "../../../report/log.ts";
+import { namespaceTls } from "./tls-process.ts";
 
 const HOUR_MS = 3_600_000;
 const NAMES = masterNames("shop", "cache-master");
 
+const shop = await namespaceTls();
 const servers: Server[] = [];
 afterEach(() => {
   for (const server of servers.splice(0)) server.close();
@@ -50,13 +51,13 @@ function newCheck(pods: readonly PodFact[], certificate: GroupCertificate) {
   const reasons: string[] = [];
   const notifier = { report: (reason: string) => void reasons.push(reason) } as unknown as GroupNotifier;
   const check = new ShownCertificates(notifier, silentLog());
-  const options = tlsOptions(certificate, NAMES);
+  const client = shop.client({ material: certificate, names: NAMES });
   return {
     reasons,
     /** Each call checks at once, as after a change of the Secret. */
     look: () => {
       check.renewed();
-      check.look(pods, () => ({ certificate, options }));
+      check.look(pods, () => ({ certificate, client }));
     },
   };
 }

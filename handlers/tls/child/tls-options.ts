@@ -5,15 +5,7 @@
  */
 import { constants } from "node:crypto";
 import { type ConnectionOptions, checkServerIdentity, createSecureContext, DEFAULT_CIPHERS } from "node:tls";
-
-/** The content of a TLS Secret, as PEM. */
-export interface TlsMaterial {
-  /** absent together with the key: the client presents no certificate */
-  readonly certificate?: string;
-  readonly key?: string;
-  /** one or more CA certificates */
-  readonly authority: string;
-}
+import type { TlsMaterial } from "../messages.ts";
 
 /** No DHE: the server chooses the prime, and a large prime would block this process for a second. */
 const CIPHERS = `${DEFAULT_CIPHERS}:!DHE`;

@@ -1,13 +1,14 @@
 /**
  * Checks a server's TLS handshake, above all its certificates, before OpenSSL reads it (ADR 0101). OpenSSL cannot be
- * interrupted, and a hostile chain would block all groups for minutes. Section numbers refer to RFC 8446.
+ * interrupted, and a hostile chain would block the process for minutes. Section numbers refer to RFC 8446.
  * The webhook checks the handshake of a client in the same way (ADR 0103).
  */
 import type { X509Certificate } from "node:crypto";
-import { whyCostly } from "../../certs/costs.ts";
-import { MOST_CERTIFICATES, parseCertificate } from "../../certs/inspect.ts";
-import { ALLOWED_KEYS, isCostly } from "../../certs/keys.ts";
+import { whyCostly } from "../../../certs/costs.ts";
+import { MOST_CERTIFICATES, parseCertificate } from "../../../certs/inspect.ts";
+import { ALLOWED_KEYS, isCostly } from "../../../certs/keys.ts";
 import { ByteQueue } from "./byte-queue.ts";
+import { collectParsed } from "./garbage.ts";
 import { HandshakeKeys } from "./handshake-keys.ts";
 
 const RECORD = { header: 5, changeCipherSpec: 20, handshake: 22, encrypted: 23 } as const;
@@ -117,6 +118,7 @@ function certificatesOf(body: Buffer, isTls13: boolean): Buffer[] {
 function checkChain(chain: readonly Buffer[], clientCas: readonly X509Certificate[] | undefined): void {
   const why = chain.length > MOST_CERTIFICATES ? `more than ${MOST_CERTIFICATES} certificates` : whyCostly(chain);
   if (why !== undefined) throw new Error(`the chain has ${why}`);
+  collectParsed(chain.reduce((sum, der) => sum + der.length, 0));
   let issuers = clientCas;
   // Begin at the CA, so that a stranger's chain ends the check at its first own certificate.
   for (const der of chain.toReversed()) {

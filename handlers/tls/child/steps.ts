@@ -1,0 +1,54 @@
+/**
+ * Tells the handlers for which namespace this process works. A step is one synchronous piece of work. A marker is
+ * written before the step begins, so the handlers have the marker even if the step never ends.
+ */
+import { createHook, executionAsyncResource } from "node:async_hooks";
+import { writeSync } from "node:fs";
+import { encode, type Report } from "../messages.ts";
+
+const STDOUT = 1;
+
+/** The namespace of the step that created a socket, a timer or another source of callbacks. */
+const owners = new WeakMap<object, string>();
+/** `depth` counts the nested callbacks of the running step. */
+let step: { readonly namespace: string; depth: number } | undefined;
+let unsent = "";
+
+/** Sends a message to the handlers. The messages of a step are sent together when the step ends. */
+export function report(message: Report): void {
+  unsent += encode(message);
+  if (step !== undefined) return;
+  // The write blocks while the pipe is full, so messages never pile up in this process.
+  for (let bytes = Buffer.from(unsent); bytes.length > 0; ) bytes = bytes.subarray(writeSync(STDOUT, bytes));
+  unsent = "";
+}
+
+function enter(namespace: string | undefined): void {
+  if (step !== undefined) step.depth += 1;
+  else if (namespace !== undefined) {
+    report({ kind: "enter", namespace, rss: process.memoryUsage.rss() });
+    step = { namespace, depth: 1 };
+  }
+}
+
+function leave(): void {
+  if (step === undefined || --step.depth > 0) return;
+  step = undefined;
+  report({ kind: "leave", rss: process.memoryUsage.rss() });
+}
+
+/** Runs a step. If `work` throws, the step stays open and the process ends, so the namespace is blamed. */
+export function runStep(namespace: string, work: () => void): void {
+  enter(namespace);
+  work();
+  leave();
+}
+
+/** Makes each later callback of a step another step of the same namespace. Node also calls OpenSSL in such callbacks. */
+export function followCallbacks(): void {
+  createHook({
+    init: (_id, _type, _trigger, resource) => step && owners.set(resource, step.namespace),
+    before: () => enter(owners.get(executionAsyncResource())),
+    after: leave,
+  }).enable();
+}

@@ -1,0 +1,62 @@
+/** A TLS connection to a tenant's server. Only the TLS process opens such connections. */
+import { Duplex } from "node:stream";
+import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
+import { connectCharged, KEEP_ALIVE_MS, type Peer, type Receiver } from "../../observe/charged-socket.ts";
+import { HandshakeCheck } from "./handshake-check.ts";
+
+/** `readMore` continues to read after the receiver has returned Infinity. */
+export type ChargedTlsSocket = TLSSocket & { readonly readMore: () => void };
+
+/**
+ * Connects with TLS. OpenSSL gets the server's bytes through a stream. So its CPU time can be measured, and costly
+ * certificates can be refused before it reads them. The socket then fails with the code ERR_TLS_CERT_REFUSED.
+ */
+export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: Receiver): ChargedTlsSocket {
+  let waitMs = 0;
+  const check = new HandshakeCheck();
+  const refuse = (why: string): void => {
+    socket.destroy(Object.assign(new Error(`the TLS handshake is refused: ${why}`), { code: "ERR_TLS_CERT_REFUSED" }));
+  };
+  const toOpenSsl = (bytes: Buffer): void => {
+    // After `end`, an answer of OpenSSL would fail an assertion in Node (js_stream_socket.js) and end the process.
+    if (socket.destroyed || socket.writableEnded) return;
+    // Emit the bytes directly. `push` could defer the decryption until after the CPU time has been measured.
+    encrypted.emit("data", bytes);
+  };
+  const tcp = connectCharged(peer, (bytes) => {
+    waitMs = 0;
+    try {
+      check.receive(bytes, toOpenSsl);
+    } catch (error) {
+      refuse(error instanceof Error ? error.message : String(error));
+    }
+    return waitMs;
+  });
+  const encrypted = new Duplex({
+    read: () => undefined,
+    write: (bytes: Buffer, _, done) => tcp.write(bytes, () => done()),
+    final: (done) => tcp.end(() => done()),
+  });
+  const socket: TLSSocket = connectTls({ ...tls, host: peer.host, socket: encrypted });
+  socket.on("keylog", (line) => check.keys.readKeyLog(line));
+  // Node would also collect the issuers of the server's certificate. That never ends if two CAs have issued each other.
+  const peerCertificate = socket.getPeerCertificate.bind(socket);
+  Object.assign(socket, { getPeerCertificate: () => peerCertificate(false) });
+  // OpenSSL declines a HelloRequest, but Node then checks the certificate again. One record can hold 4,000 of them.
+  socket.once("secure", () => socket.once("secure", () => refuse("the server has asked for another handshake")));
+  // Node ignores `onread` for TLS over a stream, so intercept the decrypted bytes in `push`.
+  const push = socket.push.bind(socket);
+  socket.push = (bytes: Buffer | null) => {
+    if (bytes === null) return push(null);
+    waitMs = Math.max(waitMs, receive(bytes));
+    return true;
+  };
+  // Node leaves the socket open after an error of TLS.
+  socket.on("error", () => socket.destroy());
+  tcp.setNoDelay().setKeepAlive(true, KEEP_ALIVE_MS);
+  tcp.once("end", () => encrypted.push(null));
+  tcp.on("error", (error) => socket.destroy(error));
+  tcp.once("close", () => socket.destroy());
+  socket.once("close", () => tcp.destroy());
+  return Object.assign(socket, { readMore: () => tcp.resume() });
+}

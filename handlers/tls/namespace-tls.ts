@@ -1,0 +1,110 @@
+/** What the groups of one namespace can ask of the TLS process. */
+import type { Socket } from "node:net";
+import { MOST_BASE64 } from "../../certs/costs.ts";
+import type { InspectedCertificate } from "../../certs/group-certificate.ts";
+import { TLS_FILES } from "../../model/names.ts";
+import type { Peer, Receiver, TlsConnector } from "../observe/charged-socket.ts";
+import { CpuBudget } from "../observe/cpu-budget.ts";
+import type { Identity, Inspect } from "./messages.ts";
+import { RemoteSocket } from "./remote-socket.ts";
+import type { TlsSupervisor } from "./supervisor.ts";
+
+/** How long a server may take to present its certificate, in ms. */
+const FINGERPRINT_MS = 1000;
+
+/** The last ID of an identity, a connection or an inspection. */
+let lastId = 0;
+
+export class NamespaceTls {
+  readonly #supervisor: TlsSupervisor;
+  readonly #namespace: string;
+
+  constructor(supervisor: TlsSupervisor, namespace: string) {
+    this.#supervisor = supervisor;
+    this.#namespace = namespace;
+  }
+
+  /** Runs `inspectGroupCertificate`. undefined: the process is not available, or the namespace has no CPU time left. */
+  inspect(secret: Inspect["data"], names: readonly string[], nowMs: number): Promise<InspectedCertificate | undefined> {
+    const namespace = this.#namespace;
+    // A Secret can have 1 MiB. Send only enough of each file to show that the file is too large.
+    const data = Object.fromEntries(Object.values(TLS_FILES).map((key) => [key, (secret[key] ?? "").slice(0, MOST_BASE64 + 1)]));
+    const process = this.#supervisor.processFor(namespace);
+    return new Promise((resolve) => {
+      if (process === undefined) resolve(undefined);
+      process?.send({ kind: "inspect", id: ++lastId, namespace, data, names, nowMs }, (answer) =>
+        resolve(answer?.kind === "inspected" ? answer.result : undefined),
+      );
+    });
+  }
+
+  /** Returns a client for the servers of a group. Call `release` when the client opens no more connections. */
+  client(identity: Identity): TlsClient {
+    return new TlsClient(this.#supervisor, this.#namespace, identity);
+  }
+
+  /** Why the namespace gets no TLS work now, for an Event; undefined: it is not suspended. */
+  suspension(): string | undefined {
+    const found = this.#supervisor.suspensionOf(this.#namespace);
+    return (
+      found &&
+      `the TLS process of redis-ha ${found.what} while it read a TLS Secret or a server of this namespace. For ` +
+        `${found.forMs / 60_000} min redis-ha does not manage the groups with TLS in this namespace. Check their Secrets and pods`
+    );
+  }
+
+  /** See `TlsSupervisor.isInterrupted`. */
+  isInterrupted(): boolean {
+    return this.#supervisor.isInterrupted(this.#namespace);
+  }
+}
+
+export class TlsClient implements TlsConnector {
+  readonly identity: Identity;
+  readonly #supervisor: TlsSupervisor;
+  readonly #namespace: string;
+  readonly #id = ++lastId;
+
+  constructor(supervisor: TlsSupervisor, namespace: string, identity: Identity) {
+    this.#supervisor = supervisor;
+    this.#namespace = namespace;
+    this.identity = identity;
+  }
+
+  connect(peer: Peer, receive: Receiver): Socket {
+    return this.#open(peer, receive, false) as unknown as Socket;
+  }
+
+  /**
+   * The fingerprint of the certificate that a server presents; undefined: no answer. Does not verify the certificate:
+   * after a change of the CA, a server may still present an old certificate that is no longer trusted.
+   */
+  fingerprintOf(server: Peer): Promise<string | undefined> {
+    return new Promise((resolve) => {
+      const socket = this.#open(server, () => 0, true);
+      socket.once("connect", resolve).once("close", resolve);
+      socket.on("error", () => undefined).setTimeout(FINGERPRINT_MS, () => socket.destroy());
+    });
+  }
+
+  /** Frees the memory of the identity in the TLS process. Open connections stay open. */
+  release(): void {
+    const process = this.#supervisor.running;
+    if (process?.loaded.delete(this.#id)) process.send({ kind: "unload", id: this.#id });
+  }
+
+  #open({ host, port, cpu = new CpuBudget() }: Peer, receive: Receiver, onlyFingerprint: boolean): RemoteSocket {
+    const [id, identity, namespace] = [++lastId, this.#id, this.#namespace];
+    const process = this.#supervisor.processFor(namespace);
+    const socket = new RemoteSocket({ id, cpu, receive, send: (command) => process?.send(command) });
+    if (process === undefined) {
+      // Fail later. ioredis does not listen yet, and would see a close without an error.
+      setImmediate(() => socket.hear(undefined));
+      return socket;
+    }
+    if (!process.loaded.has(identity)) process.send({ kind: "load", id: identity, ...this.identity });
+    process.loaded.add(identity);
+    process.send({ kind: "connect", id, namespace, host, port, identity, onlyFingerprint }, (answer) => socket.hear(answer));
+    return socket;
+  }
+}

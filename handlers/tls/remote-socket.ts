@@ -1,0 +1,103 @@
+/** The end of a TLS connection in the handlers: a plain stream with the parts of a socket that ioredis uses. */
+import { Duplex } from "node:stream";
+import { type Receiver, SHORTEST_WAIT_MS } from "../observe/charged-socket.ts";
+import type { CpuBudget } from "../observe/cpu-budget.ts";
+import type { Answer, Command } from "./messages.ts";
+
+/** `faultOf` counts this error as a timeout. A close without an error would count as a sign that the server has ended. */
+const INTERRUPTED = { message: "the TLS process is not available", code: "ERR_TLS_PROCESS" } as const;
+
+interface Options {
+  readonly id: number;
+  readonly cpu: CpuBudget;
+  readonly receive: Receiver;
+  readonly send: (command: Command) => void;
+}
+
+/** Emits `connect` after the TLS handshake, and no `data`. */
+export class RemoteSocket extends Duplex {
+  /** While this is true, ioredis writes nothing. So the password is not sent before the certificate is verified. */
+  connecting = true;
+  readonly #options: Options;
+  /** the answers that wait, in their order; the window in child/connection.ts limits them */
+  readonly #queue: Answer[] = [];
+  #pause: NodeJS.Timeout | undefined;
+  #timeout: NodeJS.Timeout | undefined;
+  #onWritten: (() => void) | undefined;
+
+  constructor(options: Options) {
+    super({ read: () => undefined });
+    this.#options = options;
+    options.cpu.connections += 1;
+  }
+
+  /** Takes an answer of the TLS process. undefined: the process is not available. */
+  hear(answer: Answer | undefined): void {
+    if (this.destroyed) return;
+    if (answer === undefined) this.destroy(Object.assign(new Error(), INTERRUPTED));
+    else if (answer.kind === "written") this.#onWritten?.();
+    else {
+      this.#queue.push(answer);
+      if (this.#pause === undefined) this.#deliver();
+    }
+  }
+
+  /** Calls `onTimeout` after this time, unless this method is called again. */
+  setTimeout(ms: number, onTimeout?: () => void): void {
+    clearTimeout(this.#timeout);
+    if (onTimeout !== undefined) this.#timeout = setTimeout(onTimeout, ms);
+  }
+
+  /** The TLS process sets these two options. */
+  setNoDelay(): void {}
+  setKeepAlive(): void {}
+
+  override _write(bytes: Buffer, _: unknown, done: () => void): void {
+    this.#onWritten = done;
+    this.#options.send({ kind: "write", id: this.#options.id, base64: bytes.toString("base64") });
+  }
+
+  override _writev(chunks: { chunk: Buffer }[], done: () => void): void {
+    this._write(Buffer.concat(chunks.map(({ chunk }) => chunk)), undefined, done);
+  }
+
+  override _final(done: () => void): void {
+    this.#options.send({ kind: "end", id: this.#options.id });
+    done();
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    clearTimeout(this.#pause);
+    clearTimeout(this.#timeout);
+    this.#queue.length = 0;
+    this.#options.cpu.connections -= 1;
+    this.#options.send({ kind: "destroy", id: this.#options.id });
+    done(error);
+  }
+
+  #deliver(): void {
+    const { cpu } = this.#options;
+    this.#pause = undefined;
+    for (let answer = this.#queue[0]; answer !== undefined; answer = this.#queue[0]) {
+      const overMs = answer.kind === "data" ? cpu.waitMs() : 0;
+      if (overMs === 0) this.#queue.shift();
+      const waitMs = overMs > 0 ? Math.max(overMs, SHORTEST_WAIT_MS) : this.#handle(answer);
+      if (waitMs === 0 || this.destroyed) continue;
+      this.#pause = setTimeout(() => this.#deliver(), waitMs);
+      return;
+    }
+  }
+
+  /** Returns how many ms to wait before the next answer. */
+  #handle(answer: Answer): number {
+    const { id, cpu, receive, send } = this.#options;
+    if (answer.kind === "data") return cpu.charge(() => receive(Buffer.from(answer.base64, "base64")));
+    if (answer.kind === "paused") send({ kind: "more", id });
+    if (answer.kind === "closed") this.destroy(answer.error && Object.assign(new Error(), answer.error));
+    if (answer.kind === "secure") {
+      this.connecting = false;
+      this.emit("connect", answer.fingerprint);
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,85 @@
+/** Starts the TLS process when it is needed, and suspends TLS for a namespace that made it fail (ADR 0102). */
+import { steadyNow } from "../../model/clock.ts";
+import { tlsArguments } from "./command.ts";
+import { type ProcessFailure, TlsProcess } from "./tls-process.ts";
+
+/** A suspension lasts `firstMs`, and twice as long each time, up to `mostMs`. It is forgotten `forgetMs` after its end. */
+const SUSPENSION = { firstMs: 60_000, mostMs: 3_600_000, forgetMs: 86_400_000 } as const;
+/** How long the links need to connect again after an interruption, in ms. They try at least every 500 ms. */
+const RECONNECT_MS = 1000;
+/** The shortest time between two starts, in ms. It limits the cost of a process that fails at once. */
+const BETWEEN_STARTS_MS = 500;
+
+export interface SupervisorOptions {
+  /** called when a namespace has used up its CPU time in the TLS process */
+  readonly onOverBudget: (namespace: string) => void;
+  readonly onFailure: (message: string, fields: Readonly<Record<string, unknown>>) => void;
+  /** the arguments of Node; default: `tlsArguments` */
+  readonly args?: readonly string[];
+}
+
+interface Suspension {
+  readonly what: string;
+  readonly forMs: number;
+  readonly until: number;
+}
+
+export class TlsSupervisor {
+  readonly #options: SupervisorOptions;
+  readonly #suspensions = new Map<string, Suspension>();
+  #process: TlsProcess | undefined;
+  #startedAt = 0;
+  #failedAt = 0;
+
+  constructor(options: SupervisorOptions) {
+    this.#options = options;
+  }
+
+  /** The process, if one runs. */
+  get running(): TlsProcess | undefined {
+    return this.#process;
+  }
+
+  /** Returns the process, and starts it if necessary. undefined: the namespace is suspended, or no process can start now. */
+  processFor(namespace: string): TlsProcess | undefined {
+    if (this.suspensionOf(namespace) !== undefined) return undefined;
+    if (this.#process !== undefined || steadyNow() - this.#startedAt < BETWEEN_STARTS_MS) return this.#process;
+    const { args = tlsArguments(), onOverBudget } = this.#options;
+    this.#startedAt = steadyNow();
+    try {
+      this.#process = new TlsProcess({ args, onOverBudget, onEnd: (failure) => this.#ended(failure) });
+    } catch (error) {
+      this.#ended({ what: `could not start (${String(error)})`, blamed: undefined, stderr: "" });
+    }
+    return this.#process;
+  }
+
+  /** The present suspension of the namespace; undefined: it has none. */
+  suspensionOf(namespace: string): Suspension | undefined {
+    const suspension = this.#suspensions.get(namespace);
+    return suspension !== undefined && steadyNow() < suspension.until ? suspension : undefined;
+  }
+
+  /** Whether the namespace gets no answers from the process now, or its links are still connecting again. */
+  isInterrupted(namespace: string): boolean {
+    const endedAt = Math.max(this.#failedAt, this.#suspensions.get(namespace)?.until ?? 0);
+    return this.#process?.isAnswering === false || steadyNow() < endedAt + RECONNECT_MS;
+  }
+
+  #ended(failure: ProcessFailure | undefined): void {
+    this.#process = undefined;
+    if (failure === undefined) return;
+    const { what, blamed, stderr } = failure;
+    const now = steadyNow();
+    this.#failedAt = now;
+    for (const [namespace, { until }] of this.#suspensions)
+      if (now - until > SUSPENSION.forgetMs) this.#suspensions.delete(namespace);
+    if (blamed !== undefined) {
+      const before = this.#suspensions.get(blamed);
+      const forMs = before === undefined ? SUSPENSION.firstMs : Math.min(SUSPENSION.mostMs, 2 * before.forMs);
+      this.#suspensions.set(blamed, { what, forMs, until: now + forMs });
+    }
+    const cause = blamed === undefined ? "no namespace is known to be the cause" : `the cause is namespace ${blamed}`;
+    this.#options.onFailure(`the TLS process ${what}, and is replaced; ${cause}`, { blamed, stderr });
+  }
+}

@@ -1,0 +1,125 @@
+/** One TLS process, from its start to its end: sends requests, delivers the answers, and kills it after a fault. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { NODE_OPTIONS } from "./command.ts";
+import { type Answer, encode, type Report, type Request, readMessages } from "./messages.ts";
+import { usageReader } from "./usage.ts";
+import { CHECK_MS, type Fault, Watchdog } from "./watchdog.ts";
+
+/** A process without connections and requests is ended after this many checks: one minute. */
+const IDLE_CHECKS = 60_000 / CHECK_MS;
+/** How much of the end of stderr is kept for the log. */
+const STDERR_CHARACTERS = 2000;
+/** An administrator or the kernel sends these signals, so the running step is not the cause. */
+const FROM_OUTSIDE: ReadonlySet<string | null> = new Set(["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"]);
+
+/** Gets the answers to one request. undefined: the process has ended, which says nothing about a server. */
+export type Listener = (answer: Answer | undefined) => void;
+
+export interface ProcessFailure {
+  readonly what: string;
+  /** undefined: no namespace is known to be the cause */
+  readonly blamed: string | undefined;
+  readonly stderr: string;
+}
+
+interface Options {
+  readonly args: readonly string[];
+  readonly onOverBudget: (namespace: string) => void;
+  /** called once, before the listeners learn of the end; undefined: the process was idle */
+  readonly onEnd: (failure: ProcessFailure | undefined) => void;
+}
+
+export class TlsProcess {
+  /** the IDs of the identities that the process has */
+  readonly loaded = new Set<number>();
+  readonly #options: Options;
+  readonly #child: ChildProcess;
+  readonly #watchdog = new Watchdog();
+  readonly #listeners = new Map<number, Listener>();
+  readonly #timer: NodeJS.Timeout;
+  #fault: Fault | undefined;
+  #stderr = "";
+  #idleChecks = 0;
+  #hasEnded = false;
+
+  /** @throws if the system cannot start a process */
+  constructor(options: Options) {
+    this.#options = options;
+    const child = spawn(process.execPath, options.args, { env: { ...process.env, NODE_OPTIONS } });
+    this.#child = child;
+    child.on("error", (error) => this.#kill({ what: `could not start (${error.message})` }));
+    // `close` comes after the last message, so the watchdog then knows the last step.
+    child.once("close", (code, signal) => this.#closed(code, signal));
+    // Without a free file descriptor the child has no pipes.
+    if (child.stdin) {
+      child.stdin.on("error", () => undefined);
+      readMessages<Report>(child.stdout, (message) => this.#receive(message));
+      child.stderr.on("data", (bytes) => {
+        this.#stderr = `${this.#stderr}${bytes}`.slice(-STDERR_CHARACTERS);
+      });
+    }
+    const usage = usageReader(child.pid);
+    this.#timer = setInterval(() => this.#check(this.#watchdog.check(usage())), CHECK_MS);
+    process.once("exit", this.stop);
+  }
+
+  /** Whether the process has started, and answers in time. */
+  get isAnswering(): boolean {
+    return this.#watchdog.isReady && !this.#watchdog.isLate && this.#fault === undefined;
+  }
+
+  /** @param listener gets the answers with the `id` of the request */
+  send(request: Request, listener?: Listener): void {
+    if (listener !== undefined && "id" in request) {
+      this.#listeners.set(request.id, listener);
+      this.#idleChecks = 0;
+    }
+    this.#child.stdin?.write(encode(request));
+  }
+
+  /** Ends the process without a report. */
+  readonly stop = (): void => this.#end(undefined);
+
+  #receive(message: Report): void {
+    const fault = this.#watchdog.heard(message);
+    if (fault !== undefined) this.#kill(fault);
+    if (message.kind === "over-budget") this.#options.onOverBudget(message.namespace);
+    if (!("id" in message)) return;
+    const listener = this.#listeners.get(message.id);
+    if (message.kind === "closed" || message.kind === "inspected") this.#listeners.delete(message.id);
+    listener?.(message);
+  }
+
+  #check(fault: Fault | undefined): void {
+    if (fault !== undefined) this.#kill(fault);
+    else if (this.#listeners.size === 0 && ++this.#idleChecks >= IDLE_CHECKS) this.stop();
+    else if (this.#watchdog.needsPing) this.send({ kind: "ping" });
+  }
+
+  #kill(fault: Fault): void {
+    if (this.#fault === undefined || fault.isPast) this.#fault = fault;
+    this.#child.kill("SIGKILL");
+  }
+
+  #closed(code: number | null, signal: string | null): void {
+    const last = this.#watchdog.step;
+    const crash: Fault = {
+      what: `crashed (${signal ?? `exit code ${code}`})`,
+      step: FROM_OUTSIDE.has(signal) ? undefined : last,
+    };
+    const { what, step, isPast } = this.#fault ?? crash;
+    // If later markers were still in the pipe, the watchdog has judged a step that had already ended.
+    this.#end({ what, blamed: isPast || step === last ? step?.namespace : undefined, stderr: this.#stderr });
+  }
+
+  #end(failure: ProcessFailure | undefined): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    clearInterval(this.#timer);
+    process.off("exit", this.stop);
+    this.#child.kill("SIGKILL");
+    this.#options.onEnd(failure);
+    for (const listener of this.#listeners.values()) listener(undefined);
+    this.#listeners.clear();
+  }
+}

@@ -1,0 +1,35 @@
+/** Reads the CPU time and the memory of the TLS process from /proc. That also works while the process is blocked. */
+import { readFileSync } from "node:fs";
+
+export interface Usage {
+  /** the CPU time of the main thread */
+  readonly cpuMs: number;
+  /** resident memory, in bytes */
+  readonly rss: number;
+  /** whether the process needs more memory than the handlers leave of the container's limit */
+  readonly isOverLimit: boolean;
+}
+
+const MIB = 1024 * 1024;
+/** Limits of the process's own memory, which excludes the pages of Node that it shares with the handlers. */
+const OWN_BYTES = { least: 48 * MIB, most: 2048 * MIB } as const;
+/** The unit of the CPU times in /proc, in ms (USER_HZ). */
+const TICK_MS = 10;
+
+/** Returns a function that reads the usage of this process. Without /proc, the function returns zeros. */
+export function usageReader(pid: number | undefined): () => Usage {
+  const container = process.constrainedMemory() || Number.POSITIVE_INFINITY;
+  return () => {
+    try {
+      const [user, system] = readFileSync(`/proc/${pid}/task/${pid}/stat`, "utf8").split(") ")[1]?.split(" ").slice(11) ?? [];
+      const status = readFileSync(`/proc/${pid}/status`, "utf8");
+      const bytes = (pattern: RegExp): number => 1024 * Number(pattern.exec(status)?.[1] ?? 0);
+      // The resident memory of the handlers includes the shared pages, about 50 MiB. They are the reserve.
+      const limit = Math.min(OWN_BYTES.most, Math.max(OWN_BYTES.least, container - process.memoryUsage.rss()));
+      const cpuMs = (Number(user) + Number(system)) * TICK_MS;
+      return { cpuMs, rss: bytes(/^VmRSS:\s+(\d+)/m), isOverLimit: bytes(/^RssAnon:\s+(\d+)/m) > limit };
+    } catch {
+      return { cpuMs: 0, rss: 0, isOverLimit: false };
+    }
+  };
+}

@@ -1,0 +1,76 @@
+/** Decides when the TLS process must be killed, and which namespace is to blame (ADR 0102). */
+import type { Report } from "./messages.ts";
+import type { Usage } from "./usage.ts";
+
+/** How often `check` must be called, in ms. */
+export const CHECK_MS = 50;
+/**
+ * Numbers of checks without a message. They replace times, because no checks run while the machine is stopped. After
+ * `ping` the process is asked for a message, and after `late` it counts as late. `blocked` is the least before a kill.
+ * After `stopped` checks in which it has used no CPU time either, it is killed without blame.
+ */
+const CHECKS = { ping: 2, late: 5, blocked: 10, stopped: 60 } as const;
+/** The limits of one step. A usual handshake needs 5 ms and less than 1 MiB. */
+const STEP = { cpuMs: 1000, bytes: 32 * 1024 * 1024 } as const;
+
+export interface Step {
+  readonly namespace: string;
+  /** the memory of the process when the step began */
+  readonly rss: number;
+}
+
+export interface Fault {
+  /** continues the sentence "the TLS process" */
+  readonly what: string;
+  /** the step that caused the fault; undefined: not known */
+  readonly step?: Step | undefined;
+  /** whether the step has already ended */
+  readonly isPast?: boolean;
+}
+
+const TOO_LARGE = "needed too much memory";
+
+export class Watchdog {
+  /** the step that runs now, according to the markers that have arrived */
+  step: Step | undefined;
+  /** whether the process has sent its first message */
+  isReady = false;
+  #silent = 0;
+  #stopped = 0;
+  /** the CPU time at the first check without a message, and at the last check */
+  readonly #cpuMs = { first: 0, last: 0 };
+
+  get needsPing(): boolean {
+    return this.#silent === CHECKS.ping;
+  }
+
+  get isLate(): boolean {
+    return this.#silent >= CHECKS.late;
+  }
+
+  /** Notes a message from the process. Returns a fault if a step has ended with too much memory. */
+  heard(message: Report): Fault | undefined {
+    this.isReady = true;
+    this.#silent = this.#stopped = 0;
+    if (message.kind === "enter") this.step = message;
+    if (message.kind !== "leave") return undefined;
+    const { step } = this;
+    this.step = undefined;
+    return step !== undefined && message.rss - step.rss > STEP.bytes ? { what: TOO_LARGE, step, isPast: true } : undefined;
+  }
+
+  /** Returns the fault for which the process must be killed; undefined: there is none. */
+  check({ cpuMs, rss, isOverLimit }: Usage): Fault | undefined {
+    const { step } = this;
+    if (this.#silent === 0) this.#cpuMs.first = cpuMs;
+    this.#silent += 1;
+    this.#stopped = cpuMs === this.#cpuMs.last ? this.#stopped + 1 : 0;
+    this.#cpuMs.last = cpuMs;
+    if (step !== undefined && rss - step.rss > STEP.bytes) return { what: TOO_LARGE, step };
+    // Do not blame the running step: another namespace may have filled the memory in many small steps.
+    if (isOverLimit) return { what: TOO_LARGE };
+    const isBlocked = this.isReady && this.#silent >= CHECKS.blocked && cpuMs - this.#cpuMs.first >= STEP.cpuMs;
+    if (isBlocked) return { what: "was blocked", step };
+    return this.#stopped >= CHECKS.stopped ? { what: "did not run" } : undefined;
+  }
+}
