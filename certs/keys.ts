@@ -1,6 +1,6 @@
 /**
- * Decides which TLS keys redis-ha accepts from a tenant. One thread serves all groups, so a slow key operation delays
- * every group. Pure.
+ * Decides which TLS keys redis-ha accepts from a tenant. One process serves all groups with TLS, so a slow key operation
+ * delays each of them. Pure.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 

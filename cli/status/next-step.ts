@@ -9,6 +9,7 @@ export function nextStep(group: PrintedGroup): string | undefined {
     return "put the Secret back, as docs/runbooks.md says under HaltedSecretMissing";
   if (group.halted?.startsWith(REASON.HaltedInvalidSettings)) return "correct the annotation that the message names";
   if (group.halted?.startsWith(REASON.HaltedServiceMissing)) return "give the group a Service, as the message above says";
+  if (group.halted?.startsWith(REASON.HaltedTlsSuspended)) return "check the TLS Secrets and the pods with TLS in this namespace";
   if (group.source === "kubernetes") return "redis-ha doctor";
   const has = (reason: string): boolean => group.notices.some((notice) => notice.reason === reason);
   if (group.state === "halted")

@@ -45,6 +45,8 @@ export function adviceFor(group: GroupDetail): Advice[] {
   if (group.notes.some(({ reason }) => reason === REASON.HaltedInvalidSettings))
     return [{ text: "Correct the annotation that the message names.", commands: [pods(group)] }];
   if (group.notes.some(({ reason }) => reason === REASON.HaltedServiceMissing)) return [serviceMissing(group)];
+  if (group.notes.some(({ reason }) => reason === REASON.HaltedTlsSuspended))
+    return [{ text: "Check the TLS Secrets and the pods with TLS in this namespace.", commands: [pods(group)] }];
   if (group.state === "halted") return [halted(group)];
   const advice = [...group.notes.flatMap(({ reason }) => byReason(group, reason))];
   if (group.state === "waiting" && advice.length === 0)

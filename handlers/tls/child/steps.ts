@@ -7,12 +7,15 @@ import { writeSync } from "node:fs";
 import { encode, type Report } from "../messages.ts";
 
 const STDOUT = 1;
+/** How long a measurement of the memory is used again, in ms. Most steps are shorter, and cannot fill much memory. */
+const MEASURED_MS = 2;
 
 /** The namespace of the step that created a socket, a timer or another source of callbacks. */
 const owners = new WeakMap<object, string>();
 /** `depth` counts the nested callbacks of the running step. */
 let step: { readonly namespace: string; depth: number } | undefined;
 let unsent = "";
+let measured = { rss: 0, at: Number.NEGATIVE_INFINITY };
 
 /** Sends a message to the handlers. The messages of a step are sent together when the step ends. */
 export function report(message: Report): void {
@@ -23,10 +26,16 @@ export function report(message: Report): void {
   unsent = "";
 }
 
+function rss(): number {
+  const at = performance.now();
+  if (at - measured.at > MEASURED_MS) measured = { rss: process.memoryUsage.rss(), at };
+  return measured.rss;
+}
+
 function enter(namespace: string | undefined): void {
   if (step !== undefined) step.depth += 1;
   else if (namespace !== undefined) {
-    report({ kind: "enter", namespace, rss: process.memoryUsage.rss() });
+    report({ kind: "enter", namespace, rss: rss() });
     step = { namespace, depth: 1 };
   }
 }
@@ -34,7 +43,7 @@ function enter(namespace: string | undefined): void {
 function leave(): void {
   if (step === undefined || --step.depth > 0) return;
   step = undefined;
-  report({ kind: "leave", rss: process.memoryUsage.rss() });
+  report({ kind: "leave", rss: rss() });
 }
 
 /** Runs a step. If `work` throws, the step stays open and the process ends, so the namespace is blamed. */

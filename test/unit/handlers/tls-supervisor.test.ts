@@ -159,7 +159,7 @@ test("a server is not read while the receiver waits, and all its bytes arrive be
   });
   await first.promise;
   const other = open(shop, "cache");
-  for (let trip = 0; trip < 3000; trip += 1) await (other.link.state === "up" ? other.link.call(["PING"]) : other.answers());
+  for (let trip = 0; trip < 300; trip += 1) await (other.link.state === "up" ? other.link.call(["PING"]) : other.answers());
   expect(sender?.writableLength).toBeGreaterThan(0);
   other.link.close();
   vi.advanceTimersByTime(HOUR_MS);

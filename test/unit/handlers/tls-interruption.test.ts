@@ -1,0 +1,89 @@
+/** The loop of a group with a real Redis and a real TLS process: what the group does when that process fails. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
+import { Group, type GroupOptions } from "../../../handlers/group.ts";
+import { tlsArguments } from "../../../handlers/tls/command.ts";
+import { NamespaceTls } from "../../../handlers/tls/namespace-tls.ts";
+import { TlsSupervisor } from "../../../handlers/tls/supervisor.ts";
+import { masterNames } from "../../../model/names.ts";
+import { REASON } from "../../../model/reasons.ts";
+import { silentLog } from "../../../report/log.ts";
+import { createMetrics } from "../../../report/metrics.ts";
+import { expand } from "../../scenarios/expand.ts";
+import { freePort, redisServer, startServer } from "./server.ts";
+
+const PATIENT = { timeout: 30_000 };
+const HOUR_MS = 3_600_000;
+const authority = await makeAuthority(HOUR_MS, Date.now());
+const names = ["shop", "evil"].map((namespace) => masterNames(namespace, "cache-master")[0]);
+const leaf = await issueLeaf(authority, names, HOUR_MS, Date.now());
+const FILES = Object.entries({ "tls.crt": leaf.cert, "tls.key": leaf.key, "ca.crt": authority.cert });
+const data = Object.fromEntries(FILES.map(([name, text]) => [name, Buffer.from(text).toString("base64")]));
+
+async function startRedis(): Promise<number> {
+  const folder = mkdtempSync(join(tmpdir(), "redis-ha-tls-"));
+  for (const [name, text] of FILES) writeFileSync(join(folder, name), text);
+  const port = await freePort();
+  const files = ["--tls-cert-file", join(folder, "tls.crt"), "--tls-key-file", join(folder, "tls.key")];
+  const options = ["--port", "0", "--tls-port", String(port), "--tls-auth-clients", "no", ...files];
+  const server = await startServer(await redisServer(), port, options);
+  onTestFinished(() => {
+    server.stop();
+    rmSync(folder, { recursive: true });
+  });
+  return port;
+}
+
+/** Starts a group that is not led by this process. Records the state of its Redis in each decision. */
+function startGroup(supervisor: TlsSupervisor, namespace: string, port: number) {
+  const { settings, members } = expand({ settings: { tlsSecret: "tls" }, redis: { a: "master 1000" } });
+  const pods = members.map(({ pod }) => ({ ...pod, ip: "127.0.0.1", port, hasSentinel: false }));
+  const [states, reasons] = [new Set<string | undefined>(), new Set<string>()];
+  const readPods = vi.fn(() => pods);
+  const source = {
+    pods: readPods,
+    masterService: () => undefined,
+    outsiders: async () => ({ pods: [], selector: undefined }),
+    settings: () => ({ ...settings, auth: { kind: "none" } }),
+    leading: () => false,
+    endpoints: { pods: () => [], addresses: () => undefined },
+    proxiesFreeInMs: () => 0,
+    involved: () => [],
+    masterServiceName: () => "cache-master",
+    timelines: () => [],
+  };
+  const report = ({ reason }: { reason: string }): unknown => reasons.add(reason);
+  const metrics = createMetrics();
+  vi.spyOn(metrics.loopSeconds, "observe").mockImplementation(
+    () => void states.add(group.view().facts?.members[0]?.redis?.state),
+  );
+  const common = { kube: { get: async () => ({ data }) }, reporter: { report }, metrics, log: silentLog() };
+  const tls = new NamespaceTls(supervisor, namespace);
+  const group: Group = new Group({ ...common, group: { namespace, cluster: "cache" }, source, tls } as unknown as GroupOptions);
+  onTestFinished(() => group.stop());
+  return { group, tls, states, reasons, rounds: () => readPods.mock.calls.length };
+}
+
+test("while the TLS process is blocked or replaced, no group decides that its server does not answer", async () => {
+  const args = ["--import", join(import.meta.dirname, "tls-faults.ts"), ...tlsArguments()];
+  const supervisor = new TlsSupervisor({ args, onOverBudget: vi.fn(), onFailure: vi.fn() });
+  onTestFinished(() => supervisor.running?.stop());
+  const port = await startRedis();
+  const [shop, evil] = [startGroup(supervisor, "shop", port), startGroup(supervisor, "evil", port)];
+  await expect.poll(() => shop.states.has("up") && evil.states.has("up"), PATIENT).toBe(true);
+
+  const blocked = evil.tls.inspect(data, ["block"], Date.now());
+  await expect.poll(() => shop.tls.isInterrupted(), PATIENT).toBe(true);
+  for (const { states, reasons } of [shop, evil]) for (const seen of [states, reasons]) seen.clear();
+  await blocked;
+  await expect.poll(() => shop.states.has("up"), PATIENT).toBe(true);
+  const rounds = evil.rounds();
+  await expect.poll(evil.rounds, PATIENT).toBeGreaterThan(rounds + 1);
+
+  expect([[...shop.states], [...evil.states]]).toEqual([["up"], []]);
+  expect([[...shop.reasons], [...evil.reasons]]).toEqual([[], [REASON.HaltedTlsSuspended]]);
+  expect([shop.group.view().halted, evil.group.view().halted?.reason]).toEqual([undefined, REASON.HaltedTlsSuspended]);
+}, 120_000);
