@@ -166,10 +166,10 @@ export class Group {
     const masterService = source.masterService(source.masterServiceName());
     const members = await this.#links.read(pods, source.leading());
     if (this.#rounds.isStopped) return;
-    const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts);
-    if (outsiders === undefined || this.#rounds.isStopped) return;
     // While the TLS process is interrupted, a missing answer says nothing about a server (ADR 0102).
     if (this.#objects.tls.isInterrupted) return;
+    const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts);
+    if (outsiders === undefined || this.#rounds.isStopped) return;
     const facts = this.#gather(members, settings, outsiders, masterService);
     const decided = performance.now();
     const decision = decide(facts, this.#memory);

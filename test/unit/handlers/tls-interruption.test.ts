@@ -49,6 +49,7 @@ function startGroup(supervisor: TlsSupervisor, namespace: string, port: number) 
     outsiders: async () => ({ pods: [], selector: undefined }),
     settings: () => ({ ...settings, auth: { kind: "none" } }),
     leading: () => false,
+    term: () => 0,
     endpoints: { pods: () => [], addresses: () => undefined },
     proxiesFreeInMs: () => 0,
     involved: () => [],
@@ -75,9 +76,10 @@ test("while the TLS process is blocked or replaced, no group decides that its se
   const [shop, evil] = [startGroup(supervisor, "shop", port), startGroup(supervisor, "evil", port)];
   await expect.poll(() => shop.states.has("up") && evil.states.has("up"), PATIENT).toBe(true);
 
+  for (const { reasons } of [shop, evil]) reasons.clear();
   const blocked = evil.tls.inspect(data, ["block"], Date.now());
   await expect.poll(() => shop.tls.isInterrupted(), PATIENT).toBe(true);
-  for (const { states, reasons } of [shop, evil]) for (const seen of [states, reasons]) seen.clear();
+  for (const { states } of [shop, evil]) states.clear();
   await blocked;
   await expect.poll(() => shop.states.has("up"), PATIENT).toBe(true);
   const rounds = evil.rounds();
