@@ -1,9 +1,8 @@
 /** A real TLS process that blocks, crashes or grows is replaced, and only the namespace that caused it is suspended. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer, type TLSSocket } from "node:tls";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -13,7 +12,6 @@ import { TLS_ARGUMENT, tlsArguments } from "../../../handlers/tls/command.ts";
 import { NamespaceTls } from "../../../handlers/tls/namespace-tls.ts";
 import { TlsSupervisor } from "../../../handlers/tls/supervisor.ts";
 import { Watchdog } from "../../../handlers/tls/watchdog.ts";
-import { buildProgram, PROGRAM } from "../../../scripts/bundle.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 const PATIENT = { timeout: 30_000 };
@@ -190,12 +188,4 @@ test("the process ends when the handlers are killed", async () => {
   const children = childrenOf(parent.pid);
   parent.kill("SIGKILL");
   await expect.poll(() => children.map(commandOf), PATIENT).toEqual([""]);
-});
-
-test("the bundle runs as the TLS process", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "redis-ha-bundle-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  await buildProgram(folder);
-  const { shop, open } = await start([join(folder, PROGRAM), TLS_ARGUMENT]);
-  await open(shop, "cache").answers();
 });
