@@ -140,14 +140,21 @@ export class Link {
   }
 
   /** Connects again, at once unless the links of the namespace try too often. */
-  #connectInTurn(): void {
+  #reconnect(): void {
     const kind = !this.#everUp ? "new" : this.#state === "connecting" ? "lost" : "down";
     const waitMs = this.options.cpu?.attempts.waitMs(kind) ?? 0;
     if (waitMs === 0) this.#connect();
     else this.#timer = setTimeout(() => this.#connect(), waitMs);
   }
 
+  /** With TLS, waits for its turn first. The time limits begin after that. */
   #connect(): void {
+    const tls = this.#closed ? undefined : this.options.tls?.();
+    if (tls === undefined) this.#open();
+    else tls.inTurn(() => this.#open());
+  }
+
+  #open(): void {
     if (this.#closed) return;
     this.#password = this.#nextPassword();
     const tls = this.options.tls?.();
@@ -224,7 +231,7 @@ export class Link {
   #tryAgain(): void {
     this.#mayTryAgain = false;
     this.#drop();
-    this.#connectInTurn();
+    this.#reconnect();
   }
 
   #up(redis: Redis): void {
@@ -255,12 +262,12 @@ export class Link {
     this.#drop();
     // A server counts as denied only if it refuses every password of the group.
     if (outcome === "denied" && this.#anotherPassword()) {
-      this.#connectInTurn();
+      this.#reconnect();
       return;
     }
     this.#set(upForMs === undefined || outcome === "invalid" ? outcome : "connecting");
     this.#timer = setTimeout(
-      () => this.#connectInTurn(),
+      () => this.#reconnect(),
       this.#pause.next(outcome === "invalid", upForMs, this.#handshake || (outcome === "denied" && this.#tls !== undefined)),
     );
   }

@@ -71,6 +71,10 @@ export class TlsClient implements TlsConnector {
     this.identity = identity;
   }
 
+  inTurn(start: () => void): void {
+    this.#supervisor.inTurn(this.#namespace, start);
+  }
+
   connect(peer: Peer, receive: Receiver): Socket {
     return this.#open(peer, receive, false) as unknown as Socket;
   }

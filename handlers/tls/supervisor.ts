@@ -1,6 +1,7 @@
 /** Starts the TLS process when it is needed, and suspends TLS for a namespace that made it fail (ADR 0102). */
 import { steadyNow } from "../../model/clock.ts";
 import { tlsArguments } from "./command.ts";
+import { ConnectQueue } from "./connect-queue.ts";
 import { type ProcessFailure, TlsProcess } from "./tls-process.ts";
 
 /** A suspension lasts `firstMs`, and twice as long each time, up to `mostMs`. It is forgotten `forgetMs` after its end. */
@@ -27,6 +28,9 @@ interface Suspension {
 export class TlsSupervisor {
   readonly #options: SupervisorOptions;
   readonly #suspensions = new Map<string, Suspension>();
+  readonly #queue = new ConnectQueue();
+  /** the next link must wait for the process, or for a timer */
+  #isBusy = false;
   #process: TlsProcess | undefined;
   #startedAt = 0;
   #failedAt = 0;
@@ -42,12 +46,35 @@ export class TlsSupervisor {
 
   /** Returns the process, and starts it if necessary. undefined: the namespace is suspended, or no process can start now. */
   processFor(namespace: string): TlsProcess | undefined {
-    if (this.suspensionOf(namespace) !== undefined) return undefined;
+    return this.suspensionOf(namespace) === undefined ? this.#started() : undefined;
+  }
+
+  /** Calls `start` when the process has time for another handshake. The namespaces take turns. */
+  inTurn(namespace: string, start: () => void): void {
+    if (this.suspensionOf(namespace) !== undefined) {
+      start();
+      return;
+    }
+    this.#queue.add(namespace, start, steadyNow() < this.#interruptedAt(namespace) + RECONNECT_MS);
+    if (!this.#isBusy) this.#nextTurn();
+  }
+
+  /** Starts one link. The next link starts when the process has answered a ping, and so has done its earlier work. */
+  readonly #nextTurn = (): void => {
+    this.#isBusy = !this.#queue.isEmpty;
+    if (!this.#isBusy) return;
+    const process = this.#started();
+    if (process === undefined) setTimeout(this.#nextTurn, BETWEEN_STARTS_MS).unref();
+    else this.#queue.startNext();
+    process?.ping();
+  };
+
+  #started(): TlsProcess | undefined {
     if (this.#process !== undefined || steadyNow() - this.#startedAt < BETWEEN_STARTS_MS) return this.#process;
     const { args = tlsArguments(), onOverBudget } = this.#options;
     this.#startedAt = steadyNow();
     try {
-      this.#process = new TlsProcess({ args, onOverBudget, onEnd: (failure) => this.#ended(failure) });
+      this.#process = new TlsProcess({ args, onOverBudget, onPong: this.#nextTurn, onEnd: (failure) => this.#ended(failure) });
     } catch (error) {
       this.#ended({ what: `could not start (${String(error)})`, blamed: undefined, stderr: "" });
     }
@@ -62,11 +89,18 @@ export class TlsSupervisor {
 
   /** Whether the namespace gets no answers from the process now, or its links are still connecting again. */
   isInterrupted(namespace: string): boolean {
-    const endedAt = Math.max(this.#failedAt, this.#suspensions.get(namespace)?.until ?? 0);
+    const endedAt = Math.max(this.#interruptedAt(namespace), this.#queue.lateAt(namespace));
     return this.#process?.isAnswering === false || steadyNow() < endedAt + RECONNECT_MS;
   }
 
+  /** The time of the last failure, or the end of the namespace's suspension if that is later. */
+  #interruptedAt(namespace: string): number {
+    return Math.max(this.#failedAt, this.#suspensions.get(namespace)?.until ?? 0);
+  }
+
   #ended(failure: ProcessFailure | undefined): void {
+    // The answer to the last ping will not come.
+    if (this.#process !== undefined && this.#isBusy) setImmediate(this.#nextTurn);
     this.#process = undefined;
     if (failure === undefined) return;
     const { what, blamed, stderr } = failure;

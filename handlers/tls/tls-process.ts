@@ -25,6 +25,7 @@ export interface ProcessFailure {
 interface Options {
   readonly args: readonly string[];
   readonly onOverBudget: (namespace: string) => void;
+  readonly onPong: () => void;
   /** called once, before the listeners learn of the end; undefined: the process was idle */
   readonly onEnd: (failure: ProcessFailure | undefined) => void;
 }
@@ -41,6 +42,7 @@ export class TlsProcess {
   #stderr = "";
   #idleChecks = 0;
   #hasEnded = false;
+  #awaitsPong = false;
 
   /** @throws if the system cannot start a process */
   constructor(options: Options) {
@@ -77,6 +79,12 @@ export class TlsProcess {
     this.#child.stdin?.write(encode(request));
   }
 
+  /** Asks the process for a message, unless such a request is still open. */
+  ping(): void {
+    if (!this.#awaitsPong) this.send({ kind: "ping" });
+    this.#awaitsPong = true;
+  }
+
   /** Ends the process without a report. */
   readonly stop = (): void => this.#end(undefined);
 
@@ -84,6 +92,10 @@ export class TlsProcess {
     const fault = this.#watchdog.heard(message);
     if (fault !== undefined) this.#kill(fault);
     if (message.kind === "over-budget") this.#options.onOverBudget(message.namespace);
+    if (message.kind === "pong") {
+      this.#awaitsPong = false;
+      this.#options.onPong();
+    }
     if (!("id" in message)) return;
     const listener = this.#listeners.get(message.id);
     if (message.kind === "closed" || message.kind === "inspected") this.#listeners.delete(message.id);
@@ -93,7 +105,7 @@ export class TlsProcess {
   #check(fault: Fault | undefined): void {
     if (fault !== undefined) this.#kill(fault);
     else if (this.#listeners.size === 0 && ++this.#idleChecks >= IDLE_CHECKS) this.stop();
-    else if (this.#watchdog.needsPing) this.send({ kind: "ping" });
+    else if (this.#watchdog.needsPing) this.ping();
   }
 
   #kill(fault: Fault): void {

@@ -133,6 +133,14 @@ test.each(["SIGKILL", "SIGSTOP"])("after %s the process is replaced without blam
   expect(good.states).not.toContain("refused");
 });
 
+test("links connect one after the other, and the namespaces take turns", async () => {
+  const { supervisor } = await start();
+  const started: string[] = [];
+  for (const namespace of ["evil", "evil", "evil", "evil", "shop"]) supervisor.inTurn(namespace, () => started.push(namespace));
+  expect(started).toEqual(["evil"]);
+  await expect.poll(() => started, PATIENT).toEqual(["evil", "evil", "shop", "evil", "evil"]);
+});
+
 test("a step on a starved machine is judged by its CPU time", () => {
   const watchdog = new Watchdog();
   watchdog.heard({ kind: "enter", namespace: "shop", rss: 0 });

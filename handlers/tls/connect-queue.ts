@@ -1,0 +1,49 @@
+/**
+ * The links that wait to open a TLS connection. After a restart of the TLS process all links connect at once. If all
+ * handshakes ran together, none would end within its time limit.
+ */
+import { steadyNow } from "../../model/clock.ts";
+import { CONNECTION } from "../../model/timing.ts";
+
+interface Waiting {
+  readonly start: () => void;
+  readonly since: number;
+  /** whether the link connects because TLS was interrupted. Other links must not delay decisions by being late */
+  readonly isAfterFailure: boolean;
+}
+
+const isLate = ({ since, isAfterFailure }: Waiting): boolean => isAfterFailure && steadyNow() - since > CONNECTION.answerMs;
+
+export class ConnectQueue {
+  /** the namespaces in the order of their turns */
+  readonly #turns = new Map<string, Waiting[]>();
+  /** for each namespace: when a link last got its turn late */
+  readonly #lateAt = new Map<string, number>();
+
+  get isEmpty(): boolean {
+    return this.#turns.size === 0;
+  }
+
+  add(namespace: string, start: () => void, isAfterFailure: boolean): void {
+    const list = this.#turns.get(namespace) ?? [];
+    list.push({ start, since: steadyNow(), isAfterFailure });
+    this.#turns.set(namespace, list);
+  }
+
+  /** Starts the oldest link of the next namespace. */
+  startNext(): void {
+    const [namespace, list] = this.#turns.entries().next().value ?? [];
+    const waiting = list?.shift();
+    if (namespace === undefined || list === undefined || waiting === undefined) return;
+    this.#turns.delete(namespace);
+    if (list.length > 0) this.#turns.set(namespace, list);
+    if (isLate(waiting)) this.#lateAt.set(namespace, steadyNow());
+    waiting.start();
+  }
+
+  /** When a link of the namespace last waited too long after a failure, by `steadyNow`; 0: never. */
+  lateAt(namespace: string): number {
+    const [oldest] = this.#turns.get(namespace) ?? [];
+    return oldest !== undefined && isLate(oldest) ? steadyNow() : (this.#lateAt.get(namespace) ?? 0);
+  }
+}
