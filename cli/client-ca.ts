@@ -1,7 +1,7 @@
-/** Gives the webhook the handlers' check of TLS handshakes, because the webhook must not import the handlers. */
+/** Gives the webhook the check of TLS handshakes, because the webhook must not import certs/. */
 import { X509Certificate } from "node:crypto";
+import { HandshakeCheck } from "../certs/handshake-check.ts";
 import { blocksOf } from "../certs/inspect.ts";
-import { HandshakeCheck } from "../handlers/tls/child/handshake-check.ts";
 import type { ClientCa } from "../webhook/client-check.ts";
 
 /**

@@ -2,6 +2,7 @@
  * Charges the CPU time for each watch event to its namespace (ADR 0103). All namespaces share a watch's stream, so the
  * stream cannot pause. Instead the events of a namespace wait unparsed while its budget is used up.
  */
+import { copyOf } from "../model/short.ts";
 import type { KubeObject } from "./types.ts";
 
 /** The most characters in the waiting events of all namespaces. A usual pod has about 20,000. */
@@ -62,7 +63,7 @@ export function paceEvents(budgetOf: (namespace: string) => Budget): (event: Pac
     queues.set(namespace, queue);
     count(queue, line.length - (queue.events.get(key)?.line.length ?? 0));
     // Copy the line. It is a slice of a longer text, and would keep that text in memory.
-    queue.events.set(key, { ...event, line: structuredClone(line) });
+    queue.events.set(key, { ...event, line: copyOf(line) });
     while (characters > MOST_WAITING)
       takeOldest([...queues.values()].reduce((one, other) => (other.characters > one.characters ? other : one)));
   };

@@ -9,7 +9,7 @@ import type { pino } from "pino";
 
 export interface ClientCa {
   readonly pem: string;
-  /** creates the check for one connection (handlers/observe/handshake-check.ts) */
+  /** creates the check for one connection (certs/handshake-check.ts) */
   readonly newCheck: () => {
     readonly keys: { readServerHello(body: Buffer): void; readKeyLog(line: Buffer): void };
     receive(bytes: Buffer, toOpenSsl: (checked: Buffer) => void): void;

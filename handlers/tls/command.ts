@@ -4,7 +4,7 @@ import { join } from "node:path";
 export const TLS_ARGUMENT = "tls-process";
 
 /**
- * garbage.ts needs `gc`. The heap limit is high, so that watchdog.ts acts first: a full heap would abort the process
+ * certs/garbage.ts needs `gc`. The heap limit is high, so that watchdog.ts acts first: a full heap would abort the process
  * during the work of any namespace. A single executable accepts options only in NODE_OPTIONS.
  */
 export const NODE_OPTIONS = "--expose-gc --max-semi-space-size=1 --max-old-space-size=4096";

@@ -3,11 +3,11 @@
  * (ADR 0102). It listens on no port. It reads requests from stdin, and ends when stdin is closed.
  */
 import type { ConnectionOptions } from "node:tls";
+import { collectParsed } from "../../../certs/garbage.ts";
 import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
 import { CpuBudget } from "../../observe/cpu-budget.ts";
 import { type Connect, type Identity, type Inspect, type Request, readMessages } from "../messages.ts";
 import { Connection } from "./connection.ts";
-import { collectParsed } from "./garbage.ts";
 import { followCallbacks, report, runStep } from "./steps.ts";
 import { tlsOptions } from "./tls-options.ts";
 

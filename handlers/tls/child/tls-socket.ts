@@ -1,8 +1,8 @@
 /** A TLS connection to a tenant's server. Only the TLS process opens such connections. */
 import { Duplex } from "node:stream";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
+import { HandshakeCheck } from "../../../certs/handshake-check.ts";
 import { connectCharged, KEEP_ALIVE_MS, type Peer, type Receiver } from "../../observe/charged-socket.ts";
-import { HandshakeCheck } from "./handshake-check.ts";
 
 /** `readMore` continues to read after the receiver has returned Infinity. */
 export type ChargedTlsSocket = TLSSocket & { readonly readMore: () => void };

@@ -1,5 +1,5 @@
 /** Starts the garbage collector when needed, because V8 does not know how much memory parsed certificates hold. */
-import { BYTES_PER_CHARACTER } from "../../../certs/costs.ts";
+import { BYTES_PER_CHARACTER } from "./costs.ts";
 
 /** How many bytes of unused certificates may wait for the garbage collector. */
 const MOST_GARBAGE = 8 * 1024 * 1024;

@@ -4,12 +4,12 @@
  * The webhook checks the handshake of a client in the same way (ADR 0103).
  */
 import type { X509Certificate } from "node:crypto";
-import { whyCostly } from "../../../certs/costs.ts";
-import { MOST_CERTIFICATES, parseCertificate } from "../../../certs/inspect.ts";
-import { ALLOWED_KEYS, isCostly } from "../../../certs/keys.ts";
 import { ByteQueue } from "./byte-queue.ts";
+import { whyCostly } from "./costs.ts";
 import { collectParsed } from "./garbage.ts";
 import { HandshakeKeys } from "./handshake-keys.ts";
+import { MOST_CERTIFICATES, parseCertificate } from "./inspect.ts";
+import { ALLOWED_KEYS, isCostly } from "./keys.ts";
 
 const RECORD = { header: 5, changeCipherSpec: 20, handshake: 22, encrypted: 23 } as const;
 const MESSAGE = {
