@@ -1,4 +1,4 @@
-/** Collects bytes that arrive in pieces. The room doubles when it is full, so many small pieces cause few copies. */
+/** Collects bytes that arrive in pieces. The buffer doubles when it is full, so small pieces cause few copies. */
 
 const EMPTY = Buffer.alloc(0);
 

@@ -1,6 +1,6 @@
 /**
- * Decides from the bytes of certificates whether OpenSSL may read them. Some of its work grows with the product of two
- * parts, and cannot be interrupted. ADR 0101 has the attack behind each limit. Pure.
+ * Checks the bytes of certificates before OpenSSL reads them. A crafted certificate can keep OpenSSL busy for minutes,
+ * and a call of OpenSSL cannot be interrupted. ADR 0101 describes the attack behind each limit. Pure.
  */
 import { hasMoreValues, type Value, valuesOf } from "./der.ts";
 import { ALLOWED_KEYS, hasExplicitCurve } from "./keys.ts";
@@ -37,7 +37,10 @@ interface Parts {
   readonly extensions: readonly { readonly oid: string | undefined; readonly bytes: Buffer }[];
 }
 
-/** Whether the limits of `whyCostly` can be checked. OpenSSL must not read other bytes, because it also accepts BER. */
+/**
+ * Whether the certificate is encoded as DER. Do not pass other bytes to OpenSSL: it also accepts the looser encoding
+ * BER, for which `whyCostly` cannot check the limits.
+ */
 export const isDerCertificate = (der: Buffer): boolean => partsOf(der) !== undefined;
 
 /**

@@ -141,7 +141,7 @@ function problemOfPair(material: Material, chain: readonly X509Certificate[], no
   }
 }
 
-/** Also false if the type of the key is unknown. */
+/** Whether `issuer` signed the certificate. Returns false if the type of the issuer's key is unknown. */
 function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
   try {
     return certificate.verify(issuer.publicKey);
@@ -150,7 +150,7 @@ function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): bool
   }
 }
 
-/** Also false if OpenSSL cannot read the certificate's common name. */
+/** Whether the certificate is valid for this DNS name. Returns false if OpenSSL cannot read its common name. */
 function isFor(certificate: X509Certificate, name: string): boolean {
   try {
     return certificate.checkHost(name) !== undefined;

@@ -67,7 +67,10 @@ export class HandshakeCheck {
     if (this.#isComplete() && queue.bytes.length > 0) toOpenSsl(queue.take(queue.bytes.length));
   }
 
-  /** OpenSSL refuses further certificates without parsing them, and renegotiation is off (tls-options.ts). */
+  /**
+   * Whether the checks have ended. Later bytes need no check: OpenSSL refuses further certificates without parsing
+   * them, and renegotiation is off (tls-options.ts).
+   */
   #isComplete(): boolean {
     return this.#state === "complete";
   }

@@ -54,7 +54,8 @@ export const blocksOf = (text: string): Buffer[] =>
 /** Returns undefined if the certificate is damaged, or would take long to read (`whyCostly`). */
 export function parseCertificate(der: Buffer): X509Certificate | undefined {
   if (!isDerCertificate(der) || whyCostly([der]) !== undefined) return undefined;
-  // Encode the checked bytes as PEM. Node searches DER for a PEM block first, and would parse that block instead.
+  // Pass the checked bytes as PEM. If Node got the raw DER, it would first search these bytes for a PEM block. An
+  // attacker could hide an unchecked certificate in such a block.
   const lines = der.toString("base64").match(/.{1,64}/g) ?? [];
   try {
     return new X509Certificate(["-----BEGIN CERTIFICATE-----", ...lines, "-----END CERTIFICATE-----"].join("\n"));

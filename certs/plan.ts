@@ -48,8 +48,9 @@ export type SecretPlan =
   | { kind: "write"; authority: "new" | "keep"; leaf: "new" | "keep"; trusted: Authority[]; reason: Reason; why: string };
 
 /**
- * How long pods may still serve a former certificate, from the start of the present certificate's validity. That start
- * is 5 minutes early (authority.ts). The rest is the time for a roll-out, for example from cert-manager with its long CA.
+ * How long webhook pods may still serve a former certificate, in ms. The time counts from the start of the present
+ * certificate's validity, which is 5 minutes before its creation (authority.ts). The other 10 minutes allow for a
+ * roll-out, for example after a switch from cert-manager, whose CA has a long lifetime.
  */
 const SWITCH_MS = 15 * 60_000;
 
@@ -100,7 +101,8 @@ export function planSecret(secret: Inspection | undefined, published: Published,
     return { ...write, authority: "keep", leaf: "new", reason: REASON.CertificateRenewed, why };
   }
   const atMs = Math.min(caDueAt, dueAt(leaf.value));
-  // A captured pod may have published its own CA, which would otherwise stay trusted for any number of years.
+  // Stop trusting a former CA that would expire later than a CA created now. A compromised webhook pod could have
+  // published such a CA, and the API server would trust it for years.
   const trusted = authorities.filter(({ pem, to }) => pem === signer.value.pem || to <= nowMs + config.caLifeMs);
   if (trusted.length === authorities.length) return { kind: "keep", atMs };
   const removeAt = Math.max(leaf.value.from + SWITCH_MS, nowMs + config.propagationMs - published.ageMs(signer.value));

@@ -42,7 +42,8 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   });
   const countUnsent = connectionLimit(MOST_UNSENT);
   app.addHook("onSend", async ({ socket }, reply, answer) => {
-    // Count at most a quarter of the limit. Otherwise a very large answer would close its own connection.
+    // Count each answer as at most a quarter of MOST_UNSENT. Otherwise one very large answer would exceed the limit,
+    // and its connection would be closed.
     if (Buffer.isBuffer(answer) && !socket.destroyed)
       reply.raw.once("close", countUnsent(socket, Math.min(answer.length, MOST_UNSENT / 4)));
   });

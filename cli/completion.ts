@@ -10,7 +10,7 @@ import { print } from "./terminal.ts";
 export const SHELLS = ["bash", "zsh", "fish", "kubectl"] as const;
 type Shell = (typeof SHELLS)[number];
 
-/** The name of a command's first argument if it is a group. */
+/** If a command's first argument has this name, the script completes the argument with the names of groups. */
 const GROUP_ARGUMENT = "group";
 
 export function completionCommand(): Command {

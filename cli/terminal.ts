@@ -103,7 +103,10 @@ function harmlessCopy<T>(value: T): T {
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [harmless(key), harmlessCopy(one)])) as T;
 }
 
-/** Prints a text, or a list of lines. In a list, a text from the cluster cannot begin a new line. */
+/**
+ * Prints a text, or a list of lines. Line breaks inside an item of the list are replaced, so that text from the
+ * cluster cannot imitate a line of output.
+ */
 export function print(lines: readonly string[] | string): void {
   const text = typeof lines === "string" ? visible(lines) : lines.map(visibleLine).join("\n");
   if (text !== "") stdout.write(`${text}\n`);

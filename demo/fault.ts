@@ -16,7 +16,7 @@ export interface Fault {
   readonly gapMs: number;
   readonly lostWrites: number;
   readonly acknowledged: number;
-  /** until every replica follows the new master and every sentinel knows all others */
+  /** the time from the fault until every replica follows the new master and every sentinel knows all others */
   readonly wholeMs: number;
   /** the longest time in which the client's process did not run, because the machine was busy */
   readonly clientStallMs: number;

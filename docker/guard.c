@@ -27,7 +27,10 @@ enum { TICK_MS = 100 };
 /* Time limits, all in ticks. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
 enum { REFRESH_LEAST = 10, REFRESH_MOST = 300 };
-/* The tries of the task `peers` are a second apart, and check_server needs two seconds to detect a busy server. */
+/*
+ * How many times in a row the task `peers` must fail before the guard disarms. The tries are a second apart, so
+ * check_server has the two seconds that it needs to detect a busy server.
+ */
 enum { TRIES = 3 };
 /*
  * The bits of a heartbeat. IS_ARMED: the sender pauses the writes of its Redis server if its pod is cut off. IS_STOPPED
@@ -129,7 +132,10 @@ static void refresh_peers(int server, bool is_armed) {
   peer_count = count;
 }
 
-/* Accepts only peers. If two guards connect to each other at once, the connection from the lower address stays. */
+/*
+ * Accepts connections from known peers only. If two guards connect to each other at once, both keep the connection that
+ * was opened from the lower address.
+ */
 static void accept_peers(int listener, bool is_armed) {
   for (int i = 0; i < MOST_PEERS; i++) {
     struct sockaddr_storage from;

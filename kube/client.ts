@@ -119,8 +119,8 @@ export interface ConnectOptions {
 const KEEP_WARM_MS = 20_000;
 
 /**
- * With `limitValues`, the most requests that run at once for one kind of object in one namespace. A tenant decides how
- * many objects need a request, and all tenants share the connections to the API server.
+ * With `limitValues`, the most requests that run at once for one kind of object in one namespace. All tenants share the
+ * connections to the API server, so a tenant with many objects must not occupy them all.
  */
 const AT_ONCE = { podPatches: 4, others: 32 } as const;
 const NAMESPACE_AND_KIND = /\/namespaces\/[^/]+\/[^/]+/;

@@ -70,7 +70,7 @@ interface Waiting {
   name: string;
   /** Number of failed tries. */
   tries: number;
-  /** Number of equal occurrences in this entry. */
+  /** How many identical Events this entry stands for. */
   times: number;
   lastAt: number;
 }
@@ -82,7 +82,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   const capacity = options.capacity ?? 256;
   const pause = options.pause ?? ((ms: number) => sleep(ms, undefined, { ref: false }));
   const source = { component: options.component ?? "redis-ha", instance: options.instance ?? "redis-ha" };
-  /** In the order of arrival. Equal Events are joined while they wait. */
+  /** The Events to write, in the order of arrival. Identical Events share one entry. */
   const queue = new Map<string, Waiting>();
   /** The Events written recently, oldest first. `remember` limits their number, because tenants can cause very many. */
   const written = new Map<string, Written>();

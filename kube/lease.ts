@@ -60,9 +60,9 @@ export interface Sighting {
 
 export type LeaseStep = { kind: "create" } | { kind: "take" } | { kind: "renew" } | { kind: "wait"; ms: number };
 
-/** The longest duration that counts. redis-ha writes a few seconds, but a captured pod can write years. */
+/** Caps the duration read from the Lease. redis-ha writes a few seconds, but a compromised pod can write years. */
 const LONGEST_LEASE_MS = 60_000;
-/** `leaseTransitions` is an int32. The API server would refuse each write with this number. */
+/** `leaseTransitions` is an int32, so the count wraps to 0 here. Otherwise the API server would refuse the write. */
 const TOO_MANY_TRANSITIONS = 2 ** 31;
 
 /** The next step of the election. Pure. */

@@ -3,8 +3,8 @@ import { type Holding, MemoryRoom } from "../model/memory-room.ts";
 import { type KubeObject, keyOf } from "./types.ts";
 
 /**
- * Upper estimates of V8's memory use, in bytes. V8 shares the field names of similar objects, so keys count only in the
- * MAPS, where the user chooses the keys.
+ * Upper estimates of V8's memory use, in bytes. V8 stores the field names of similar objects only once. So keys count
+ * only in the fields that MAPS lists, where users choose the keys.
  */
 const BYTES = { object: 64, value: 32, key: 64 } as const;
 const MAPS: ReadonlySet<string> = new Set(["labels", "annotations", "selector", "matchLabels"]);
@@ -56,7 +56,7 @@ export interface MemoryOptions {
   readonly isRunning?: (namespace: string, group: string) => boolean;
   /** called for each object that has no room */
   readonly onRefused?: (namespace: string, group: string) => void;
-  /** called when a list has found room for objects that were refused */
+  /** called when a new list request has stored objects that did not fit before */
   readonly onRoom?: () => void;
 }
 
@@ -71,8 +71,8 @@ export class MemoryBudget {
   /** by `namespace/group` */
   readonly #held = new Map<string, Held>();
   /**
-   * One map for each account, from namespace to refused group to a count. The count says how many list requests the
-   * account had begun when it last refused the group.
+   * One map for each account: namespace → refused group → list number. The list number is the count of list requests
+   * that the account had begun when it last refused the group.
    */
   readonly #refusals: Map<string, Map<string, number>>[] = [];
 
@@ -120,7 +120,7 @@ export class MemoryBudget {
       const held = this.#held.get(`${namespace}/${group}`) ?? { namespace, group, used: 0, reserved: 0, least: 0 };
       const former = counted.get(key);
       if (!this.#add(held, bytes - (former?.held === held ? former.bytes : 0), least)) {
-        // If the object has moved to another group, the store keeps the old version in the former group. Refuse both.
+        // If the object has moved to another group, its old version stays in the former group. Refuse both groups.
         for (const one of new Set([held, former?.held ?? held])) refuse(one);
         return false;
       }

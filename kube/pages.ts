@@ -3,7 +3,8 @@ import { KubeError, TOO_LARGE } from "./error.ts";
 import type { KubeList } from "./types.ts";
 
 /**
- * The longest page in characters, except for a page of one object. A parsed page takes up to 20 times as much memory.
+ * The most characters in a page. A page with only one object has no limit. A parsed page takes up to 20 times as much
+ * memory as its text.
  */
 const MOST = 2 * 1024 * 1024;
 

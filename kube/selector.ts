@@ -18,8 +18,8 @@ export interface Selector {
 const keysOf = readOnce((labels: Labels) => Object.keys(labels));
 
 /**
- * An empty selector selects everything. So does an absent one, as in a NetworkPolicy. In a PodDisruptionBudget an
- * absent selector selects nothing, so callers must check for that first.
+ * Whether the selector matches the labels. An empty or absent selector matches everything, as in a NetworkPolicy. In a
+ * PodDisruptionBudget an absent selector matches nothing, so callers must check for that case first.
  */
 export function selects(selector: Selector | undefined, labels: Labels): boolean {
   const wanted = selector?.matchLabels;

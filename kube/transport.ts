@@ -87,8 +87,8 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
 
   function agentsFor(url: URL): { requests: HttpAgent; streams: HttpAgent } {
     if (agents) return agents;
-    // With lifo, a request uses the free connection that was used last. All free connections stay open until IDLE_MS.
-    // Otherwise, during many failovers, each new connection would cost a TLS handshake.
+    // With lifo, a request uses the free connection that was used last. `maxFreeSockets` keeps all free connections
+    // open for IDLE_MS, so that a burst of failovers does not wait for new TLS handshakes.
     const options = { keepAlive: true, maxSockets: 256, maxFreeSockets: 256, scheduling: "lifo", timeout: IDLE_MS } as const;
     const streams = { keepAlive: false, maxSockets: Number.POSITIVE_INFINITY };
     agents =
@@ -184,7 +184,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
 
   /**
    * Sends a request. After a 401, repeats it with new credentials. Also repeats it if the server closed an idle
-   * connection just as the request was sent. In that case a POST is not repeated, because it could take effect twice.
+   * connection just as the request was sent, unless it is a POST, which could take effect twice.
    */
   async function send(raw: RawRequest): Promise<RawResponse> {
     let answer: RawResponse;

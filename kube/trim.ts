@@ -14,9 +14,9 @@ const LONGEST_TEXT = 4096;
 const MOST_VALUES = 10_000;
 
 /**
- * Trims the object in place. Keeps only annotations of redis-ha, and managed fields only on request. Empties long
- * texts, and the lists and maps beyond MOST_VALUES. An emptied selector seems to select every pod, which is safe:
- * redis-ha then adds no PodDisruptionBudget of its own, and opens no ports that the user's NetworkPolicy closes.
+ * Trims the object in place: keeps only annotations of redis-ha, and managed fields only on request. Empties texts over
+ * LONGEST_TEXT, and lists and maps beyond MOST_VALUES. An emptied selector matches every pod. That is safe: redis-ha
+ * then adds no PodDisruptionBudget, and opens no ports that the user's NetworkPolicy closes.
  */
 export function trim(object: KubeObject, { keepManagedFields }: { readonly keepManagedFields: boolean }): void {
   const { metadata } = object;
@@ -41,7 +41,7 @@ function shorten(object: object): void {
     for (const [key, value] of Object.entries(parent)) {
       if (typeof value === "string" && value.length > LONGEST_TEXT) parent[key] = "";
       if (typeof value !== "object" || value === null) continue;
-      // Many labels or containers must not displace the status, which says whether a pod has ended.
+      // The status has its own limit, because it says whether a pod has ended. Many labels must not use up that limit.
       if (parent === object && key === "status") remaining = MOST_VALUES;
       const size = Object.keys(value).length;
       if (size > remaining) parent[key] = Array.isArray(value) ? [] : {};

@@ -5,7 +5,7 @@
 
 const [QUOTE, COMMA, BACKSLASH] = [0x22, 0x2c, 0x5c] as const;
 const [OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = [0x5b, 0x5d, 0x7b, 0x7d] as const;
-/** A list or map with fewer values always stays. */
+/** A list or map with fewer values than this is never removed. */
 const SHORT = 100;
 
 /**

@@ -72,9 +72,9 @@ export const sentinelMembers = readLast((facts: GroupFacts): readonly MemberFact
 });
 
 /**
- * The sentinels whose answers count. A sentinel with a master counts unless it is in TILT mode. A sentinel without a
- * master counts unless its pod has ended or is gone, because another pod may then have answered. TILT mode is ignored
- * for a sentinel without a master, which never leaves that mode (sentinelHandleRedisInstance in sentinel.c).
+ * The sentinels whose answers count. A sentinel that watches a master counts unless it is in TILT mode. A sentinel that
+ * watches none never leaves TILT mode (sentinel.c, sentinelHandleRedisInstance), so it counts even in that mode. But it
+ * does not count if its pod has ended or is gone, because the answer may come from another pod.
  */
 export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember[] => {
   const found: SentinelMember[] = [];
@@ -163,9 +163,8 @@ export function livingMajority(facts: GroupFacts): number {
 }
 
 /**
- * Whether a majority of the living sentinels answers. Any two majorities overlap, so redis-ha then learns of every
- * election. Always true in a group without sentinels, where the master
- * record decides.
+ * Whether a majority of the living sentinels answers. Any two majorities share a sentinel, so redis-ha then learns of
+ * every election. Always true in a group without sentinels, where the master record decides.
  */
 export function majorityAnswers(facts: GroupFacts): boolean {
   return sentinelMembers(facts).length === 0 || sentinelsUp(facts).length >= livingMajority(facts);
@@ -219,8 +218,8 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * The time in ms since enough servers began to answer for the choice of a new master (`Memory.majority`). Returns 0 if
- * too few answer, or if the group has a master.
+ * The time in ms since enough servers began to answer to choose a new master (`Memory.majority`). A gap in the answers
+ * does not stop this time. Returns 0 if the group has a master, or if too few servers have answered since its loss.
  */
 export const couldChooseForMs = (facts: GroupFacts, { majority: seen }: Memory): number => facts.at - (seen?.since ?? facts.at);
 

@@ -5,9 +5,7 @@ const SHARE = {
   ofRest: 0.8,
   /** A namespace may reserve this many bytes even if its share is less. */
   small: 1024 * 1024,
-  /**
-   * All reservations together may exceed the room by this fraction, so that `small` reservations fit in a full room.
-   */
+  /** All reservations may exceed the room by this fraction, so that a small namespace fits even if the room is full. */
   forSmall: 0.15,
   /** The running groups of a namespace may exceed their reservations by this fraction, plus `small` bytes. */
   growth: 0.25,

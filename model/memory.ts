@@ -55,8 +55,8 @@ export interface Memory {
   /** since when the EndpointSlices have lacked the master (`uid`) that the Service selects; undefined: they have it */
   readonly endpointsLate: { readonly uid: string; readonly since: number } | undefined;
   /**
-   * how often, and when last, redis-ha set the selector of the Service to the present master; a count above 1 means
-   * that another program resets the selector
+   * how often redis-ha has set the Service's selector to the present master, and when it last did so; a count above 1
+   * means that another program resets the selector
    */
   readonly moved:
     | {

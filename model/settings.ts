@@ -159,8 +159,8 @@ export function parseSettings(
 
 /**
  * The value of min-replicas-to-write for a group of `redisPods` Redis pods. By default, the master and the required
- * replicas make up at least half of the pods. So the other pods cannot elect another master (ADR 0069). A value from
- * the annotation `min-replicas-to-write` is used unchanged.
+ * replicas make up at least half of the pods. The remaining pods are then no majority, and cannot elect another master
+ * (ADR 0069). A value from the annotation `min-replicas-to-write` is used unchanged.
  */
 export function minReplicasFor(
   redisPods: number,

@@ -3,7 +3,7 @@
  * redis-ha copies them from the master to the replicas, so that they still apply after a change of master.
  */
 
-/** The settings that belong to one server, to its role or to its files, or that redis-ha or the boot scripts set. */
+/** Settings that are not copied: they depend on one server, its role or its files, or redis-ha sets them itself. */
 const OF_ONE_SERVER = new RegExp(
   [
     "^(bind|port|tls|unixsocket|cluster|rdma|oom-score|availability-zone)",

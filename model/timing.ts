@@ -23,7 +23,7 @@ export const ROUTINE = {
    * so this time is longer than most waits in the policies.
    */
   calmAfterMs: 15_000,
-  /** The time between two routine rounds from one queue. One queue has the calm groups, and one has all others. */
+  /** Groups wait for their routine round in two queues, calm and unsettled. Each queue starts one round this often. */
   everyMs: { calm: 25, unsettled: 20 },
   /**
    * `atOnce` groups may open their first connections at the same time. The next group starts when one of them is `ok`,
@@ -98,7 +98,10 @@ export const FAILOVER = {
 export const GUARD = {
   /** The time between two heartbeats. */
   tickMs: 100,
-  /** After this silence, another pod's guard makes the handlers query the master. The query times out by `lostMs`. */
+  /**
+   * After this silence, the guard of another pod makes the handlers query the master. If the master is lost, that query
+   * has timed out before the silence reaches `lostMs`.
+   */
   lateMs: 300,
   /** After this silence, the master's guard pauses writes. A single lost packet causes only 200 ms of silence. */
   isolatedMs: 500,
@@ -202,9 +205,8 @@ export const PROXIES = {
 /** From the patch of the master Service until no client is connected to the old master. */
 export const ROUTING = {
   /**
-   * How long the patch may take in all. For every write, the API server waits up to 30 s (`timeoutSeconds`) for an
-   * admission webhook that does not answer. While such a webhook exists, no try with a shorter limit would succeed
-   * (ADR 0054).
+   * The total time limit of the patch. If an admission webhook does not answer, the API server delays every write by up
+   * to 30 s (`timeoutSeconds`). With a shorter limit, no try would then succeed (ADR 0054).
    */
   patchMs: 31_000,
   /**
@@ -256,7 +258,7 @@ export const SENTINELS = {
   gossipMs: 10_000,
   /** A sentinel does not reach the master if its PING has had no answer for this long (ADR 0099). */
   unansweredMs: 1000,
-  /** A sentinel that has lost contact for this long no longer keeps new replicas waiting (ADR 0099). */
+  /** A sentinel that lost contact longer ago is no sign that the master is cut off (`mayBeCutOff`, ADR 0099). */
   cutOffMs: 60_000,
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
   startMs: 15_000,

@@ -19,7 +19,8 @@ const LONGEST = 75;
 /** Only this many keys are checked: an object can have thousands. */
 const MOST = 100;
 /**
- * The most searches for a similar name in one pod. Each takes milliseconds, and the handlers read every changed pod.
+ * The most searches for a similar name ("did you mean") for one pod. Each search takes milliseconds, and the handlers
+ * repeat the searches whenever the pod changes.
  */
 const MOST_SEARCHES = 3;
 

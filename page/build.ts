@@ -44,8 +44,8 @@ export async function buildPage(): Promise<Asset[]> {
 }
 
 /**
- * Puts the finished page into the bundled program, in place of page/server/assets.ts, which builds the page at run
- * time.
+ * An esbuild plugin that embeds the built page in the program's bundle. It replaces page/server/assets.ts, which would
+ * build the page at run time.
  */
 export const pageInBundle: Plugin = {
   name: "page",

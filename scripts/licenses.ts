@@ -14,7 +14,10 @@ export function licenseFile(packages: readonly BundledPackage[]): string {
   return [["redis-ha", own], ...chapters].map(([title, text]) => `${LINE}\n${title}\n${LINE}\n\n${text?.trim()}\n`).join("\n");
 }
 
-/** Returns the text of a package's licence files, or else the licence name in its package.json. Throws without both. */
+/**
+ * Returns the text of a package's licence files, or else the licence name in its package.json. Throws if the package
+ * has neither.
+ */
 export function licenseOf({ folder, license, homepage }: BundledPackage): string {
   const path = join(ROOT, folder);
   const files = readdirSync(path).filter((name) => TEXTS.test(name));

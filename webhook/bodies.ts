@@ -25,8 +25,8 @@ const LARGE_ROOM = 2 * 1024 * 1024;
 /** Room in bytes for all other bodies that are read at the same time: enough for hundreds of usual pods. */
 const USUAL_ROOM = 4 * 1024 * 1024;
 /**
- * The most bytes of USUAL_ROOM that one caller can use. Without this limit, any pod could fill USUAL_ROOM with bodies
- * that it never sends. A cluster has only a few API servers, so each of them gets a full share.
+ * The most bytes of USUAL_ROOM that one caller can use. Without this limit, any pod could fill USUAL_ROOM by announcing
+ * bodies that it never sends. USUAL_ROOM holds eight shares, which is enough for all API servers of a cluster.
  */
 const USUAL_SHARE = USUAL_ROOM / 8;
 /**
@@ -76,7 +76,8 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, pa
     if (bytes === 0 || bytes > BODY_LIMIT) return payload;
     const namespace = await namespaceOf(payload, bytes);
     namespaces.set(request, namespace);
-    // Node discards an unparsed body only if nothing has read from it. Such a body would block the connection.
+    // Discard the rest of the body after the response, because an unread body would block the connection. Node does
+    // this itself only if nothing has read from the body, and `namespaceOf` has read from it.
     reply.raw.once("finish", () => payload.resume());
     hold(request, reply, Math.min(bytes, OPEN.ahead));
     const turn = (bytes > LARGE ? large : usual)(bytes, request.ip, namespace);

@@ -91,7 +91,7 @@ function names(text: string): string[] {
   return text.split(",").flatMap((name) => name.trim() || []);
 }
 
-/** The full keys of annotations that are given without their prefix. */
+/** Parses a comma-separated list of annotation names without the prefix `redis-ha.io/`. Returns the full keys. */
 function annotations(text: string): ReadonlySet<string> {
   const allowed = Object.values(TABLE).flatMap(({ key }) => (key === ANNOTATION.cluster ? [] : [key.slice(PREFIX.length)]));
   const given = names(text);

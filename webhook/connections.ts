@@ -36,8 +36,8 @@ interface Share {
 
 /**
  * Returns a function that counts a connection with a weight (default 1). Each call returns a callback that stops
- * counting the connection. While the total weight is above `most`, a connection of the address with the highest weight
- * is closed: the oldest one of the namespace that has the highest weight at this address.
+ * counting the connection. While the total weight exceeds `most`, the limit closes connections. It picks the heaviest
+ * address, then the heaviest namespace at that address, and closes that namespace's oldest connection.
  */
 export function connectionLimit(most: number): (socket: Socket, weight?: number, review?: OpenReview) => () => void {
   const callers = new Map<string, Share>();

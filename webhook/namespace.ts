@@ -1,7 +1,10 @@
 /** Reads the namespace of a review from the first bytes of its body, before the review waits for its turn (ADR 0100). */
 import type { Readable } from "node:stream";
 
-/** With the longest valid name, the API server has written `request.namespace` after about 750 bytes. */
+/**
+ * How many bytes of a body are searched for the namespace. The API server writes `request.namespace` within about the
+ * first 750 bytes, even after the longest valid `request.name`.
+ */
 export const FIRST_BYTES = 1024;
 /**
  * Before this field, a tenant controls only the value of `request.name`. That value cannot match, because JSON escapes

@@ -1,4 +1,4 @@
-/** The HTTPS server for the admission requests of the API server. It needs no other server for an answer. */
+/** The HTTPS server for the admission requests of the API server. It answers without calling any other server. */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { IncomingMessage } from "node:http";

@@ -14,8 +14,8 @@ export interface Victim {
 export interface Fault {
   readonly what: string;
   /**
-   * sudden: asynchronous replication may lose unsent writes. planned: no write may be lost. silent: only Sentinel's own
-   * detection notices the fault.
+   * sudden: asynchronous replication may lose unsent writes. planned: no write may be lost.
+   * silent: the master stops answering, but does not close its connections.
    */
   readonly kind: "sudden" | "planned" | "silent";
   make(victim: Victim): Promise<void>;

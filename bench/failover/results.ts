@@ -25,7 +25,7 @@ export interface Results {
   forced?: ForcedResult;
 }
 
-/** Reads results; throws if there are none. */
+/** Reads the results file. Throws if the file does not exist or is not JSON. */
 export function readResults(file: string): Results {
   return JSON.parse(readFileSync(file, "utf8")) as Results;
 }
@@ -100,9 +100,9 @@ export function routingTimes(samples: readonly Sample[]): number[] {
 const FIRST_WRITE = "first write";
 
 /**
- * The mean time between the steps of a gap (the time without an acknowledged write), in ms. The first part begins at
- * the last acknowledged write, and is negative if the first step came before that write. The last part ends at the next
- * acknowledged write. The sum of all parts is the mean gap.
+ * Splits each gap (the time without an acknowledged write) into parts, and returns the mean of each part, in ms. A
+ * part is named after the step that ends it. The first part begins at the last acknowledged write, and is negative if
+ * the first step came earlier. The last part ends at the next acknowledged write. The parts add up to the mean gap.
  */
 export function partMeans(samples: readonly Sample[]): { step: string; ms: number }[] {
   const sums = new Map<string, number>();

@@ -22,8 +22,8 @@ export interface Measured {
 
 export interface Verdict {
   /**
-   * the master Service never had two addresses, and two masters never took writes at the same time for longer than the
-   * limit
+   * the master Service never had two addresses, and two masters took writes at the same time for at most FENCE_MS
+   * (FENCE_REPLICATED_MS with `durability: replicated`)
    */
   readonly inv1: boolean;
   /** no acknowledged write was lost, except where asynchronous replication makes it unavoidable */

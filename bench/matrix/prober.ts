@@ -1,7 +1,7 @@
 /**
- * Checks again and again whether the redis of a pod takes writes. Runs in the pod's network namespace, so it also
- * reaches the redis during a partition. Prints a line for each change: `<ms since 1970> <1 or 0>`. For 0, the time is
- * that of the last success.
+ * Checks repeatedly whether the Redis of a pod takes writes. Runs in the pod's network namespace, so it also reaches
+ * the Redis during a partition. Prints `TIME 1` when writes begin to succeed, and `TIME 0` when they begin to fail.
+ * TIME is in ms since 1970. In a line with 0, TIME is the time of the last successful write.
  */
 import { argv, stdin, stdout } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";

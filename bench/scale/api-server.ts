@@ -47,7 +47,7 @@ export async function startApi(name: string, stored?: string): Promise<{ layout:
     (await api.call("GET", "/readyz")).status === 200 ? true : undefined,
   );
   const kubeconfig = join(machine.dir, "controller-manager.kubeconfig");
-  // Use `admin`: the user `controller-manager` may not write EndpointSlices, only the controller's own account may.
+  // Use `admin`, because the user `controller-manager` may not write EndpointSlices.
   writeKubeconfig(layout, "admin", innerServer(layout), kubeconfig);
   await startInside(layout, machine, [
     join(kubernetes, "kube-controller-manager"),

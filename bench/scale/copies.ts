@@ -22,7 +22,8 @@ interface Original {
 }
 
 /**
- * Copies the objects of the group `from` once for each of `names`. Returns the name, password and pods of each copy.
+ * Copies the objects of one group. The first name in the list is the original group, and each further name gets a
+ * copy. Returns the name, password and pods of each copy.
  */
 export async function copyGroup(api: Api, plan: GroupPlan, [from = "", ...names]: readonly string[]): Promise<GroupPlan[]> {
   const originals = await objectsOf(api, from);

@@ -31,7 +31,7 @@ export async function measureIdle(
   results.add("idle: requests of both replicas a second", counted(requestsOf(layout, from, from + seconds * 1000), seconds));
 }
 
-/** Each Secret is read at least once in this time. */
+/** The handlers read each Secret at least once in this time, in ms (`ROUTINE.secretMs` in model/timing.ts). */
 const SECRETS_MS = 300_000;
 
 /** Waits until 5 minutes after `from` (ms since 1970), and counts the requests that are too rare for `measureIdle`. */

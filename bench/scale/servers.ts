@@ -29,8 +29,8 @@ const SENTINEL_FIELDS = [
 /** The groups by name. Each has its own `World`, and so its own simulated clock. */
 const groups = new Map<string, { readonly group: ModelGroup; readonly world: World }>();
 /**
- * The simulated clocks that are running, each with the time at which it stops. Groups with a stopped clock only answer
- * commands, because the pings of 3,000 sentinels would need a whole core.
+ * The simulated clocks that are running, each with the simulated time at which it stops. Most clocks are stopped,
+ * because the pings of 3,000 sentinels would need a whole core. A group with a stopped clock still answers commands.
  */
 const running = new Map<World, number>();
 

@@ -32,7 +32,7 @@ export interface Work {
 
 export interface Growth {
   readonly groups: number;
-  /** of all groups together, while they are calm */
+  /** the sum over all groups, measured after `ROUTINE.calmAfterMs` without an event or an action */
   readonly roundsPerSecond: number;
   readonly callsPerRound: number;
   /** from the fault of a master until its Service selects another pod: the median, in simulated ms */

@@ -7,7 +7,7 @@ export interface CausedFault {
   /** ms since 1970 */
   readonly at: number;
   readonly what: string;
-  /** the kind of the group; "": all groups */
+  /** the name of the affected group (`Kind.name` in groups.ts); "" if the fault affects all groups */
   readonly group: string;
   readonly cost: Cost;
 }

@@ -57,7 +57,7 @@ class Connection {
       const head = all.toString("latin1", 0, end);
       this.isEnding = /connection: close/i.test(head);
       const length = /content-length: (\d+)/i.exec(head)?.[1];
-      // Without a length the answer is chunked, as Go sends larger answers.
+      // An answer without Content-Length is chunked. The Go server sends large answers in this form.
       this.#wanted = length === undefined ? Number.POSITIVE_INFINITY : end + 4 + Number(length);
     }
     const whole = Number.isFinite(this.#wanted) ? this.#size >= this.#wanted : endsChunked(chunk);
@@ -75,7 +75,10 @@ class Connection {
   }
 }
 
-/** Whether the answer ends here: its last chunk is empty. The servers' JSON contains no carriage return. */
+/**
+ * Whether these bytes end with the empty chunk that closes a chunked answer. The JSON body cannot match by accident,
+ * because it contains no carriage return.
+ */
 const endsChunked = (chunk: Buffer): boolean => chunk.length >= 5 && chunk.toString("latin1", chunk.length - 5) === "0\r\n\r\n";
 
 export interface Run {

@@ -17,7 +17,7 @@ export interface Row {
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly p999Ms: number;
-  /** from the round with the least noise */
+  /** the lowest p99 latency among the repetitions of the measurement (`--rounds`) */
   readonly quietestP99Ms: number;
   /** by how much the load generator was late: the noise of the machine itself */
   readonly generatorLateP99Ms: number;

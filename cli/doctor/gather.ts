@@ -1,6 +1,6 @@
 /**
- * Reads everything that doctor checks. `unread` lists the reads that failed. It omits 404 answers and /readyz, whose
- * errors go to `readiness`.
+ * Reads everything that doctor checks. `unread` lists the reads that failed. A 404 answer does not count as a failure.
+ * Errors of /readyz go to `readiness` instead.
  */
 import { isNotFound, isUnavailable } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";

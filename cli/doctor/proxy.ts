@@ -15,9 +15,9 @@ interface ConfigMap {
 const TESTED: readonly string[] = ["iptables", "nftables"];
 
 /**
- * Returns `kube-proxy in mode MODE`, or the network plug-in that replaces kube-proxy. undefined: kube-system has no
- * ConfigMap that tells.
- * @throws the error of a failed read, such as a 403, if the other ConfigMaps do not tell
+ * Returns `kube-proxy in mode MODE`, or the network plug-in that replaces kube-proxy. Returns undefined if no ConfigMap
+ * in kube-system identifies the proxy.
+ * @throws the error of a failed read, such as a 403, if the readable ConfigMaps do not identify the proxy
  */
 export async function readProxy(kube: Kube): Promise<string | undefined> {
   const failures: unknown[] = [];

@@ -162,7 +162,7 @@ function settings({ name, redis }: GroupPods): Finding[] {
 
 function disruption({ name, namespace, cluster, redis }: GroupPods, { budgets }: Facts): Finding[] {
   if (budgets === undefined) return [];
-  // Skip the budgets of other groups first, because most budgets belong to another group.
+  // For speed, first drop the budgets that name another group. With many groups, these are most of the budgets.
   const near = budgets.filter(({ selector }) => (selector?.matchLabels?.[LABEL.cluster] ?? cluster) === cluster);
   const over = (pod: Pod): string[] =>
     near
@@ -173,7 +173,7 @@ function disruption({ name, namespace, cluster, redis }: GroupPods, { budgets }:
   const some = redis[0]?.pod;
   const twice = redis.map(({ pod }) => over(pod)).find((names) => names.length > 1);
   if (twice !== undefined) {
-    // Keep one budget of the user, and delete the others.
+    // The suggested command keeps one budget that the user created, and deletes the other budgets.
     const ownBudget = budgetName(cluster);
     const kept = twice.find((one) => one !== ownBudget);
     return [

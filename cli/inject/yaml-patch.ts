@@ -47,8 +47,8 @@ export function layoutOf(text: string): ToStringOptions {
     indent,
     // The library can write lists at the column of their key only if the indent is 2.
     indentSeq: indent !== 2 || list === null || (list[2] ?? "").length > (list[1] ?? "").length,
-    // The library has one setting for maps and lists. If the text mixes `{ a: b }` and `[c]`, the more frequent style
-    // wins.
+    // One setting controls the spaces inside both `{ a: b }` and `[ c ]`. If the text has brackets with and without
+    // spaces, use the more frequent style.
     flowCollectionPadding: count(/[[{][ \t]+[^\s\]}]/g) > count(/[[{][^\s\]}]/g),
   };
 }

@@ -5,7 +5,7 @@ import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE, refusalOf, withRule
 import { installYaml } from "./text.ts";
 
 export interface InstallWish {
-  /** image of the server; default: the name in the manifests */
+  /** image of the webhook and the handlers; default: the name in the manifests */
   readonly image?: string | undefined;
   /** image of the injected init container */
   readonly bootImage?: string | undefined;

@@ -3,7 +3,10 @@ import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { pathOf, SECRETS_ROLE } from "./manifests.ts";
 
-/** False also if redis-ha is not installed. Rejects with the API server's other errors. */
+/**
+ * Whether redis-ha was installed with `--only-named-secrets`, which leaves SECRETS_ROLE without rules. Returns false
+ * if redis-ha is not installed. Rejects after any API error other than 404.
+ */
 export const hasOnlyNamedSecrets = (kube: Kube): Promise<boolean> =>
   kube.get<{ rules?: readonly unknown[] | null }>(pathOf(SECRETS_ROLE)).then(
     ({ rules }) => (rules ?? []).length === 0,

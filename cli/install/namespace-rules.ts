@@ -50,7 +50,7 @@ export const NAMESPACE_RULES: readonly NamespaceRule[] = [CHOSEN_RULE, POD_SECUR
 
 const API_VERSION = "admissionregistration.k8s.io/v1";
 
-/** The configuration with webhooks that the API server calls only in namespaces that meet the rule. */
+/** Adds the rule to each webhook, so the API server calls the webhooks only in namespaces that meet the rule. */
 export function withRule(configuration: MutatingWebhookConfiguration, rule: NamespaceRule): MutatingWebhookConfiguration {
   const webhooks = (configuration.webhooks ?? []).map((webhook) => ({
     ...webhook,

@@ -24,8 +24,8 @@ export interface PrintedPod {
   /** `ok`, `tilt`, `names POD`, `idle`, `refused` …; "" if the pod has no sentinel */
   readonly sentinel: string;
   /**
-   * the readiness gate that redis-ha sets. From Kubernetes alone: the gate, or the condition Ready if the gate is not
-   * set; false if the containers are not ready
+   * whether the readiness gate of redis-ha is true. With the source `kubernetes`, the condition Ready replaces a
+   * missing gate, and the value is false while the containers are not ready
    */
   readonly ready: boolean | undefined;
   /** terminating, cordoned node, orphan, not injected …; "" if nothing is special */

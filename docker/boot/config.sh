@@ -154,8 +154,8 @@ refuse_settings() {
     die "refused: the configuration has 'maxclients $value'; sentinels, replicas and redis-ha alone need up to $HA_CONNECTIONS connections"
 }
 
-# explain_overrides: logs which of the user's settings the lines of redis-ha replace, once at each start and never with
-# a password
+# explain_overrides: logs each setting of the user that redis-ha overrides. It runs once at each start, and never logs
+# a password.
 explain_overrides() {
   setting port "$HA_PORT"
   [ -n "$HA_TLS" ] || [ "$value" = "$HA_PORT" ] || [ "$value" = 0 ] ||

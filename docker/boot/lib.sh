@@ -152,7 +152,8 @@ sentinel_addresses() {
 ask_sentinel() {
   reply=$(cli 1 "$1" "$HA_SENTINEL_PORT" sentinel master "$HA_NAME")
   [ -n "$reply" ] || return 0
-  # During a failover, SENTINEL MASTER can show the new epoch with the old address.
+  # During a failover, SENTINEL MASTER can show the new epoch with the old address. GET-MASTER-ADDR-BY-NAME already
+  # shows the new address.
   promoted=
   case $reply in
   *failover_in_progress*)

@@ -105,7 +105,8 @@ setting replica-serve-stale-data yes
 stale=$(yes_or_no "$value")
 setting replica-priority 100
 priority=${REDIS_HA_PRIORITY:-$value}
-# Without a command line tool the watcher could not restore the priority, so do not change it.
+# The server starts with replica-priority 0, and the watcher restores $priority later. The watcher needs redis-cli or
+# valkey-cli for that. Without these tools, clear $priority, so that the server keeps the user's setting.
 [ -n "$HA_CLI" ] || priority=
 
 answers=$(ask_sentinels)
@@ -121,7 +122,8 @@ elif [ "$(role_of "$1" "$2")" != master ]; then
   # The named server is down, is a replica, or now belongs to a group with another password. Do not copy from it.
   log "starting as a waiting replica: the sentinels name $1:$2 as the master of $HA_NAME, but it does not report the role master"
 elif ! printf '%s\n' "$answers" | is_reached "$1" "$2"; then
-  # With this replica, a master that is cut off would take writes again, and they would be lost (ADR 0099).
+  # The master may be cut off, and min-replicas-to-write then stops its writes. A new replica would let the master take
+  # writes again, and a failover would discard those writes (ADR 0099).
   log "starting as a waiting replica: too few sentinels confirm that they reach $1:$2, the master of $HA_NAME"
 else
   master_ip=$1 master_port=$2

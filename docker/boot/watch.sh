@@ -199,7 +199,7 @@ look() {
   '   ') ;; # not up yet, or too busy to answer
   master*) settle "this server is the master of $HA_NAME" ;;
   "slave $HA_PLACEHOLDER_HOST $HA_PLACEHOLDER_PORT "*)
-    # A server that restarts itself (DEBUG RESTART) begins to wait again.
+    # Reset the state: a server that already had a master follows the placeholder again after DEBUG RESTART.
     settled=no restored=no
     start_placeholder
     ask

@@ -31,9 +31,9 @@ export interface ActionKind<A extends Action> {
    */
   readonly changesRoles: boolean;
   /**
-   * When the action may be tried again. `next-round`: as soon as a round plans it. `handover`: after a wait if it
-   * failed, because it pauses writes. `promotion`: after a wait if it failed (`nextTryAfterMs`). `election`: after a
-   * wait even if it succeeded, because a sentinel that accepted the command may still lose the election.
+   * When the action may be tried again. `next-round`: as soon as a round plans it. `handover`, `promotion`: after a
+   * wait, if the action failed or was refused (group/carry-out.ts). `election`: after a wait even if the action
+   * succeeded, because a sentinel that accepted the command may still lose the election.
    */
   readonly retry: "next-round" | "handover" | "promotion" | "election";
 }

@@ -156,7 +156,7 @@ export async function cutAfterRouting(context: ActContext, to: string, previous:
   return count > 0;
 }
 
-/** Runs in the background, because the Service may not have moved yet. */
+/** Disconnects the old master's clients. Does so in the background, because it first waits for the Service to move. */
 export async function cut(context: ActContext, action: CutAction): Promise<ActResult> {
   context.background(cutAfterRouting(context, action.master.ip, action.previous));
   return DONE;

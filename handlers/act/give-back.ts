@@ -58,9 +58,9 @@ export function originalOf(service: Service): Original {
 }
 
 /**
- * The merge patch that gives a Service back. A Service that redis-ha created then selects the pods of the workload, and
- * becomes ClusterIP. Those pods may have no password, and the admission policy does not let redis-ha expose them
- * (docs/security.md).
+ * The merge patch that gives a Service back. A Service that redis-ha created then selects the pods of the workload. It
+ * also becomes ClusterIP, because those pods may have no password, and the admission policy does not let redis-ha
+ * expose them (docs/security.md).
  */
 export function givenBack(service: Service, original: Original, workload: Readonly<Record<string, string>> = {}): object {
   const { metadata, spec } = service;

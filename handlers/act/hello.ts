@@ -78,7 +78,8 @@ async function agreesAfter(
   if (link === undefined) return undefined;
   const answers = await link.all([...commands, ["SENTINEL", "MASTER", context.links.masterName]], ANSWER_MS);
   const answer = answers.at(-1);
-  // A closed connection is an error too. Only the sentinel's own answer proves that it does not watch the group.
+  // Only the error "No such master" proves that the sentinel does not watch the group. Any other error, such as a
+  // closed connection, counts as no answer.
   if (answer instanceof Error) return /No such master/i.test(answer.message) ? false : undefined;
   const fields = flatFields(answer);
   return (

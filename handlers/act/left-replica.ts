@@ -1,6 +1,6 @@
 /**
- * Promotes a plain Redis (a server without redis-ha) whose master is gone for ever. Such a server is left when a
- * release is interrupted after the copy: it has the data, but refuses writes.
+ * Promotes a plain Redis (a server without redis-ha) whose master will not return. This happens if a release is
+ * interrupted after the plain Redis has copied the data. That server is still a replica, so it refuses writes.
  */
 import type { Address } from "../../model/facts.ts";
 import { parseCharged } from "../observe/cpu-budget.ts";

@@ -65,7 +65,8 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
     return refused("redis-ha promotes no replica, because a sentinel was elected and promotes a replica itself");
   if (performance.now() - startedAt > CONNECTION.answerMs && (await isMasterBack(context, action)))
     return refused("redis-ha promotes no replica, because the master answers again");
-  // Votes do not replace the Lease: some promotions need no votes, and a newer leader may have won a later election.
+  // Check the Lease even after winning the votes: a newer leader may have won a later election. Also, some promotions
+  // need no votes.
   if (!context.leading()) return refused(NOT_LEADING);
   if (chosen === undefined) return failed("no replica that can be promoted answers");
   const server = serverOf(context, chosen);
@@ -168,9 +169,9 @@ async function settle(context: ActContext, { reason, message, old, master, repli
 }
 
 /**
- * Reads the offsets again and returns the candidate with the highest, or one that is a master already. The given order
- * decides between equal offsets. Uses INFO, because ROLE reports -1 while a link is down. Waits for slow answers: a
- * slow candidate may have the most data.
+ * Returns a candidate that is already a master, or else the candidate with the highest offset (in a tie, the first).
+ * Reads the offsets again with INFO, because ROLE reports -1 while a link is down. Waits for slow answers: a slow
+ * candidate may have the most data.
  */
 async function freshest(context: ActContext, candidates: readonly MemberFact[]): Promise<MemberFact | undefined> {
   const read = await Promise.all(

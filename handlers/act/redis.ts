@@ -30,7 +30,7 @@ export async function attach(context: ActContext, action: AttachAction): Promise
   return result;
 }
 
-/** The server then waits for a master, as it does after its start. */
+/** Makes an unused master a replica of the placeholder address. It then waits for a master, as after its start. */
 export async function demoteUnused(context: ActContext, { member }: DemoteAction): Promise<ActResult> {
   const result = await send(context, member, ["REPLICAOF", PLACEHOLDER.host, String(PLACEHOLDER.port)]);
   if (result.outcome === "done")

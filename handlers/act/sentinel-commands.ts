@@ -71,8 +71,8 @@ async function meetPeers(context: ActContext, { member, master }: MonitorAction)
 }
 
 /**
- * Announces the newer master to a sentinel with an older configuration. The sentinel ignores the hello if its epoch has
- * risen meanwhile. Then the next round uses MONITOR.
+ * Announces the newer master to a sentinel with an older configuration. The sentinel ignores the hello if the
+ * sentinel's own epoch has reached `action.epoch` meanwhile. Then the next round uses MONITOR.
  */
 export async function hello(context: ActContext, action: HelloAction): Promise<ActResult> {
   const sent = await sayHello(context, action.member, action.master, action.epoch);

@@ -85,7 +85,10 @@ interface Transferred {
   readonly disconnected: Promise<number>;
 }
 
-/** failed: the old master takes writes as before. refused: another leader or an election decides. */
+/**
+ * The transfer did not complete. If `result` is `failed`, the old master takes writes as before. If it is `refused`,
+ * another leader of redis-ha or an election of the sentinels decides which server is master.
+ */
 interface NotTransferred {
   readonly done: false;
   readonly result: ActResult;
@@ -133,8 +136,9 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   if (!promoted.isFinal && demotion.end !== "replica")
     return await goBack(context, plan, since, { why: `${old.name} could not be demoted`, changed: [master], toldToFollow: true });
   const demoted = isDemoted(demotion);
-  // The sentinels may still name the old master, and the policies would then demote the new master. So the Service must
-  // not send writes to the new master.
+  // If the old master is not demoted and no majority has confirmed the new master, do not move the Service. The
+  // sentinels may still name the old master. The policies would then demote the new master, and its writes would be
+  // lost.
   if (!demoted && promoted.isUnconfirmed === true) return { done: false, result: refused(undecided(old, master)) };
   if (demoted) watch.mark("demoted");
   // The patch of the Service may take half a minute, so repeat the demotion meanwhile.

@@ -36,7 +36,7 @@ export class Tries<T> {
         throw new Late(`no answer in ${withinMs} ms`);
       }),
     ]);
-    // The failure of a try does not matter once there is a newer one.
+    // Later calls wait only for the success of this try. So replace its failure with a promise that never settles.
     this.#earlier.push(newest.catch(() => new Promise<T>(() => undefined)));
     return await first.finally(() => timer.abort());
   }

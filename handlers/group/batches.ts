@@ -6,12 +6,15 @@
 /** Rounds in one batch. A round needs about 5 ms of CPU time, so a batch ends long before a server's answer is late. */
 const BATCH = 4;
 /**
- * An iteration of the event loop that takes longer shows overload. The next batch then has at most one round that is
- * not urgent (ADR 0088).
+ * The process is overloaded if an iteration of the event loop takes longer than this. The next batch then has at most
+ * one round that is not urgent (ADR 0088).
  */
 const BEHIND_MS = 50;
 
-/** The most rounds of one namespace in a batch while another namespace waits. A tenant can make all its rounds urgent. */
+/**
+ * The most rounds of one namespace in a batch while another namespace waits. Without this limit, a tenant could fill
+ * every batch by making all its rounds urgent.
+ */
 const OF_ONE_NAMESPACE = BATCH - 1;
 
 interface Round {

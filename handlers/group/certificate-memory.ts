@@ -5,7 +5,10 @@
 import { BYTES_PER_CHARACTER } from "../../certs/costs.ts";
 import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
 
-/** The characters of a usual certificate and its CA. The reservation of every group covers them. */
+/**
+ * The PEM length of a usual certificate with its CA. This length is not counted, because the memory that is reserved
+ * for every group includes it.
+ */
 const USUAL_CHARACTERS = 4096;
 
 const extraBytes = (characters: number): number => BYTES_PER_CHARACTER * Math.max(0, characters - USUAL_CHARACTERS);

@@ -17,7 +17,7 @@ export class FirstRounds {
     this.#startNext();
   }
 
-  /** Call it when the group is connected or stopped. */
+  /** Ends the turn of a group, so that the next group can start. Call it when the group is healthy or was stopped. */
   end(namespace: string, start: Start): void {
     this.#waiting.get(namespace)?.delete(start);
     clearTimeout(this.#running.get(start));

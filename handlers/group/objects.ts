@@ -131,7 +131,8 @@ export class GroupObjects {
       return true;
     } catch (error) {
       const right = missingRight(error, this.#options);
-      // Pass a subject. Otherwise `reportRound` would forget the notice, and each round would report it again.
+      // Pass the group's name as the notice's subject. `reportRound` forgets a notice without a subject, so each round
+      // would report the notice again.
       if (right !== undefined && refusedSecret(error) === undefined) this.#notifier.raise(right, group.cluster);
       if (!this.passwordKnown) this.#problem = right ?? { reason: REASON.ActFailed, message: messageOf(error) };
       this.#notifier.logFailure("the Secret or the Services of the group could not be read or created", {

@@ -23,7 +23,7 @@ import type { GroupOptions } from "./source.ts";
  */
 const DENIED_MS = 5000;
 
-/** Where the password comes from, as a text to compare. */
+/** Identifies the source of the password (the setting `auth`). This is not the key of a value in a Secret. */
 const keyOf = ({ auth }: GroupSettings): string => JSON.stringify(auth);
 
 export class GroupSecret {
@@ -174,7 +174,10 @@ export class GroupSecret {
     else this.#notifier.report(REASON.SecretCreated, `created Secret ${name} with the group's password`);
   }
 
-  /** @param running a pod that runs with the password; undefined: no pod does, and none can start */
+  /**
+   * Halts the group, and reports the command that restores the password in the Secret.
+   * @param running a pod that runs with the password; undefined: there is no such pod, and no pod can start
+   */
   #halt(place: SecretPlace, problem: string, running: PodFact | undefined, exists = false): false {
     const { namespace } = this.#options.group;
     const container = running?.settings.container === undefined ? "" : shell` -c ${running.settings.container}`;

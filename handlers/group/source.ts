@@ -49,7 +49,7 @@ export interface GroupSource {
    * reads the master Service's EndpointSlices from the API server, in case the watch is late; a change starts a round
    */
   askEndpoints(): void;
-  /** facts about PodDisruptionBudgets; empty until the watch has listed them */
+  /** facts about PodDisruptionBudgets; empty until the watch has listed them, or if they cost too much memory or CPU */
   budgets(): BudgetFacts[];
   /** facts about the NetworkPolicies for the group */
   networkPolicies(): NetworkPolicyFacts;

@@ -18,7 +18,10 @@ export interface Target extends Peer {
   readonly disconnectMs: number;
 }
 
-/** SUBSCRIBED is the only valid answer to `PSUBSCRIBE *`, the only subscription. Each message begins with MESSAGE. */
+/**
+ * redis-ha subscribes only with `PSUBSCRIBE *`. SUBSCRIBED is the only valid answer to that command. Each published
+ * message begins with MESSAGE.
+ */
 const SUBSCRIBED = Buffer.from("*3\r\n$10\r\npsubscribe\r\n$1\r\n*\r\n:1\r\n");
 const MESSAGE = Buffer.from("*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n");
 const ERROR = "-".charCodeAt(0);

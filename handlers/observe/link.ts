@@ -221,8 +221,8 @@ export class Link {
     redis.on("end", () => {
       clearTimeout(handshake);
       if (this.#redis !== redis) return;
-      // The server accepted the new connection and closed it. The cause can be a second CLIENT KILL, so try once more.
-      // If the server's process has ended, that attempt is refused.
+      // The server accepted the new connection and closed it. The server may still run: a repeated CLIENT KILL has the
+      // same effect. So try once more. If the server's process has ended, that attempt is refused.
       if (outcome === "refused" && wasAccepted && this.#state === "connecting" && this.#mayTryAgain) this.#tryAgain();
       else this.#lost(outcome);
     });
@@ -244,7 +244,7 @@ export class Link {
     this.#set("up");
   }
 
-  /** Does not wait for the other side to close, because a silent server never does. */
+  /** Treats the connection as lost at once. Does not wait for the server to close it: a silent server never does. */
   #giveUp(redis: Redis, outcome: ConnectionFault): void {
     if (this.#redis !== redis) return;
     this.#redis = undefined;

@@ -78,7 +78,10 @@ export async function readSentinel(member: Member, name: string): Promise<Sentin
   return noteMissed(member, "sentinel", link);
 }
 
-/** Whether the member's Redis answers, or may answer again soon. One timeout does not end a member (ADR 0098). */
+/**
+ * Whether the member's Redis answers, or may answer again soon. One timeout does not prove that the server has ended
+ * (ADR 0098).
+ */
 export function mayAnswer(member: Member): boolean {
   const link = member.redis;
   if (link === undefined) return false;

@@ -140,8 +140,8 @@ function cannotSave(info: ReadonlyMap<string, string>, config: ReadonlyMap<strin
 }
 
 /**
- * Converts seconds to ms. -1 means that the link was never up since the process started, which counts as the longest
- * time.
+ * Converts master_link_down_since_seconds to ms. Redis reports -1 if the link to the master was never up since the
+ * server started. That value counts as the longest possible time.
  */
 function downFor(seconds: string | undefined): number {
   const value = number(seconds);
@@ -186,7 +186,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     replid2: keptId(fields.get("master_replid2")),
     ...(secondOffset > 0 ? { secondOffset } : {}),
     keys: keysOf(fields),
-    // Limit their number: a hostile server may send more parameters than were asked for.
+    // Keep at most 10 parameters: a hostile server may send more parameters than were asked for.
     parameters: Object.fromEntries([...parameters].slice(0, 10)),
     version: versionOf(fields),
     fullSyncs: number(fields.get("sync_full")),

@@ -29,7 +29,10 @@ export class ReplyMemory {
       throw new InvalidReply("large replies, for which its namespace has no more memory in redis-ha");
   }
 
-  /** For a server whose pod is in no group: counts the first `usual` bytes too. Throws if they do not fit. */
+  /**
+   * Sets this counter up for a plain pod (a pod without redis-ha): the first `REPLY_BYTES.usual` bytes count too.
+   * Reserves these bytes now, and throws if they do not fit.
+   */
   ofPlainPod(): this {
     this.#free = 0;
     if (this.#room.resize(this.#holding, REPLY_BYTES.usual, true)) return this;

@@ -70,7 +70,7 @@ export class SettingsReader {
   /** Ignores a setting that the server refuses to change. */
   ignore(name: string): void {
     this.#ignored.add(name);
-    // If a server refuses so many settings, its settings are not compared any more.
+    // Stop comparing the settings of a server that refuses more than MOST.refused of them.
     if (this.#ignored.size > MOST.refused) this.#settings = undefined;
   }
 }

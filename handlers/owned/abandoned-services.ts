@@ -1,7 +1,7 @@
 /**
- * Restores the selector of a master Service after an unfinished release. A user removed the annotation, but the last
- * injected pod was killed, or ended while no handlers ran. The Service then leads to no pod, although the workload's
- * plain pods (without redis-ha) run.
+ * Restores the selector of a master Service after an unfinished release: a user removed `redis-ha.io/cluster` from the
+ * workload, but the last injected pod was killed, or ended while no handlers ran. The Service then leads to no pod,
+ * although the workload's plain pods (without redis-ha) run.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
@@ -40,7 +40,8 @@ export interface AbandonedOptions {
 const EVERY_MS = 5000;
 const PATIENCE_MS = 10_000;
 /**
- * How many pods to read at once, and after how many plain pods to stop. A tenant can make each pod a megabyte large.
+ * PAGE: how many pods one request lists. MOST_PLAIN: listing stops after this many plain pods. Both are small, because
+ * a tenant can make each pod a megabyte large.
  */
 const PAGE = 10;
 const MOST_PLAIN = 50;
@@ -124,7 +125,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     const found = alone();
     const uids = new Set(found.map(uidOf));
     for (const uid of aloneSince.keys()) if (!uids.has(uid)) aloneSince.delete(uid);
-    // Silent pods in one namespace must not delay the other namespaces.
+    // Check the namespaces in parallel, so that pods that do not answer delay only their own namespace.
     const byNamespace = Map.groupBy(found, ({ metadata }) => metadata?.namespace);
     await Promise.all(
       [...byNamespace.values()].map(async (services) => {

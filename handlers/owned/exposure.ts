@@ -31,8 +31,8 @@ export function planExpose({ type, managedType, originalSelector }: ServiceFact,
 }
 
 /**
- * The change of the master Service; undefined without a master Service. The patch has no resourceVersion: it changes no
- * field that a failover changes, and must not cause a conflict with a failover's patch.
+ * The change of the master Service; undefined without a master Service. The patch has no resourceVersion, so it also
+ * succeeds just after a failover's patch. This is safe, because the two patches change different fields.
  */
 export function exposureChanges(service: ServiceFact | undefined, settings: GroupSettings): Change[] | undefined {
   if (service === undefined) return undefined;

@@ -22,8 +22,8 @@ const MOST_LABELS = 16;
 const ANOTHER = `name another Service in ${ANNOTATION.masterService}, or remove the annotation`;
 
 /**
- * The message is the same whether the other group has the Service or only names it, because each change of the message
- * would cause one more Event.
+ * The message about a Service that another group already has, or only names in its annotation. Both cases use the same
+ * text, because each change of the text would cause one more Event.
  */
 const usedBy = (cluster: string, remedy: string): string => `the group ${cluster} uses it; ${remedy}`;
 

@@ -1,7 +1,7 @@
 /**
- * Adoption: a workload that already runs a plain Redis (without redis-ha) gets the annotation. The injected pod copies
- * the data, then takes over without loss. Only then does its readiness gate let the roll-out delete the old pod.
- * Release: the reverse, after the annotation was removed.
+ * Adoption: a workload that already runs a plain Redis (without redis-ha) gets the annotation `redis-ha.io/cluster`.
+ * The injected pod copies the data, then takes over without loss. Only then does its readiness gate let the roll-out
+ * delete the old pod. Release: the reverse, after the annotation was removed.
  */
 import type { GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from "../../model/facts.ts";
 import {

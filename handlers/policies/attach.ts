@@ -20,8 +20,9 @@ import { SENTINELS } from "../../model/timing.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
- * Makes every replica follow the confirmed master, unless that master may be cut off. While `mayBeReplaced` is true, the
- * policy skips a replica whose current master may still run. The sentinels may have promoted that server (ADR 0079).
+ * Makes every replica follow the confirmed master, unless that master may be cut off. While a failover may be under way
+ * (`mayBeReplaced`), the policy skips a replica that follows another server, if that server may be a running master.
+ * The sentinels may have promoted that server (ADR 0079).
  */
 export const attach: Policy = ({ facts, found }): Step => {
   if (found.kind !== "confirmed" || !facts.leading || sentinelElecting(facts)) return NOTHING;
@@ -34,8 +35,9 @@ export const attach: Policy = ({ facts, found }): Step => {
 };
 
 /**
- * Whether a sentinel has recently lost contact, and no majority is known to reach the master. A new replica would let
- * such a master take writes again, and an election on the other side of the partition would discard them (ADR 0099).
+ * Whether the master may be cut off: a sentinel recently stopped answering or reaching the master, and no majority is
+ * known to reach the master. With a new replica, the master would meet min-replicas-to-write and accept writes again.
+ * An election on the other side of the partition would discard those writes (ADR 0099).
  */
 function mayBeCutOff(facts: GroupFacts, master: Address): boolean {
   const sentinels = livingSentinels(facts).map(({ sentinel }) => ({ sentinel, apartMs: apartForMs(sentinel, master) }));
@@ -88,8 +90,8 @@ function counts(member: MemberFact, master: MemberFact): boolean {
   const { pod, redis } = member;
   if (pod.orphan) return false;
   if (redis?.state === "up") return member === master || !pod.terminating;
-  // The readiness gate shows that this Redis answered an earlier leader. This process may have started during a
-  // partition, without a connection to the Redis.
+  // A true readiness gate (`inSync`) shows that this Redis has answered a leader. `redis.last` alone is not enough:
+  // this process may have started during a partition, and may never have reached the Redis.
   const answered = redis?.last !== undefined || pod.inSync === true;
   return answered && (redis?.state === "timeout" || !pod.terminating);
 }
@@ -113,9 +115,9 @@ const follows = (redis: RedisUp, master: RedisMember): boolean =>
   redis.role === "replica" && sameAddress(redis.master, addressOf(master.member)) && !redis.loading;
 
 /**
- * Returns the next value of min-replicas-to-write (ADR 0070). It rises only when `wanted` replicas are in sync. It
- * drops to `wanted` after REPLACED_MS, and before that at most to the number of remaining replicas. It never drops
- * while the sentinels may be replacing the master, because pods behind a partition may look deleted.
+ * Returns the next value of min-replicas-to-write (ADR 0070). The value rises only when `wanted` replicas are in sync.
+ * It drops to `wanted` REPLACED_MS after the group shrank. Until then it does not drop below the number of remaining
+ * replicas. It never drops while a failover may be under way, because pods behind a partition may look deleted.
  */
 function nextMinReplicas(
   facts: GroupFacts,

@@ -7,8 +7,8 @@ import { FAILOVER } from "../../model/timing.ts";
 
 /**
  * `votes`: redis-ha wins the sentinels' votes, sends REPLICAOF NO ONE and announces the master. `ask`: redis-ha sends
- * SENTINEL FAILOVER to one sentinel. A sentinel that votes in a try starts no election for 2 × failover-timeout. So
- * after TRIES tries redis-ha waits, and Sentinel can fail over by itself.
+ * SENTINEL FAILOVER to one sentinel. After a vote, a sentinel starts no election for 2 × failover-timeout. So redis-ha
+ * pauses after TRIES tries, to let Sentinel fail over by itself.
  */
 export type Way = "votes" | "ask";
 

@@ -77,9 +77,9 @@ export const failover: Policy = (context): Step => {
           .filter(({ member, redis }) => member !== chosen?.member && redis.role === "replica")
           .map(({ member }) => member),
         sentinels: watching.map(({ member }) => member),
-        // If the way is `ask`, redis-ha cannot use a hello: `promotion: sentinel` forbids it, or earlier tries with a
-        // hello failed. Use MONITOR, but only on all sentinels at once: a sentinel that is left out would restore the
-        // old master.
+        // If `way` is `ask`, do not announce the master with a Sentinel hello message: `promotion: sentinel` forbids
+        // it, or earlier tries with a hello failed. Use SENTINEL MONITOR, but only if every sentinel can get the
+        // command. A sentinel that is left out would restore the old master.
         ...(everybody && way === "ask" ? { byMonitor: true } : {}),
         ...since(memory),
         reason: REASON.FailedOver,

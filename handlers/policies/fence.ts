@@ -51,8 +51,8 @@ export const fence: Policy = ({ facts, found }): Step => {
 };
 
 /**
- * Whether enough sentinels answer to demote a second master. Sentinels in TILT mode still accept a new configuration. So
- * they count too, if all of them name the confirmed master and none of them leads a failover.
+ * Whether enough sentinels answer to demote a second master. Sentinels in TILT mode count too, because they still
+ * accept a new configuration. They count only if all of them name the confirmed master and none leads a failover.
  */
 function majorityAllows(facts: GroupFacts, confirmed: Address): boolean {
   const inTilt = sentinelsInTilt(facts);
@@ -63,7 +63,8 @@ function majorityAllows(facts: GroupFacts, confirmed: Address): boolean {
 }
 
 /**
- * Pauses the old master, whose new writes would be lost. No demotion yet: Sentinel may abort its failover (ADR 0084).
+ * Pauses the old master, whose new writes would be lost. Does not demote it yet, because Sentinel may abort the
+ * failover (ADR 0084).
  */
 function pauseReplaced(old: MemberFact, elected: MemberFact): Step {
   const message = `Sentinel has promoted ${nameOf(elected)}. redis-ha pauses the writes of ${nameOf(old)} until the sentinels name the new master`;

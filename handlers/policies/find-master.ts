@@ -43,8 +43,8 @@ function mastersNamed(facts: GroupFacts): NamedAddress[] {
 }
 
 /**
- * Whether the recorded server is a master that was a replica of one of the `named` masters before. The Service already
- * sends writes to the recorded server, but the only sentinel that knows of the promotion may be silent.
+ * Whether the server in the master record was promoted from a replica of a master that the sentinels still name. This
+ * happens if only a silent sentinel knows of the promotion. The Service already sends writes to the recorded server.
  */
 function wasPromotedFrom(facts: GroupFacts, record: MasterRecord, named: readonly NamedAddress[]): boolean {
   const masters = redisUp(facts).filter(({ redis }) => redis.role === "master");

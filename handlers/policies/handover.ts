@@ -146,8 +146,8 @@ export const handover: Policy = (context): Step => {
   const eligible = bySentinel ? sentinelMayChoose(facts, found.address) : fit;
   if (typeof eligible === "string") return impossible(context, `${why}, but ${eligible}`, asked !== undefined);
   const chosen = eligible[0];
-  // Remove the request `any`, or the name of an unknown pod, with the first try. Otherwise the request would move the
-  // master again and again.
+  // If the request names no pod of the group (such as `any`), remove it with the first try. No new master would match
+  // that name, so the request would move the master again and again.
   const removeRequest = asked !== undefined && !facts.members.some(({ pod }) => pod.name === asked);
   return {
     actions: [

@@ -26,7 +26,7 @@ export const inherit: Policy = (context): Step => {
   // If the master's pod is being deleted, its preStop hook or the former leader may be promoting another server. So the
   // master stays paused. If there is no promotion, the pause ends by itself.
   if (found.member.pod.terminating) return NOTHING;
-  // This policy does not run again, so wait for a server that may need a command.
+  // This policy runs only once for each new leader. So wait for a server that just missed an answer: it may be paused.
   if (facts.members.some((member) => missedAnswer(member.redis) && lastAnswer(member) !== undefined)) return NOTHING;
   // A second master keeps its pause: `fence` demotes it.
   const paused = redisUp(facts).filter(({ member, redis }) => member === found.member || redis.role === "replica");

@@ -5,7 +5,7 @@ import type { Action } from "../../model/plan.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { waitsForProxies } from "./proxies.ts";
 
-/** A replica has caught up when it lacks less than this of the master's replication stream. */
+/** A replica has caught up when it is less than this many bytes behind the master. */
 export const CAUGHT_UP_BYTES = 1024 * 1024;
 
 /**

@@ -10,7 +10,7 @@ export interface PasswordFacts<L extends Login> {
   readonly wanted: string;
   /** other passwords with which a container of the group may have been started, newest first */
   readonly others: readonly string[];
-  /** the password with which servers and sentinels log in to each other so far */
+  /** the password with which servers and sentinels currently log in to each other */
   readonly inUse: string;
   readonly logins: readonly L[];
   /** every Redis and Sentinel that may run has reported its login */
@@ -29,11 +29,11 @@ export type PasswordStep<L extends Login> =
 
 export interface PasswordPlan<L extends Login = Login> {
   readonly steps: readonly PasswordStep<L>[];
-  /** steps wait until the group is `calm`: they make the sentinels reconnect, which could disturb an election */
+  /** true: some `use` steps wait until the group is `calm`, because they make sentinels reconnect */
   readonly postponed: boolean;
   /** the password with which all servers and sentinels can log in now */
   readonly inUse: string;
-  /** the passwords in `others` that are no longer needed, and that no server with rules from redis-ha still accepts */
+  /** the passwords in `others` that are no longer needed, and that no login without `userDecides` still accepts */
   readonly over: readonly string[];
   /**
    * logins whose container was started with an older password; that password stays valid until the container restarts
@@ -79,8 +79,9 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   // Make that container use the older password, because sentinels that cannot log in would elect another master.
   const isAhead = ({ uses, startedWith = inUse }: L): boolean => byAge.indexOf(uses ?? startedWith) < byAge.indexOf(inUse);
   const ahead = complete ? [] : asDefault.filter(isAhead);
-  // A sentinel reconnects when it gets another password, which can disturb an election. So `behind` waits until the
-  // group is calm. `ahead` cannot wait, because those servers may be unable to log in.
+  // A sentinel reconnects when it gets another password, which can disturb an election. So logins with an older
+  // password (`behind`) wait until the group is calm. Logins with a newer one (`ahead`) may be
+  // unable to log in, so they are changed at once.
   for (const login of calm ? [...behind, ...ahead] : ahead) steps.push({ kind: "use", login, password: inUse });
   return {
     steps,

@@ -29,9 +29,9 @@ export function proof(
 }
 
 /**
- * The kubelet's report of an ended container is proof, unless the connection timed out. A new process at the address
- * that waits for a master is proof too. Other facts, such as a refused connection or a missing pod, need a second sign,
- * because the process may still run. The second sign is a replica that lost its link or was promoted.
+ * Returns the proof that the master's process is dead, if any. Two facts suffice alone: the kubelet reports an ended
+ * container (unless the connection timed out), or a new process at the address waits for a master. Weaker facts, such
+ * as a refused connection or a missing pod, count only if a replica has also lost its link or was promoted.
  * @param begun servers with the lost master's data that report the role of a master: a promotion was begun
  */
 function proofOfDeath(

@@ -28,8 +28,9 @@ export function fileTime({ redis }: RedisMember): number {
 }
 
 /**
- * Whether `a` has a higher offset than `b` under the same replication ID. `a` may also have the former ID of `b`, if
- * `b` has received no data under its new ID yet (replication.c, slaveTryPartialResynchronization).
+ * Whether `a` has a higher offset than `b` in the same replication history. The history is the same if both have the
+ * same replication ID. It is also the same if `a` has the former ID of `b`, and `b` has received no data under its new
+ * ID yet (replication.c, slaveTryPartialResynchronization).
  */
 export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean {
   const sharesFormerId = a.replid === b.replid2 && b.offset < (b.secondOffset ?? 0);
@@ -37,9 +38,9 @@ export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember):
 }
 
 /**
- * Whether a waiting server did not load the keys in its data files. The group must not start empty and overwrite these
- * files (ADR 0060). Returns false if the server has synchronized with a master since it started, because that master
- * may have been empty.
+ * Whether a server is empty although its data files hold keys. The group must not start empty and overwrite these files
+ * (ADR 0060). Returns false for a master, and for a replica that has synchronized since it started: its master may have
+ * been empty.
  */
 export function missesItsFiles({ redis }: RedisMember): boolean {
   const copied = redis.role === "master" || redis.linkDownMs !== Number.MAX_SAFE_INTEGER;
@@ -63,17 +64,17 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
   const grade = (one: RedisMember): readonly number[] => [
     // a server with keys
     one.redis.keys > 0 ? 1 : 0,
-    // an unfinished promotion
+    // a master with the recorded replication ID: its promotion was begun, but not finished
     one.redis.role === "master" && ofHistory(one, record) ? 1 : 0,
     // the last master, if offsets cannot be compared: a restart from an append-only file begins a new replication ID
     record !== undefined && isLastMaster(one, record) && !comparable(one, record) ? 1 : 0,
     offsetInHistory(one, record),
-    // the offset, if the server has the replication ID of the last master's snapshot: a killed master may restart with
-    // an older snapshot than a replica that shut down cleanly
+    // the offset, if the server has the same replication ID as the restarted last master. A killed master may restart
+    // with an older snapshot than a replica that shut down cleanly
     besideSnapshot(one) ? one.redis.offset : 0,
     // the last master, unless its snapshot is from before its promotion
     hasLastData(one) ? 1 : 0,
-    // the newest files, of this server or of a server that it is ahead of
+    // the time of the newest data file; a server also gets the file times of all servers that it is ahead of
     Math.max(fileTime(one), ...behind(one).map(fileTime)),
     // the number of servers that it is ahead of
     behind(one).length,

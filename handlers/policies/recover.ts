@@ -50,8 +50,8 @@ import { fitForFailover, hasMastersData } from "./successor.ts";
 const REPORT_AFTER_MS = 5000;
 
 /**
- * How long to wait for a missing pod without a volume, in ms. The longer `recovery-wait` applies instead if the pod's
- * Redis times out, or if the pod may have needed data files, for example in an emptyDir (see `choose`).
+ * How long to wait for a pod that has no volume and whose Redis is not up, in ms. The longer `recovery-wait` applies if
+ * that Redis times out, or if the pod may hold data files that the group needs, such as in an emptyDir (see `choose`).
  */
 const PENDING_PATIENCE_MS = 5000;
 
@@ -182,8 +182,8 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
 
 /**
  * Returns how many votes the promotion needs: a majority if Sentinel could fail over at the same time, otherwise 0.
- * Sentinel could fail over if `best` has replicated from the last master at some time since `best` started, and a
- * majority of the sentinels can vote.
+ * Sentinel could fail over if a majority of the sentinels can vote, and `best` has replicated from the last master
+ * since its own start.
  */
 function votesFor(facts: GroupFacts, best: RedisMember, record: MasterRecord): number {
   const neverFollowed = best.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
@@ -237,8 +237,8 @@ function orphansWithMoreData(facts: GroupFacts, up: readonly RedisMember[], reco
 }
 
 /**
- * The last master, by the record or by the sentinels, if its process may still run: its pod exists and does not answer.
- * Then `recover` promotes no other server.
+ * Returns the last master if it does not answer but its process may still run. Checks the master in the record and the
+ * master that the sentinels name. While there is such a master, `recover` promotes no other server.
  */
 function silentMaster({ facts, found }: Context, record: MasterRecord): MemberFact | undefined {
   const recorded = facts.members.find(({ pod }) => pod.uid === record.uid);

@@ -40,8 +40,8 @@ export const slots: Policy = ({ facts, memory }): Step => {
     .filter(({ pod }) => pod.slot === undefined && !given.has(pod.uid) && !pod.terminating)
     .sort((a, b) => a.pod.createdAt - b.pod.createdAt || (a.pod.name < b.pod.name ? -1 : 1));
   for (const { pod } of waiting) {
-    // In a roll-out or a replacement, a pod that has a slot is about to end. The new pod waits for that slot for a
-    // while, unless another slot is free.
+    // In a roll-out or a replacement, an old pod is about to end and free its slot. The new pod waits for that slot
+    // until the pod is SENTINELS.slotMs old, unless another slot is free.
     const going = (one: MemberFact): boolean =>
       one.pod.slot !== undefined && (one.pod.terminating || one.pod.revision !== pod.revision) && one.pod.role === pod.role;
     const size = members.filter((one) => !going(one) && !one.pod.terminating).length;
@@ -105,8 +105,8 @@ function hasGap(taken: ReadonlySet<number>, size: number): boolean {
 }
 
 /**
- * Updates the sentinels: MONITOR for those that watch nothing, a hello or MONITOR for those with another master, and
- * SET for those with other settings.
+ * Configures the sentinels. A sentinel that watches no master gets SENTINEL MONITOR. A sentinel that watches another
+ * master gets a hello message or MONITOR. A sentinel with wrong settings gets SENTINEL SET.
  */
 export const sentinels: Policy = ({ facts, found, memory }): Step => {
   if (found.kind === "none" || !facts.leading || sentinelElecting(facts)) return NOTHING;
@@ -208,7 +208,7 @@ function differing(has: Monitored, wanted: SentinelSettings): Partial<SentinelSe
   };
 }
 
-/** The most dead peers to track in a group. Further dead peers are tracked after resets have removed earlier ones. */
+/** The most dead peers to track in a group. Any others are tracked once sentinel resets have removed some of these. */
 const MOST_DEAD = 500;
 
 interface DeadEntry {

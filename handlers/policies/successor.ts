@@ -56,9 +56,9 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
 }
 
 /**
- * Returns the servers for which a failover waits; empty when the wait is over. These are replicas that could be
- * promoted, but became silent at about the time when the master was lost. A former master other than `lost` counts too,
- * because it has all writes after a hand-over. A server that refuses connections has ended, and does not count.
+ * Returns the silent servers that a failover waits for, or none if the wait is over. A replica counts if it could be
+ * promoted and went silent at about the time the master was lost. So does a former master other than `lost`, because it
+ * has all writes after a hand-over. A server that refuses connections has ended, and does not count.
  */
 export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);

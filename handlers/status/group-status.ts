@@ -71,7 +71,10 @@ function haltedOf(seen: Seen): string | undefined {
   return seen.facts?.masterService?.halted ?? (notice === undefined ? undefined : textOf(notice));
 }
 
-/** Converts the notices to notes. Adds the reason of a halt if no notice has it: only the leader has such a notice. */
+/**
+ * Converts the notices to notes. Adds the reason for a halt (`why`) if no notice contains it. This is needed on
+ * processes that do not lead, because only the leader's plan has that notice.
+ */
 function notesOf({ halted, plan }: Seen, why: string | undefined): Note[] {
   const notices = [...(halted === undefined ? [] : [halted]), ...(plan?.notices ?? [])];
   const notes = notices.map(({ reason, message }): Note => ({ reason, message, level: levelOf(reason) }));

@@ -49,8 +49,8 @@ export function groupSummary(seen: Seen): GroupSummary {
 }
 
 /**
- * A group is halted if redis-ha cannot work with it, or if the leader has decided so. The other processes of redis-ha
- * read the leader's decision from the master Service.
+ * A group is halted if redis-ha cannot manage it at all, or if the leader has halted it. The other processes of
+ * redis-ha read the leader's decision from the master Service.
  */
 function stateOf(seen: Seen, facts: GroupFacts, found: FoundMaster): GroupState {
   const byLeader = !facts.leading && facts.masterService?.halted !== undefined && found.kind !== "confirmed";

@@ -15,7 +15,7 @@ const FORGET_MS = { deleted: 5000, empty: 600_000 } as const;
 const ASK_MS = 15_000;
 
 interface Known {
-  /** the ReplicaSets of its last pods; undefined: a pod belonged to something else */
+  /** the ReplicaSets of the group's last pods; undefined: not known, or a pod had no ReplicaSet as its owner */
   replicaSets: readonly string[] | undefined;
   /** since when it has no pod, in ms since 1970 */
   emptySince: number | undefined;
@@ -33,7 +33,7 @@ export class DeletedGroups {
   }
 
   /**
-   * Whether to remove the group now. Call it every few seconds: the time starts at the first call without pods.
+   * Whether to remove the group now. Call this every few seconds: FORGET_MS counts from the first call without pods.
    * @param pods the pods of the group
    */
   has(group: string, pods: readonly Pod[], hasService: boolean, now: number): boolean {

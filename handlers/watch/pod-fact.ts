@@ -16,7 +16,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
   const instance = labels[LABEL.instance];
   if (name === undefined || uid === undefined || instance === undefined || groupOf(pod) === undefined) return undefined;
   const { settings: annotated, errors } = parseSettings(annotations, labels, forbidden);
-  // A forbidden annotation causes one error but is ignored. So only further errors make the settings invalid.
+  // Each forbidden annotation adds one error, but is only ignored. The settings are invalid if there are more errors.
   const isInvalid = errors.length > Object.keys(annotations).filter((key) => forbidden?.has(key)).length;
   const settings = isInvalid ? admittedSettings(pod) : annotated;
   const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
@@ -73,8 +73,8 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
 }
 
 /**
- * The last message of a program that exited with an error. A program that a signal killed (exit code 128 and more)
- * leaves no reason.
+ * The container's last message if it exited with an error, otherwise "". A process that was killed by a signal (exit
+ * code 128 or higher) has not logged why it ended.
  */
 function lastErrorOf(status: ContainerStatus | undefined): string {
   const end = status?.state?.terminated ?? status?.lastState?.terminated;

@@ -9,14 +9,14 @@ const SECRET = /^\/api\/v1\/namespaces\/([^/]+)\/secrets\/([^/]+)$/;
 const MOST_BYTES = 16 * 1024;
 /** The limit for all cached Secrets together. The oldest ones leave the cache, and are requested again. */
 const ALL_BYTES = 8 * 1024 * 1024;
-/** After this silence the cache is not used. A working watch gets a bookmark about once a minute. */
+/** The cache is not used if the watch has been silent for this long. A working watch gets a bookmark every minute. */
 const SILENT_MS = 65_000;
 
 /**
  * Returns a client whose `get` answers from memory for a Secret that has not changed.
  * @param term changes when this process becomes the leader. Each Secret is then requested again, because the watch may
  *   be behind what the former leader has read
- * @param isComplete whether the watch had memory for all Secrets of the namespace
+ * @param isComplete whether all Secrets of the namespace fit into the memory budget of the watch
  */
 export function withSecretCache(
   kube: Kube,

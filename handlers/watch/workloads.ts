@@ -27,7 +27,7 @@ const MOST_SELECTORS = 32;
 /** Pods are listed in small pages, because each can be a megabyte large. The pause leaves time for other groups. */
 const PAGE = { size: 10, pauseMs: 100 } as const;
 
-/** A Pending plain pod counts as starting only for this many ms, because it may never get a node or an image. */
+/** A Pending plain pod counts as starting for this long after its creation. It may never get a node or an image. */
 const STARTS_WITHIN_MS = 30_000;
 
 /** The pods of a group's workloads that run without redis-ha. */
@@ -85,8 +85,8 @@ export class WorkloadRefs {
   }
 
   /**
-   * Running plain pods of the same Deployments, and those that `service` selected before redis-ha took it over. Rejects
-   * if the API server does not answer: an empty list would mean that there are none.
+   * Returns the running plain pods of the same Deployments, and those that match the original selector of `service`.
+   * Rejects if the API server does not answer, because the caller would take an empty list for "no plain pods".
    * @param signal ends the search, also while it waits for the lists of other groups
    */
   outsiders(pods: readonly Pod[], service: Service | undefined, signal?: AbortSignal): Promise<PlainPods> {
@@ -232,9 +232,9 @@ export function outsiderOf(pod: Pod): OutsiderPod | undefined {
 }
 
 /**
- * The port of the Redis container: 6379 if it declares that port or none, else its first port. The first container of a
- * pod may be an exporter. So the Redis container is the first with a name like redis or valkey, else the first that
- * declares 6379, else the first with a port.
+ * Returns the Redis port of a plain pod: 6379 if the Redis container declares that port or none, else its first port.
+ * The Redis container is the first one with a name like redis or valkey, else the first that declares 6379, else the
+ * first with a port. The pod's first container is not always Redis: it may be a metrics exporter.
  */
 function serverPort({ spec }: Pod): number {
   const containers = spec?.containers ?? [];

@@ -30,7 +30,7 @@ let overview: Overview | undefined;
 /** undefined: no message yet; null: this replica has no such group */
 let group: GroupDetail | null | undefined;
 let news: readonly NewsItem[] = [];
-/** start time of the replica's process; it reveals a restart, after which `seq` of the news begins at 1 again */
+/** when the replica's process started; a new value means a restart, after which the `seq` of the news starts at 1 */
 let startedAt = 0;
 /** the replica's clock minus the browser's, in ms */
 let ahead = 0;

@@ -31,7 +31,7 @@ export function createNews(now: () => number = Date.now): News {
         seq,
         at: now(),
         reason,
-        // JSON needs six characters for a control character.
+        // Replace control characters: JSON writes each as up to six characters, which MOST_CHARACTERS would not count.
         message: withoutInvisible(message),
         level: levelOf(reason),
         ...(namespace === undefined ? {} : { namespace }),

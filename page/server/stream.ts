@@ -18,7 +18,10 @@ export interface PageSource {
   readonly replica: () => Replica;
   readonly groups: () => readonly GroupView[];
   readonly news: News;
-  /** called for an error in the page's own code, once for each message; such an error must never reach the handlers */
+  /**
+   * Reports an error in the page's own code. Called once for each distinct error text. Such an error must never reach
+   * the handlers.
+   */
   readonly failed: (error: unknown) => void;
 }
 

@@ -60,7 +60,7 @@ export async function executableArchive(system: System, program: string): Promis
     const { compressed } = await pack([
       { path: fileOn(system, "redis-ha"), content, mode: EXECUTABLE },
       copyOf(join(program, LICENSES), "LICENSE"),
-      // The package for Windows has no licence file.
+      // Node's package for Windows has no licence file, so take the file from the package for Linux.
       copyOf(join(system.os === "windows" ? await nodePackage(system.arch) : node, "LICENSE"), "LICENSE.node"),
     ]);
     return compressed;

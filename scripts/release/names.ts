@@ -58,7 +58,7 @@ export const archiveOf = ({ os, arch }: System): string => `redis-ha-${os}-${arc
 /** The name of a program's file on a system. */
 export const fileOn = ({ os }: System, program: string): string => (os === "windows" ? `${program}.exe` : program);
 
-/** The full name of a part. It keeps the tag beside the digest, because `redis-ha doctor` reads the version from it. */
+/** The full name of a part, with its tag and its digest. `redis-ha doctor` needs the tag to read the version. */
 export const referenceOf = ({ registry, version }: Pick<Release, "registry" | "version">, part: Part, digest: string): string =>
   `${registry}/${REPOSITORY[part]}:${version}@${digest}`;
 

@@ -15,7 +15,10 @@ beforeAll(async () => {
   servers = await serverBinaries();
 });
 
-/** Longer than down-after, the start of an election and two attempts of Sentinel, in ms. */
+/**
+ * How long the test waits for a wrong promotion, in ms. This time covers down-after, the start of an election and two
+ * failover attempts of Sentinel.
+ */
 const ELECTION_MS = 12_000;
 const AOF = ["--appendonly", "yes"];
 const BY_ANNOTATION = { REDIS_HA_PRIORITY: "70" };

@@ -45,7 +45,7 @@ async function check(sandbox: Sandbox, command: StartCommand): Promise<void> {
     "replica-announce-ip": pod.ip,
   });
   const report = parseBootReport((await pod.config("syslog-ident"))["syslog-ident"] ?? "");
-  // The file of the command "a configuration file" has `slave-serve-stale-data no`.
+  // Only the case "a configuration file" sets `slave-serve-stale-data no`. All other cases keep the default, `yes`.
   expect(report, command.title).toMatchObject({ podUid: pod.uid, serveStaleData: command.title !== "a configuration file" });
   // Sentinel sends CONFIG REWRITE after each change of role, so the server must be able to write its configuration.
   expect(await pod.call("config", "rewrite"), command.title).toEqual(["OK"]);

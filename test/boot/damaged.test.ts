@@ -46,7 +46,8 @@ test.for(SUPPORTED)("%s moves only damaged files, and only while the group has a
     const [aside = "none"] = await foldersAside(pod);
     expect(await readdir(join(pod.data, aside), { recursive: true })).toContainEqual(expect.stringContaining(file));
 
-    // The snapshot from the master is intact, so the boot script's check at the next start must leave it in place.
+    // The file `unsettled` makes the boot script check the data files at the next start. The snapshot from the master
+    // is intact, so the script must leave it in place.
     pod.kill();
     await pod.redis.ended;
     await writeFile(join(pod.home, "redis", "unsettled"), "");

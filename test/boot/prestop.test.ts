@@ -121,7 +121,8 @@ test("preStop also checks a replica to which the sentinel is about to connect ag
   await replica.callSentinel("sentinel", "set", GROUP, "down-after-milliseconds", "600000");
   const listed = async (): Promise<string> => (await replica.callSentinel("sentinel", "replicas", GROUP)).join(" ");
   await until("the sentinel to know it", async () => (await listed()).includes(`${other.ip}:6379`));
-  // Without SUBSCRIBE, the sentinel loses each new connection at once. Without a master, `other` misses the last write.
+  // Deny SUBSCRIBE, so that the sentinel loses each new connection to `other` at once. Then cut `other` off from the
+  // master, so that `other` misses the last write.
   await other.call("acl", "setuser", "default", "-subscribe");
   await other.call("client", "kill", "type", "pubsub");
   await until("the flag", async () => (await listed()).includes("disconnected"));

@@ -15,7 +15,8 @@ export interface StartCommand extends Start {
 }
 
 /**
- * Like the entrypoint of Valkey's image, and of Redis' image before version 8, which recognizes the server by its name.
+ * Like the entrypoints of Valkey's image and of Redis' image before version 8. These entrypoints recognize the server
+ * by its name.
  */
 const ENTRYPOINT = `
 if [ "\${1#-}" != "$1" ] || [ "\${1%.conf}" != "$1" ]; then set -- {server} "$@"; fi

@@ -181,7 +181,8 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
       await handlers.untilNotice("UsersChanged");
       expect(await rights(handlers)).not.toContain(true);
 
-      // The sentinels of the former pods count for the majority until redis-ha has reset the lists of their peers.
+      // Each sentinel counts the sentinels of the replaced pods as voters until redis-ha resets its list of peers. Wait
+      // for that reset, because a failover needs a majority of the voters.
       const listsTwoPeers = async (one: Pod): Promise<boolean> => (await one.monitored())["num-other-sentinels"] === "2";
       await until("two peers each", async () => (await Promise.all(handlers.pods.map(listsTwoPeers))).every(Boolean), 90_000);
 
@@ -191,8 +192,9 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
       await until("another master", async () => handlers.master !== undefined && handlers.master !== master, 30_000);
       master.startRedis([], { env: await environmentOf(handlers, master) });
       const newMaster = await whole(handlers);
-      // The application changes a setting that redis-ha manages. redis-ha must restore the setting. Use a replica: on
-      // the master, redis-ha first lowers the number to that of its replicas, and to 1 after a minute (ADR 0070).
+      // The application changes a setting that redis-ha manages, and redis-ha must restore the value 1. Test this on a
+      // replica. On the master, redis-ha would first lower the value to the number of replicas, and would restore 1
+      // only after a minute (ADR 0070).
       const pod = handlers.pods.find((one) => one !== newMaster);
       await pod?.call("config", "set", "min-replicas-to-write", "7");
       await until(

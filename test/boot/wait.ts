@@ -19,13 +19,14 @@ export function pause(ms: number): Promise<void> {
 }
 
 /**
- * Tests expect a boot script to give up within this time, in ms. If its time limit failed, it would need 25 s or more.
+ * Tests expect a boot script to give up within this time, in ms. A script with a broken timeout would need 25 s or
+ * more.
  */
 export const STUCK_MS = 15_000;
 
 /**
- * Waits until each of these servers has the key. `WAIT` cannot prove that, because each command of a test has its own
- * connection.
+ * Waits until each of these servers has the key. `WAIT` does not help here: it covers only the writes of its own
+ * connection, and a test opens a new connection for each command.
  */
 export async function untilKey(pods: readonly { call(...words: string[]): Promise<string[]> }[], key: string): Promise<void> {
   for (const pod of pods) await until(`the key ${key}`, async () => (await pod.call("exists", key))[0] === "1");

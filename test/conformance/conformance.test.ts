@@ -12,7 +12,8 @@ async function compare(version: string, script: Script, password?: string): Prom
   const real = await realServers(await serverBinary(version), password);
   try {
     const wanted = await script(real);
-    // Every condition must have been met on the real servers, or the comparison has no value.
+    // `until` returns "(never …" after a timeout. No wait may time out on the real servers. Otherwise a model that
+    // times out too would pass the comparison.
     expect(Object.values(wanted).filter((value) => String(value).startsWith("(never"))).toEqual([]);
     for (const seed of [1, 2, 3]) expect(await script(await simulatedServers(seed, password))).toEqual(wanted);
   } finally {

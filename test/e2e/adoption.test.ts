@@ -159,7 +159,8 @@ async function release(group: Adopted): Promise<void> {
 }
 
 /**
- * Checks that the Service has its former selector again, and that only the user's own annotation of redis-ha is left.
+ * Checks that the Service has its former selector again, and that redis-ha has removed its labels and annotations. Only
+ * `redis-ha.io/cluster` remains, because the user has set that annotation.
  */
 async function expectGivenBack(group: Adopted): Promise<void> {
   const { spec, metadata } = await group.service();

@@ -120,8 +120,8 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
     for (const name of ["own", TLS_SECRET, "cache-redis-ha-system"])
       expect(await asHandlers("get", "secret", name, "-o", "name")).toBe(`secret/${name}\n`);
     expect(await asHandlers("get", "secret", "release")).toContain(refused);
-    // The account must not be able to widen its rights. For the RoleBinding, the error text has only the end of the
-    // refusal: the list of missing rights ("Verbs:").
+    // The account must not be able to widen its rights. The refusal of the RoleBinding is long, and the error text
+    // contains only its last lines. These lines list the missing rights, so the pattern also accepts "Verbs:".
     for (const words of [
       ["create", "role", "wider", "--verb=get", "--resource=secrets"],
       ["create", "rolebinding", "wider", "--clusterrole=admin", `--serviceaccount=${account}`],
@@ -164,7 +164,8 @@ async function createPods(k8s: K8s, namespace: string): Promise<void> {
 }
 
 /**
- * Checks that no pod or Service can get a label that the handlers watch. Objects with such a label can still change.
+ * Checks that no pod or Service can get a label that the handlers watch. An object that already has such a label can
+ * still get other labels, or lose that label.
  */
 async function expectLabelsRefused(k8s: K8s, namespace: string, policy: string): Promise<void> {
   const refused = `ValidatingAdmissionPolicy '${policy}'`;

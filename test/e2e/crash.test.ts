@@ -51,8 +51,8 @@ const GAP_MS = 9000;
 /** The longest gap in writes, in ms, that a hand-over may cause. */
 const HANDOVER_GAP_MS = 3000;
 /**
- * The longest gap in writes, in ms, if the Lease must expire first. Sentinel could be as fast, so the test also checks
- * who began the failover.
+ * The longest gap in writes, in ms, if the Lease must expire first. A failover by Sentinel alone could also meet this
+ * limit, so the test also checks that the handlers began the failover.
  */
 const WITHOUT_LEADER_GAP_MS = 9000;
 /** Only after this time (down-after, in ms) does Sentinel itself begin a failover. */

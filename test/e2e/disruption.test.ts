@@ -27,8 +27,8 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const KILL_GAP_MS = 6000;
 const HANDOVER_GAP_MS = 3000;
 /**
- * kube-proxy syncs at most once a second. The cordon and the evictions cause syncs too, so the change of the Service
- * may have to wait for the next sync.
+ * The longest allowed gap in writes during a drain, in ms. kube-proxy syncs at most once a second, and the cordon and
+ * the evictions cause syncs too. So the change of the Service may have to wait for the next sync.
  */
 const DRAIN_GAP_MS = 5000;
 /** The most writes that a killed master may have acknowledged but not sent yet. */

@@ -93,9 +93,7 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
   }
 });
 
-/**
- * Checks that the last change of master was a failover by the handlers with this proof, not a later one by Sentinel.
- */
+/** Checks that the handlers, and not Sentinel, made the last failover, and that its cause matches `proof`. */
 async function expectFailoverBy(group: Group, proof: RegExp): Promise<void> {
   expect(await newestTimeline(group)).toMatchObject({ kind: "failover", cause: expect.stringMatching(proof) });
 }
@@ -125,8 +123,8 @@ async function separate(k8s: K8s, group: Group, pod: string, nodes: readonly str
 }
 
 /**
- * Rejects the handlers' packets to this redis; its sentinel, replicas and clients are not affected. Returns the nodes
- * with rules.
+ * Rejects the handlers' packets to the Redis server at `ip`. Its sentinel, replicas and clients are not affected.
+ * Returns the nodes on which rules were installed.
  */
 async function refuseHandlers(k8s: K8s, ip: string): Promise<string[]> {
   const { items } = await k8s.kube.list<Pod>(PATH.pods(SYSTEM), { query: { labelSelector: "app.kubernetes.io/name=redis-ha" } });

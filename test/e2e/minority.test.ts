@@ -18,7 +18,9 @@ function deploymentOn(nodeName: string, replicas: number): { yaml: string } {
   return { yaml: JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: nodeName }, spec }) };
 }
 
-/** The reply to a write from the network of a node. The client pod cannot be asked while its node is cut off. */
+/**
+ * Sends a write from the node itself and returns the reply. The client pod is unreachable while its node is cut off.
+ */
 async function writeFrom(node: string, ip: string, password: string): Promise<string> {
   const send = `exec 3<>/dev/tcp/${ip}/${REDIS_PORT}; printf 'AUTH ${password}\\nSET side ${node}\\n' >&3`;
   // A write gets no reply while the guard pauses the server.
@@ -56,7 +58,7 @@ test("two of five pods are cut off: their master refuses writes, and the other t
     await heal(small, cluster);
   }
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(FIVE));
-  // redis-ha closes the connections to a former master several times.
+  // Retry the read, because redis-ha closes the connections to a former master several times.
   const side = await waitUntil(
     "an answer",
     10_000,

@@ -32,7 +32,7 @@ const EACH = 3;
  * was stopped, and the writes that it accepts in the first 0.1 s after it resumes (docs/promise.md).
  */
 const STOPPED_LOST = 20;
-/** The second test waits for Sentinel's own detection; 2 s is the smallest allowed value. */
+/** The group's down-after. The second test waits that long for Sentinel, so this is the smallest allowed value. */
 const DOWN_AFTER = "2s";
 
 async function startGroup(space: Space): Promise<Group> {
@@ -87,9 +87,8 @@ async function allLeft(client: ClientPod, old: string, withinMs: number): Promis
 }
 
 /**
- * The time since which new connections reach the master, by the client's clock: writes are acknowledged, and no new
- * connection gets READONLY. The end of the gap in the writes alone is no proof: the node may still route a single
- * connection by an old entry (ADR 0040).
+ * Returns the time, by the client's clock, since which writes are acknowledged and no new connection gets READONLY. The
+ * end of the gap in writes is not enough: the node may still route a single connection to the former master (ADR 0040).
  */
 async function routedAt(client: ClientPod): Promise<{ at: number; stallMs: number }> {
   const { gapStartedAt, gapMs, stallMs, lastErrorAt } = await client.window();

@@ -43,7 +43,7 @@ async function awayMs(group: Group, pod: string): Promise<number> {
   return Date.parse(startedAt) - Date.parse(finishedAt) + 1000;
 }
 
-/** Checks that the master was back before down-after. Else the test would show a normal failover. */
+/** Checks that the master's container restarted within down-after. Otherwise the test covers only a normal failover. */
 async function backInTime(group: Group, pod: string): Promise<void> {
   const away = await waitUntil(`${pod} to be back`, 20_000, async () => await awayMs(group, pod));
   say(`${pod} was back, empty, in less than ${away} ms`);

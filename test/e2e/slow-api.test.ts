@@ -21,8 +21,8 @@ const KILL_LOST = 8;
  */
 const REFUSED_MS = 2000;
 /**
- * Time limit in ms for the first refused patch. If the Lease is lost first, the handlers try only after Sentinel's own
- * failover.
+ * How long the test waits for a refused patch of the Service, in ms. If the handlers lose the Lease first, they send
+ * the patch only after Sentinel has failed over.
  */
 const TRIED_MS = 10_000;
 /** The longest time for which the API server refuses requests, in s. The test ends the refusals earlier. */
@@ -30,8 +30,8 @@ const NO_SEATS_S = 30;
 /** How long the rest of the failover may take on a busy machine, in ms. */
 const FAILOVER_MS = 8000;
 /**
- * How long a change of a Service takes, in s. redis-ha starts a second patch after 2 s, and the delay must be longer to
- * test that case.
+ * How long the test delays each change of a Service, in s. The delay must exceed the 2 s after which redis-ha sends a
+ * second patch, so that the test covers that patch.
  */
 const SLOW_S = 4;
 

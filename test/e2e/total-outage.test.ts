@@ -27,9 +27,9 @@ async function claims(k8s: K8s, { namespace }: Group, pods: readonly string[]): 
 }
 
 /**
- * The PVCs of `fresh` (the master by now) and `stale` are recreated empty, under their old names. Only the third pod,
- * `last`, still has data, but it cannot start. No empty pod may become the master. Then a user requests the promotion
- * of `last`.
+ * Recreates the PVCs of `fresh` (now the master) and `stale` empty, under their old names. Only `last` still has data,
+ * but its node is cordoned. Checks that the group halts and promotes no empty pod, and then requests the promotion of
+ * `last`.
  */
 async function volumesMadeAnew(k8s: K8s, { group, last, fresh, stale, node, other }: Outage): Promise<void> {
   const { namespace } = group;

@@ -39,8 +39,8 @@ async function giveBack(k8s: K8s): Promise<void> {
 }
 
 /**
- * The result for a program on the control plane's machine that uses this certificate: an HTTP status, or how the
- * connection ended.
+ * Calls the webhook from the control plane's machine, with the named client certificate or without one. Returns the
+ * HTTP status, or the error that ended the connection.
  */
 async function ask(cluster: string, address: string, certificate: string | undefined): Promise<string> {
   const files = certificate === undefined ? undefined : certificateFiles(certificate, { name: cluster });

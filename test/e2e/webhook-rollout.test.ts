@@ -16,7 +16,8 @@ import { test } from "./lib/scenario.ts";
 import { say, waitUntil } from "./lib/wait.ts";
 
 /**
- * How often the test damages the Secret. With more damages than replicas, one replica must repair it at least twice.
+ * How many times the test damages the Secret. The number exceeds the number of webhook replicas, so one replica must
+ * repair the Secret at least twice.
  */
 const DAMAGES = 3;
 /** The number of admissions per second. */

@@ -21,7 +21,7 @@ export const GUIDES = [
   "docs/upgrade.md",
 ] as const;
 
-/** Guides in `npm test`. The others take minutes. */
+/** The guides that `npm test` runs. The other guides take minutes, so only `npm run guides` runs them. */
 export const IN_EVERY_TEST = ["docs/quickstart.md", "docs/upgrade.md"] as const;
 
 /** Pages for developers. Their commands take hours, or other tests run them. */

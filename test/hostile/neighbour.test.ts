@@ -26,7 +26,7 @@ afterAll(() => {
   server.stop();
 });
 
-/** The median duration of INFO at the other Redis, in ms. Other programs of the machine can delay single calls. */
+/** Returns the median duration of INFO at the healthy Redis, in ms. The median hides delays by other programs. */
 async function medianMs(): Promise<number> {
   const took: number[] = [];
   for (let call = 0; call < CALLS; call += 1) {

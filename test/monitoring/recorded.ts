@@ -1,4 +1,4 @@
-/** Makes tests for promtool: the metrics that the program exposes for some groups, and the alerts that these raise. */
+/** Builds tests for promtool. Each test has the real metrics of a sample group, and the alerts that must fire. */
 import type { Situation } from "../scenarios/expand.ts";
 import { exposition, WHOLE } from "./exposition.ts";
 import { ruleGroups } from "./rules.ts";
@@ -14,7 +14,7 @@ interface Case {
 const DAY_MS = 86_400_000;
 const EVERY_S = 15;
 const SCRAPES = 300;
-/** Later than an hour, the longest `for` of a rule. */
+/** The time at which the alerts are checked. It exceeds one hour, which is the longest `for` of any alert rule. */
 const CHECK_AT = "70m";
 
 const CASES: readonly Case[] = [

@@ -133,7 +133,7 @@ test("with reduced motion the arrow jumps to the new master, and nothing is anim
   feed.step(start + AFTER_FAILOVER_MS);
   await page.waitForSelector(`[data-arrow="${B}"][data-good="yes"]`);
   await arrowAtRest(page);
-  // The arrow may be drawn again at the same place.
+  // Ignore the old position, because the page may draw the arrow there again before it jumps.
   expect(await page.evaluate(`[...seen].filter((place) => place !== ${JSON.stringify(before)}).length`)).toBe(1);
   expect(await page.evaluate("document.getAnimations().length")).toBe(0);
   await close();

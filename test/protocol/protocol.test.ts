@@ -191,8 +191,8 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
     });
 
     test.sequential("a failover by one sentinel with votes of the others: they accept the new master by a hello, even if that sentinel stops", async () => {
-      // Set a short period of INFO, as the handlers do: Sentinel answers NOGOODSLAVE until it has read INFO of both
-      // replicas after the last change.
+      // Make the sentinels send INFO more often, as the handlers do. Sentinel answers NOGOODSLAVE until it has read
+      // INFO of both replicas after the last change of master.
       for (const member of await group.read())
         await group.sentinelLink(member).call(["SENTINEL", "DEBUG", "info-period", "1000"], 2000);
       const { sentinel, voters } = await until("its failover", async () => {

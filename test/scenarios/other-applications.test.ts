@@ -10,7 +10,7 @@ import { besideOthers, memoryOfOthers } from "./other-applications.ts";
 
 /** Few runs, so that the test is quick; PROPERTY_RUNS=20000 searches more thoroughly. */
 const RUNS = { numRuns: Number(process.env.PROPERTY_RUNS ?? 1500) };
-/** Time in ms between the two rounds. Most conditions that must last for a while have then lasted long enough. */
+/** The time between the two rounds, in ms. It is longer than most of the waits in the policies. */
 const LATER_MS = 10_000;
 
 /** Checks the plans of two rounds, the second with the memory of the first. */
@@ -31,8 +31,8 @@ function always(check: (plan: Plan, given: GroupFacts) => void): void {
 }
 
 /**
- * Addresses that an action sends servers or clients to, or disconnects them from. The address of a lost master that is
- * being replaced does not count.
+ * Returns the addresses to which an action points servers or clients, or from which it disconnects them. Omits the
+ * address of a lost master that the action replaces.
  */
 function ledTo(action: Action): readonly Address[] {
   switch (action.kind) {
@@ -131,7 +131,8 @@ describe("no facts lead to an action", () => {
           const uid = redis?.state === "up" ? redis.report?.podUid : "none";
           expect(uid ?? (pod.ended || pod.orphan ? "unknown" : pod.uid), `${action.kind} ${pod.name}`).toBe(pod.uid);
         }
-        // A sentinel is known to belong to the group if it monitors the group's master. Otherwise its pod must exist.
+        // A sentinel that monitors the group's master belongs to the group. Any other sentinel may get commands only if
+        // its pod exists and has not ended.
         for (const member of sentinelsOf(action)) {
           const watches = member.sentinel?.state === "up" && member.sentinel.master !== undefined;
           expect(gone(member) && !watches, `${action.kind} ${member.pod.name}`).toBe(false);

@@ -96,7 +96,7 @@ describe("no facts lead to a plan that", () => {
               ? action.candidates[0]
               : undefined;
         if (chosen === undefined || (up(chosen)?.keys ?? 0) > 0) continue;
-        // In a recovery, a process without a pod object counts too. In a bootstrap only pods count.
+        // An orphan is a server whose pod object is deleted. Its data counts in a recovery, but not in a bootstrap.
         const recovers = action.kind === "promote" && action.cause === "recovery";
         const counts = (one: MemberFact): boolean => !one.pod.orphan || (recovers && up(one)?.loading === false);
         expect(given.members.filter((one) => counts(one) && (up(one)?.keys ?? 0) > 0)).toEqual([]);
@@ -108,8 +108,8 @@ describe("no facts lead to a plan that", () => {
     always((plan, given, before) => {
       const known = before.master?.replid ?? given.masterService?.record?.replid ?? "";
       const of = (redis: RedisUp, history: string): boolean => [redis.replid, redis.replid2].includes(history);
-      // Whether `redis` has all data of `other`, a replica of the lost master. That is so if `redis` has one of the
-      // replication IDs of `other`, and a higher offset.
+      // Whether `redis` has all data of `other`, a replica of the lost master. That is the case if the replication ID
+      // of `redis` is one of the IDs of `other`, and `redis` has a higher offset.
       const continues = (redis: RedisUp, other: RedisUp | undefined): boolean =>
         other !== undefined && of(other, known) && of(other, redis.replid) && redis.offset > other.offset;
       for (const action of plan.actions) {
@@ -219,10 +219,11 @@ describe("no facts lead to a plan that", () => {
       for (const action of plan.actions) {
         if (action.kind !== "promote" || action.cause === "person" || action.cause === "bootstrap") continue;
         const promoted = action.candidates.every((member) => up(member)?.role === "master");
-        // A server is already promoted, and the action only tells the sentinels. Even then the old master must be
-        // proven dead.
+        // `announcesOnly`: the server is already a master, and the action only tells the sentinels. The old master must
+        // still be proven dead.
         const announcesOnly = action.byMonitor === true && promoted;
-        // Otherwise a promotion without votes needs Sentinel's own election, which the candidate's ROLE confirms.
+        // Any other failover without votes must follow Sentinel's own election: there is a hint, and the candidate
+        // already reports the role master.
         if (action.cause === "failover" && action.votes === 0 && !announcesOnly) {
           expect(given.hint).toBeDefined();
           expect(action.candidates.map((member) => up(member)?.role)).toEqual(["master"]);

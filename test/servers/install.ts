@@ -162,8 +162,8 @@ async function unpack(wanted: readonly string[], suite: string, work: string): P
 }
 
 /**
- * Writes scripts in bin/ that start the programs with their own loader. The scripts contain the paths that are valid
- * after `assemble` has renamed the folder.
+ * Writes scripts in bin/ that start the programs with their own dynamic loader. The scripts use paths below `folder`,
+ * because `assemble` later renames `work` to `folder`.
  */
 async function wrap(name: string, work: string, folder: string, architecture: string): Promise<void> {
   const bin = join(work, "bin");

@@ -41,7 +41,7 @@ export class Writer {
   }
 
   #retry(why: string): void {
-    // The password was refused. Switch between the first and the newest password, as if a user restarted the client.
+    // The password was refused. Try the other password (the first or the newest), as if a user restarted the client.
     if (why.includes("NOAUTH")) this.#password = this.#password === PASSWORD ? this.#newest() : PASSWORD;
     this.trouble = why;
     this.#turn += 1;

@@ -10,7 +10,7 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "kill redis"; readonly target: Target }
   | { readonly kind: "kill sentinel"; readonly target: Target }
   | { readonly kind: "freeze redis"; readonly target: Target; readonly ms: number }
-  /** the server answers only for freeMs after each busyMs */
+  /** for a total of `ms`, the server alternates: it is blocked for `busyMs`, and then answers for `freeMs` */
   | {
       readonly kind: "busy redis";
       readonly target: Target;
@@ -62,7 +62,7 @@ export type Fault = { readonly at: number } & (
     }
   | { readonly kind: "power off all"; readonly ms: number }
   | {
-      /** some commands of the handlers never arrive (lateMs 0), or are answered late */
+      /** the handlers' `command` is lost (if `lateMs` is 0), or its reply is delayed by `lateMs` */
       readonly kind: "lose commands";
       readonly command: string;
       readonly to: "master" | "any";

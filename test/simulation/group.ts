@@ -134,8 +134,8 @@ export class SimGroup {
         this.ledger.add(server);
         // After a forced deletion, a boot script that is still running can start its server.
         if (pod.object === undefined) this.markDeletedByForce(server, pod);
-        // A roll-out deletes a plain Redis only after its adoption. Any other deletion can remove the only copy of the
-        // data.
+        // The end of a plain Redis loses no data only if a roll-out deletes its pod, because the group has adopted the
+        // data by then. Any other deletion can remove the only copy.
         const losesNothing = (): boolean => orderly.has(server) && planned && (pod.part.plain !== true || pod.replaced);
         server.proc.onKill(() => this.ledger.troubles.mark(server, losesNothing() ? "ended" : "died"));
         this.onServer(server);
@@ -234,8 +234,9 @@ export class SimGroup {
   }
 
   /**
-   * The pod that most sentinels name as the master; else the first pod whose ROLE is master, if there is one. In a tie the
-   * higher epoch wins, because the other sentinels accept it with the next hello (sentinelProcessHelloMessage).
+   * The pod that most sentinels name as the master. In a tie the higher epoch wins, because the other sentinels accept
+   * that epoch with the next hello (sentinelProcessHelloMessage). If no pod has the named address, this is the first
+   * pod whose ROLE is master.
    */
   get master(): SimPod | undefined {
     const named = this.sentinelPods.flatMap(({ sentinel }) =>

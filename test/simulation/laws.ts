@@ -63,7 +63,7 @@ export class Laws {
   /** true: the only fault is a cut of the network, which begins after the guards are armed (ready to pause a master) */
   readonly #onlyCut: boolean;
   #promotions = 0;
-  /** since when the selector of the master Service has another program's label without a repair */
+  /** since when the selector of the master Service has had another program's label; undefined: it has none */
   #astraySince: number | undefined;
   /** for each candidate: the sentinels that voted for it, with the time of the vote */
   readonly #votes = new Map<string, Map<string, number>>();

@@ -46,9 +46,9 @@ export class Partitions {
   }
 
   /**
-   * Like `troublesOn`, for `hosts` that can reach only `reached`. The mark is "parted" if a master there reaches enough
-   * replicas to stay writable, otherwise "cut off". Even with "parted", the other side can elect a master if the
-   * sentinels have their own pods (ADR 0069). Pods that are created during the partition do not count (ADR 0099).
+   * Marks the servers on `hosts`, which can reach only `reached`: as "parted" if a master there keeps enough replicas
+   * to take writes, otherwise as "cut off". If the sentinels have their own pods, the other side can elect a master
+   * even with "parted" (ADR 0069). Pods created during the partition do not count as replicas (ADR 0099).
    */
   severed(hosts: readonly Host[], reached = hosts): () => void {
     // This repeats the rule of ADR 0069 on purpose. A check that called the product's function could not find an error
@@ -58,7 +58,7 @@ export class Partitions {
     return this.troublesOn(hosts, writesOn ? "parted" : "cut off");
   }
 
-  /** Marks `host` as cut off if most sentinels run on `others`, which it no longer reaches. */
+  /** Marks `host` with `severed` if most sentinels run on `others`, the hosts that `host` no longer reaches. */
   #partlySevered(host: Host, others: readonly Host[]): () => void {
     const reached = this.#group.nodes.filter((node) => node === host || !others.includes(node));
     return this.#losesMajority(host, others) ? this.severed([host], reached) : () => undefined;
@@ -70,8 +70,8 @@ export class Partitions {
   }
 
   /**
-   * Marks each node that loses its connection to most sentinels only through the new cut and the earlier cuts together.
-   * Returns the functions that end the marks.
+   * Marks each node that loses most sentinels through the combination of the new cut (`pairs`) and earlier cuts, but
+   * not through either alone. Returns the functions that end the marks.
    */
   #severedByBoth(pairs: readonly Pair[]): (() => void)[] {
     const { network, nodes } = this.#group;
@@ -117,7 +117,8 @@ export class Partitions {
     const ends = [true, false].map((inside) => {
       const hosts = inside ? [...here] : there;
       const voters = sentinelPods.filter((pod) => here.has(pod.host) === inside).length;
-      // No handler reaches all pods, so a promotion may miss the data of the other part.
+      // This part has most sentinels, so it is only marked "slow": no handler reaches both parts, and a promotion in
+      // the other part may miss this part's data.
       if (voters * 2 > sentinelPods.length) return this.troublesOn(hosts, "slow");
       return this.severed(hosts);
     });

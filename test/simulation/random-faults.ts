@@ -22,7 +22,8 @@ const TARGETS: readonly Target[] = ["master", "master", "master", "replica", "ot
 const WINDOW_MS = 20_000;
 
 /**
- * Commands that the handlers send during a group's first start, to the first master, its replicas and the sentinels.
+ * The commands that can trigger a fault during a group's first start. The handlers send them to the first master, its
+ * replicas and the sentinels.
  */
 const FIRST_COMMANDS = ["REPLICAOF NO", "REPLICAOF", "MONITOR", "SENTINEL SET", "CONFIG SET"];
 

@@ -29,7 +29,8 @@ export interface Verdict {
 
 const BOOTSTRAP_MS = 60_000;
 /**
- * Some faults begin only when a certain command is sent. They are removed this many ms after the last early fault ends.
+ * Some early faults wait for a certain command. If the command does not come, they are cancelled this many ms after the
+ * last early fault ends.
  */
 const ARMED_MS = 10_000;
 const CONVERGE_MS = 60_000;

@@ -12,9 +12,9 @@ export interface Shape {
   readonly handlers: number;
   /** the handlers run on the same nodes as pods of the group */
   readonly shared: boolean;
-  /** three Deployments, one of them for the sentinels; absent in older plans */
+  /** the group has three Deployments, one of them for the sentinels; absent: no */
   readonly apart?: boolean;
-  /** the address of a deleted pod goes to the next new pod; absent in older plans */
+  /** the next new pod gets the address of a deleted pod; absent: no */
   readonly reuse?: boolean;
   /** number of nodes, so that a node can hold several members; absent: one more than `replicas`, at least 4 */
   readonly nodes?: number;

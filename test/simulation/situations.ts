@@ -56,7 +56,7 @@ const tornWrite: Situation = (random) => {
   return [...lags, ...kills];
 };
 
-/** One or two faults of servers or processes that a hand-over needs, around the time of the hand-over. */
+/** A hand-over, and one or two faults at about the same time. The faults hit a Redis, a sentinel or a handler. */
 const tornHandover: Situation = (random) => {
   const at = round(random.between(500, 3000));
   const ms = round(random.between(300, 6000));

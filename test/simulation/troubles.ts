@@ -6,7 +6,7 @@ export interface Trouble {
   /**
    * parted: the server is cut off, but has enough replicas to take writes.
    * ended: the server ended normally during planned work, which must lose no write.
-   * slow: some handlers get late answers or none. A promotion may miss its data, but its own writes must survive.
+   * slow: some handlers get late answers or none. A promotion may overlook the server, but its writes must survive.
    */
   readonly kind: "died" | "ended" | "frozen" | "cut off" | "parted" | "slow";
   readonly from: number;
@@ -90,8 +90,9 @@ export class Troubles {
   }
 
   /**
-   * The latest time at which a replica's report can reach a master that is cut off from `from` until `at`. TCP repeats
-   * a delayed report when another fault of the network ends, at the master or at the replica.
+   * Returns the latest time at which a replica's acknowledgement can reach `server`, a master that is cut off from time
+   * `from` until time `at`. That can be later than `from`: when another network fault ends at the master or at a
+   * replica, TCP retransmits a delayed acknowledgement.
    */
   lastReportAt(server: RedisServer, at: number, from: number): number {
     const cuts = [...this.#troubles.values()].flat().filter(({ kind }) => kind === "cut off");

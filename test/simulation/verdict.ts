@@ -27,8 +27,9 @@ interface AcceptedWrite {
 }
 
 /**
- * How long a master that is cut off may still take writes after min-replicas-max-lag, in ms. The time allows for one
- * more report of a replica, which arrives if only one direction is cut (world/network.ts).
+ * How long a master that is cut off may still take writes after min-replicas-max-lag, in ms. If only one direction is
+ * cut, one more acknowledgement of a replica still reaches the master (world/network.ts). This limit includes that
+ * time.
  */
 const STOPS_LATE_MS = COUNTED_LATE_MS + 1500;
 /**
@@ -99,9 +100,9 @@ export class Ledger {
   }
 
   /**
-   * Whether `promotion` makes the last master's pod the master again, from its append-only file. That file may lack the
-   * newest writes (docs/promise.md, "all pods with volumes are killed at once"). Another promoted pod counts as the
-   * last master only if it took a write, because the outage may have interrupted its election.
+   * Whether `promotion` restores the last master from its append-only file after a restart. That file may lack the
+   * newest writes (docs/promise.md, "all pods with volumes are killed at once"). The search for the last master skips
+   * other pods that were promoted but took no write, because the outage may have interrupted their election.
    */
   #lastMastersDisk(promotion: RecordedPromotion, at: number): boolean {
     const earlier = this.#promotions.slice(0, this.#promotions.indexOf(promotion));
@@ -110,9 +111,9 @@ export class Ledger {
   }
 
   /**
-   * Whether redis-ha could have seen that `holder` has a write from time `at` that `promoted` lacks. That is so if
-   * `holder` has been running since before the write. Otherwise redis-ha compares the times of files. Then `promoted`
-   * must have restarted too, both clocks must agree, and the file of `promoted` must not have got its writes late.
+   * Whether redis-ha could have seen that `holder` has a write from time `at` that `promoted` lacks. If `holder` has
+   * not restarted since the write, redis-ha sees this. After a restart, redis-ha compares the times of data files. That
+   * works only if `promoted` restarted too, both clocks agree, and `#appendedLate` is false for `promoted`.
    */
   #comparable(holder: RedisServer, promoted: RedisServer, at: number): boolean {
     const started = (server: RedisServer): number => this.#startedAt.get(server) ?? 0;
@@ -122,8 +123,8 @@ export class Ledger {
   }
 
   /**
-   * Whether the append-only file of this server got its writes late at time `at`. The file then looks newer than its
-   * data, and it has no offset that could show the difference (docs/recovery.md).
+   * Whether the server has an append-only file and received its writes with a delay at time `at`. The file's time is
+   * then newer than its data. The file has no replication offset that could reveal this (docs/recovery.md).
    */
   #appendedLate({ disk }: RedisServer, at: number): boolean {
     const troubles = this.servers.filter((one) => one.disk === disk).flatMap((one) => this.troubles.of(one));
@@ -153,8 +154,8 @@ export class Ledger {
   }
 
   /**
-   * Whether the server needed no replicas for this write, and was cut off at most FIRST_COPY_MS after its promotion or
-   * after a write for which it still had fewer than two replicas.
+   * Whether a new master took this write without replicas, and was cut off while it still waited for their first copy.
+   * That wait ends FIRST_COPY_MS after the promotion, or after the last write with fewer than two replicas.
    */
   #isFirstCopy({ server, alone }: AcceptedWrite, cutAt: number): boolean {
     return (
@@ -243,7 +244,7 @@ export class Ledger {
   }
 }
 
-/** Whether a dataset contains an entry; undefined stands for an empty dataset. */
+/** Whether the dataset that ends with `head` contains `entry`. Always true if `entry` is undefined (no data). */
 function has(head: Entry, entry: Entry | undefined): boolean {
   if (entry === undefined) return true;
   for (let at: Entry | undefined = head; at !== undefined; at = at.before) if (at === entry) return true;

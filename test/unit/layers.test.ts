@@ -18,7 +18,7 @@ interface Layer {
   readonly mayImport: readonly string[];
 }
 
-/** The rows of the table, the longest folder first, so that the first match is the nearest one. */
+/** The rows of the table in docs/architecture.md. Longer paths come first, so the first match is the most specific. */
 function readLayers(): Layer[] {
   const page = readFileSync(join(ROOT, "docs/architecture.md"), "utf8");
   const rows = page.matchAll(/^\| `([^`]+)\/` +\|([^|]*)\|[^|]*\|$/gm);

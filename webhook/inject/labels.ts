@@ -66,8 +66,8 @@ function status(view: PodView): string {
 }
 
 /**
- * A hash of the pod's settings and the webhook's configuration. Pods with an older hash were injected before one of the
- * two changed.
+ * A hash of the pod's settings and the webhook's configuration. Two pods have different hashes if the settings or the
+ * configuration changed between their injections.
  */
 function injectionHash({ settings, context }: PodView): string {
   // The list of forbidden annotations changes no pod.

@@ -22,9 +22,9 @@ export function injectedResources(pod: JsonObject, configured: JsonObject, wante
 }
 
 /**
- * In a Guaranteed pod the injected containers get equal requests and limits. Otherwise the pod would be Burstable: the
- * user's server would lose its exclusive CPUs, and the kernel would kill it earlier when memory is short. If all
- * containers of the user have a CPU limit, the injected ones get one too, since a ResourceQuota may require it.
+ * In a Guaranteed pod the injected containers get equal requests and limits, so that the pod stays Guaranteed. As a
+ * Burstable pod it would lose its exclusive CPUs, and the kernel would kill its server earlier when memory is short. If
+ * all containers of the user have a CPU limit, the injected ones get one too, since a ResourceQuota may require it.
  */
 function adaptedTo(pod: JsonObject, configured: JsonObject): JsonObject {
   const [requests, limits] = [asObject(field(configured, "requests")), asObject(field(configured, "limits"))];

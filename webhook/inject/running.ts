@@ -64,8 +64,8 @@ function protocol(before: Template, after: Template): string[] {
 }
 
 /**
- * Refuses turning the password on or off, because replication fails if only one side has a password. A workload that
- * leaves redis-ha may do so, because the handlers then set up the replication to the new pod.
+ * Refuses turning the password on or off, because replication fails if only one side has a password. The change is
+ * allowed when the workload leaves redis-ha, because the handlers then set up the replication to the new pod.
  */
 function password(before: Template, after: Template): string[] {
   if (!isSameGroup(before, after) || isOpen(before) === isOpen(after)) return [];

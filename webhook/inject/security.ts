@@ -14,9 +14,9 @@ const RESTRICTED = {
 const BOOT_IMAGE_USER = 65_532;
 
 /**
- * The boot container usually has no runAsUser, because OpenShift allows only the user IDs assigned to the namespace. If
- * the pod sets runAsUser: 0, the container gets the user of its image. Otherwise it would inherit root, and the kubelet
- * would refuse to start the container because of runAsNonRoot.
+ * The boot container usually has no runAsUser, because OpenShift allows only the user IDs assigned to the namespace.
+ * The exception is a pod with runAsUser: 0. The container would inherit root, and the kubelet would refuse to start it
+ * because of runAsNonRoot. So in such a pod the container gets the user of its image.
  */
 export function bootSecurity(pod: JsonObject): JsonObject {
   const root = at(pod, "spec", "securityContext", "runAsUser") === 0;

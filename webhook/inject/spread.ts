@@ -72,8 +72,8 @@ function zoneAffinity(selector: JsonObject): JsonObject {
 }
 
 /**
- * Checks for extra fields too: a selector copied from a running pod has that pod's template hash, which must be
- * removed.
+ * Whether both values are equal. Unlike `covers`, this also detects extra fields in `existing`. A selector that was
+ * copied from a running pod has such a field: that pod's template hash, which must be removed.
  */
 const same = (existing: Json | undefined, wanted: Json): boolean => covers(existing, wanted) && covers(wanted, existing);
 

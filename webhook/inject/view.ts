@@ -59,8 +59,8 @@ function statusTime(status: string | undefined): number | undefined {
 
 /**
  * Whether a container already starts with this script, perhaps behind another webhook's wrapper (`command:
- * [their-wrapper], args: [/redis-ha/bin/redis, …]`). Otherwise a second call of the webhook would wrap the command
- * again.
+ * [their-wrapper], args: [/redis-ha/bin/redis, …]`). This check keeps a second call of the webhook from wrapping the
+ * command again.
  */
 export function startsWithOurs(container: JsonObject, script: string): boolean {
   const words = [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])];

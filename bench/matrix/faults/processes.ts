@@ -14,15 +14,18 @@ const MEMORY_LIMIT = 64 * 2 ** 20;
 /** A script that allocates memory until it is killed. It replicates nothing. */
 const FILL_MEMORY = "local t = {} for i = 1, 1000000 do t[i] = string.rep('x', 1048576) .. i end return #t";
 /**
- * The steps of a hand-over in order, as transfer.ts and handover-by-votes.ts in handlers/act pass them to `mark`. Each
- * run kills the master at the next step.
+ * The steps of a hand-over in order, as transfer.ts and handover-by-votes.ts in handlers/act pass them to `mark`. The
+ * first run kills the master at the first step, the second run at the second step, and so on.
  */
 const HANDOVER_STEPS = ["paused", "equal", "voted", "promoted", "agreed", "demoted", "patched", "routed", "cut"];
 const REACHED_MS = 15_000;
 /** Exit code after SIGKILL: 128 + 9. */
 const KILLED_CODE = 137;
 
-/** The ID of the master's current container. Earlier containers of the pod may have ended for lack of memory too. */
+/**
+ * Returns the ID of the master's current container. The ID distinguishes the end of this container from the end of
+ * an earlier container of the pod, which may also have run out of memory.
+ */
 async function containerId({ stack, pod }: Scene): Promise<string> {
   const found = await stack.k8s.kube.get<Pod>(PATH.pods(stack.namespace, pod));
   const id = found.status?.containerStatuses?.find(({ name }) => name === "redis")?.containerID;

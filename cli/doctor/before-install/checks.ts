@@ -11,7 +11,10 @@ export interface Verdict {
   readonly findings: readonly Finding[];
 }
 
-/** A check returns its findings, or a sentence if the cluster passes. Without its facts it returns an empty list. */
+/**
+ * A check returns its findings, or a sentence if the cluster passes. It returns an empty list if the facts that it
+ * needs could not be read.
+ */
 type Check = (facts: ClusterFacts, plan: InstallPlan) => Finding[] | string;
 
 const version: Check = ({ kubernetes }) => (isTooOld(kubernetes) ? [oldKubernetes(kubernetes)] : `Kubernetes ${kubernetes}`);

@@ -18,7 +18,8 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
     socket.destroy(Object.assign(new Error(`the TLS handshake is refused: ${why}`), { code: "ERR_TLS_CERT_REFUSED" }));
   };
   const toOpenSsl = (bytes: Buffer): void => {
-    // After `end`, an answer of OpenSSL would fail an assertion in Node (js_stream_socket.js) and end the process.
+    // Drop bytes that arrive after `socket.end()`. OpenSSL might write a response to them, which would fail an
+    // assertion in Node (js_stream_socket.js) and end the process.
     if (socket.destroyed || socket.writableEnded) return;
     // Emit the bytes directly. `push` could defer the decryption until after the CPU time has been measured.
     encrypted.emit("data", bytes);
@@ -39,10 +40,12 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
   });
   const socket: TLSSocket = connectTls({ ...tls, host: peer.host, socket: encrypted });
   socket.on("keylog", (line) => check.keys.readKeyLog(line));
-  // Node would also collect the issuers of the server's certificate. That never ends if two CAs have issued each other.
+  // Return only the server's own certificate. By default Node also follows the chain of issuers, and loops for ever if
+  // two CAs have signed each other's certificates.
   const peerCertificate = socket.getPeerCertificate.bind(socket);
   Object.assign(socket, { getPeerCertificate: () => peerCertificate(false) });
-  // OpenSSL declines a HelloRequest, but Node then checks the certificate again. One record can hold 4,000 of them.
+  // Close the connection if the server asks for another handshake (HelloRequest). OpenSSL declines each request, but
+  // Node then checks the certificate again, and one TLS record can hold 4,000 requests.
   socket.once("secure", () => socket.once("secure", () => refuse("the server has asked for another handshake")));
   // Node ignores `onread` for TLS over a stream, so intercept the decrypted bytes in `push`.
   const push = socket.push.bind(socket);

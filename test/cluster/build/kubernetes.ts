@@ -29,7 +29,7 @@ const QUICK = {
   env: { GOMAXPROCS: "1", GOGC: "" },
 };
 
-/** Tests and benchmarks use the optimized build. The demo uses the quick build (ADR 0086). */
+/** Tests and benchmarks use the optimized build. If the demo must compile, it makes the quick build (ADR 0086). */
 const BUILDS = {
   optimized: { name: "kubernetes", time: "7 to 16 minutes", download: ["mod", "tidy"], options: {} },
   quick: {

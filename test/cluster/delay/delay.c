@@ -1,6 +1,7 @@
 /*
- * delay DEVICE MILLISECONDS: makes a TUN device and gives every packet that is routed into it back after that time, in order.
- * What tc's netem does where the kernel has it. Ends at the end of its standard input.
+ * delay DEVICE MILLISECONDS: creates a TUN device, and returns each packet that is routed into the device to the kernel
+ * after MILLISECONDS, in order. This program replaces tc's netem, which some kernels lack. It exits when its standard
+ * input is closed.
  */
 #include <fcntl.h>
 #include <linux/if.h>
@@ -53,7 +54,7 @@ int main(int count, char **words)
 		poll(files, 2, wait);
 		if (files[1].revents != 0)
 			return 0;
-		/* A full queue loses what comes, as a router's does. */
+		/* If the queue is full, drop new packets, as a router does. */
 		char spare[SIZE];
 		for (;;) {
 			int full = last - first == PACKETS;

@@ -1,4 +1,7 @@
-/** Delays all packets of one address on its node, also on kernels without netem: a TUN device returns them later. */
+/**
+ * Delays all packets of one address on its node. The packets are routed through a TUN device, where delay.c holds them
+ * back. So the kernel does not need netem.
+ */
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";

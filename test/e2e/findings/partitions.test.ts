@@ -19,15 +19,19 @@ async function startProtected(space: Space): Promise<Group> {
 }
 
 /**
- * The first stage: the handlers lose only the Redis servers of the replicas. While sentinels are silent too, another
- * rule keeps min-replicas-to-write (ADR 0079), and would hide a wrong count of the pods.
+ * The first stage of the partition: the handlers cannot reach the replicas' Redis servers, but still reach their
+ * sentinels. If the sentinels were silent too, redis-ha would keep min-replicas-to-write anyway (ADR 0079). The test
+ * could then not detect that redis-ha counts the pods wrongly.
  */
 async function hideReplicas(group: Group): Promise<void> {
   const others = await allExcept(group, [A, B, C, "client"]);
   await Promise.all([B, C].map((pod) => drop(group, pod, [`${others} tcp dport 6379`])));
 }
 
-/** The second stage. The client still reaches all pods, so that it can write on both sides. */
+/**
+ * The second stage of the partition: cuts B and C off from the master and the handlers. The client still reaches all
+ * pods, so that it can write on both sides.
+ */
 async function cutOffReplicas(group: Group): Promise<void> {
   const others = await allExcept(group, [B, C, "client"]);
   await Promise.all([B, C].map((pod) => drop(group, pod, [others])));

@@ -12,9 +12,12 @@ import { expectKept, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, request, type Store, startStore, untilWhole } from "./lib/store.ts";
 
 const NEW = "another-one-123";
-/** The handlers read the Secret every 30 s. */
+/** Time limit in ms for the handlers to apply a changed Secret. They read the Secret every 30 s. */
 const READ_MS = 60_000;
-/** Half of LOOK_MS in handlers/group/passwords.ts, the period of the routine check of the passwords. */
+/**
+ * Time limit in ms for a reaction that must not wait for the routine check of the passwords. The limit is half the
+ * period of that check (LOOK_MS in handlers/group/passwords.ts).
+ */
 const AT_ONCE_MS = 5000;
 
 async function startWithPassword(space: Space, store: Store): Promise<Group> {
@@ -42,7 +45,8 @@ async function startedWith(group: Group, pod: string, container: string): Promis
 }
 
 test("all sentinels use the former password while the handlers cannot reach the master", async ({ k8s, space }) => {
-  // On a busy machine, the restarted sentinel may get the former password later than the default down-after.
+  // Raise down-after. On a busy machine, the handlers may need longer than the default down-after to give the former
+  // password to the restarted sentinel.
   const former = await startWithPassword(space, { annotations: { [ANNOTATION.downAfter]: "20s" } });
   const [password, history] = [await former.password(), await former.history()];
   await drop(former, A, [`ip saddr { ${await handlerAddresses(k8s)} } tcp dport 6379`]);

@@ -30,7 +30,8 @@ export interface AdmissionLoad {
 const MOST_WAITING = 60;
 const ANSWER_MS = 15_000;
 /**
- * After a stall of this process, catch up on at most this many ms of requests. A larger burst would distort the result.
+ * A request that is overdue by more than this many ms is skipped. Otherwise a stall of this process would cause a burst
+ * of requests, which would distort the result.
  */
 const CATCH_UP_MS = 200;
 /** Answers in Protobuf contain strings as plain text, so they can be searched without parsing. */

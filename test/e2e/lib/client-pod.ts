@@ -58,7 +58,7 @@ export class ClientPod {
     this.#name = name;
   }
 
-  /** `node`: the node to run on; by default the scheduler chooses. */
+  /** Starts the client pod and waits until it answers. Without `node`, the scheduler chooses the node. */
   static async start(k8s: K8s, namespace: string, name = "client", node?: string): Promise<ClientPod> {
     const data = Object.fromEntries(
       readdirSync(SOURCES)
@@ -107,7 +107,8 @@ export class ClientPod {
 
   /**
    * Waits until writes have been acknowledged for 2 s without an error and without a gap of over 0.5 s. Call it before
-   * a fault: kube-proxy syncs at most once a second, so a recent change would delay the change after the fault.
+   * a fault. kube-proxy syncs at most once a second, so a recent change of a Service would delay the switch to the new
+   * master.
    */
   async calm(withinMs = 20_000): Promise<void> {
     await this.window(true);

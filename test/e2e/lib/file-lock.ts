@@ -6,7 +6,7 @@ import { CACHE } from "../../cluster/paths.ts";
 import { allClusters } from "./clusters.ts";
 import { runsAlone } from "./file-order.ts";
 
-/** The longest wait for the files that run in other clusters. */
+/** How long a test file waits at most for the files that run in other clusters, in ms. */
 const WAIT_MS = 1_800_000;
 
 const lock = join(CACHE, "locks", `test-files-${allClusters()[0]}`);

@@ -1,4 +1,4 @@
-/** Vitest's order of test files, but the cluster tests that must run alone come last. */
+/** Changes Vitest's order of test files: the longest cluster tests come first, and those that run alone come last. */
 import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
 

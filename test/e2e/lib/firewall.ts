@@ -1,6 +1,6 @@
 /**
- * Packet filter rules on a node, as a fault between pods. Only in clusters of test/cluster. All rules are in one table,
- * so one command removes them.
+ * Blocks traffic between pods with nftables rules on a node. Works only in clusters that test/cluster has created. All
+ * rules are in one table, so one command removes them.
  */
 import { nodeExec } from "../../cluster/cluster.ts";
 import type { K8s } from "./k8s.ts";

@@ -36,7 +36,7 @@ export interface Expected {
   readonly sentinels: number;
 }
 
-/** What to ask each pod with this label. */
+/** The commands to send to `port` of each pod that has `label`. */
 export interface Question {
   readonly label: string;
   readonly port: number;

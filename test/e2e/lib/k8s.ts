@@ -61,7 +61,7 @@ export function connectK8s(where: Where): K8s {
   };
 }
 
-/** Annotation on the Deployment of the webhook: the archives of the installed images. */
+/** An annotation on the webhook's Deployment. It lists the archive files of the installed images. */
 const INSTALLED = "redis-ha-test/images";
 
 /** Installs redis-ha from the manifests, as in the README, and waits until its Deployments are rolled out. */
@@ -71,8 +71,8 @@ export async function install(k8s: K8s): Promise<void> {
 }
 
 /**
- * Builds the project's images, loads them onto the nodes of a cluster of test/cluster, and installs from the manifests.
- * A running installation with the same images stays; an older one is replaced by a roll-out.
+ * Builds the project's images, loads them onto the nodes of a test cluster, and installs from the manifests. If
+ * redis-ha already runs with other images, its Deployments are restarted.
  */
 export async function installFromSources(k8s: K8s, cluster: string, built?: readonly ProjectImage[]): Promise<void> {
   const images = built ?? (await buildProjectImages());

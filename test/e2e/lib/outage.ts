@@ -64,8 +64,8 @@ export interface Outage {
 }
 
 /**
- * Makes a whole group whose master is alone on its node. All three pods have KEYS keys on disk. One replica is stopped,
- * and misses new values of these keys and KEYS more keys.
+ * Creates a whole group whose master is alone on its node, and saves KEYS keys to disk on all three pods. Then stops
+ * one replica with SIGSTOP. That replica misses the later writes: new values for these keys, and KEYS new keys.
  */
 export async function groupWithStaleReplica(k8s: K8s, space: Space, yaml: string): Promise<Outage> {
   const group = space.group("store");

@@ -35,7 +35,7 @@ export const RELEASE = "shop";
 export const CHART_MS = 900_000;
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = Array.from({ length: 1000 }, (_, at) => `key-${at}`);
-/** Writes that a killed master may have acknowledged and not sent to its replicas; see failover.test.ts. */
+/** At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed. */
 const KILL_LOST = 8;
 /** The longest allowed gap in writes, in ms. A step can exceed this limit if kube-proxy is busy with another change. */
 const GAP_MS = 1000;

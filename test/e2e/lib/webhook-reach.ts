@@ -61,7 +61,7 @@ export async function untilInjected(k8s: K8s, namespace: string): Promise<void> 
   );
 }
 
-/** Waits until all three webhooks are called in a namespace with `createProbes`. */
+/** Waits until all three webhooks are called in a namespace that `createProbes` has prepared. */
 export async function untilReached(k8s: K8s, namespace: string): Promise<void> {
   await untilInjected(k8s, namespace);
   await waitUntil(`the webhooks in ${namespace}`, IN_FORCE_MS, async () => {

@@ -28,7 +28,10 @@ export interface Pod extends Asker {
   log(text: string): void;
 }
 
-/** lib.sh: returns `ms`, unless it is one of the guard's temporary values. Then returns the pod's own down-after. */
+/**
+ * Models usual_down_after in lib.sh: returns `ms`, or the pod's configured down-after if `ms` is one of the guard's
+ * temporary values.
+ */
 export const usualDownAfter = (pod: Pod, ms: number): number =>
   ms === GUARD.downAfterMs.lost || ms === GUARD.downAfterMs.busy ? pod.downAfterMs : ms;
 
@@ -73,7 +76,7 @@ export class Watcher {
     }
   }
 
-  /** Returns for how long, in ms, this method has been called with the same `fact`. */
+  /** Returns the time in ms since the first of the consecutive calls with this `fact`. */
   #hold(fact: string): number {
     if (this.#fact !== fact) {
       this.#fact = fact;

@@ -43,7 +43,10 @@ export async function pause(pod: Pod, server: RedisServer): Promise<void> {
   }
 }
 
-/** Sets down-after of the pod's sentinel according to the master's entry in `states`. Returns false if that failed. */
+/**
+ * Sets down-after on the pod's sentinel for the master's state in `states`. Returns false if the sentinel does not
+ * answer or refuses.
+ */
 export async function report(pod: Pod, states: ReadonlyMap<string, State>): Promise<boolean> {
   const [word] = await askSentinels(pod, [pod.ip]);
   if (word === undefined) return false;

@@ -112,7 +112,8 @@ export class Guard {
       else if (isOpen && to.#heartbeat.isArmed) to.#changedAt = to.#now; // accept_peers, for an unknown address
       return;
     }
-    // After a cut, TCP repeats its packet at intervals that double.
+    // During a network cut, TCP retransmits at intervals that double. So the connection recovers only at the next
+    // retransmission.
     const isRepeated = connection.waitedMs === 0 || Number.isInteger(Math.log2(connection.waitedMs / GUARD.tickMs));
     connection.waitedMs = isOpen && isRepeated ? 0 : connection.waitedMs + GUARD.tickMs;
     connection.quietMs = hears && connection.waitedMs <= UNACKNOWLEDGED_MS ? 0 : connection.quietMs + GUARD.tickMs;

@@ -11,7 +11,10 @@ import { Workload, type WorkloadOptions } from "./workload.ts";
 const NAME = "queue";
 const PASSWORD = "the-password-of-the-neighbour";
 const REPLICAS = 3;
-/** The second group's pods are deleted in this part of the run. Most faults of the first group happen then too. */
+/**
+ * How many pods of the second group are deleted, and in which period of the run. Most faults of the first group also
+ * happen in that period.
+ */
 const DELETIONS = { count: 2, fromMs: 5000, toMs: 20_000 } as const;
 
 export class Neighbour {

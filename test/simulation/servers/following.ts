@@ -55,7 +55,7 @@ export class Following {
     return this.#state;
   }
 
-  /** INFO's slave_repl_offset: 1 while there is neither a link nor a history to continue from */
+  /** The value of slave_repl_offset in INFO. It is 1 while the replica has neither a link nor a cached master. */
   get offset(): number {
     return this.up || this.#cached ? this.#server.offset : 1;
   }

@@ -24,7 +24,9 @@ export interface RedisOptions {
 
 /** Size of a PING in the replication stream, in bytes. */
 const PING_BYTES = 14;
-/** replicationCron: repl-ping-replica-period, and the interval at which the lags are checked, in ms */
+/**
+ * How often a master pings its replicas (repl-ping-replica-period), in ms. CRON_MS is the period of replicationCron.
+ */
 const PING_MS = 10_000;
 const CRON_MS = 1000;
 
@@ -141,8 +143,8 @@ export abstract class RedisProcess extends Server {
   }
 
   /**
-   * An append-only file has the time of the last write. The later fsync, a restart, a ping or a hello does not change
-   * that time (test/boot/data.test.ts).
+   * Writes new keys to the append-only file. The file's modification time is that of the last write. A later fsync,
+   * restart, ping or hello does not change that time (test/boot/data.test.ts).
    */
   #append(): void {
     if (this.disk.kind === "aof" && !this.loading && this.head.keys !== this.disk.head.keys) this.#write(this.#changedAt);

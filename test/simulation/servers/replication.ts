@@ -38,7 +38,10 @@ export interface Stream {
   readonly resume?: { readonly replid: string };
   readonly full?: { readonly replid: string };
   readonly snapshot?: { readonly head: Entry; readonly replid: string };
-  /** why the master refuses to sync. stale: the error MASTERDOWN. no: a wrong password, LOADING or NOMASTERLINK */
+  /**
+   * why the master refuses to sync: "stale" for the error MASTERDOWN, "no" for a wrong password, LOADING or
+   * NOMASTERLINK
+   */
   readonly refused?: "stale" | "no";
 }
 

@@ -48,7 +48,7 @@ export class Instance {
   reconf: "" | "sent" | "inprog" | "done" = "";
   // only for another sentinel
   masterDown = false;
-  /** the master's address in the question that `masterDown` answers */
+  /** the address in the IS-MASTER-DOWN-BY-ADDR request to which `masterDown` is the reply */
   masterDownIp = "";
   lastMasterDownReplyTime = 0;
   leader: string | undefined;

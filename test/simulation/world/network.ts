@@ -17,7 +17,7 @@ export class End {
   deaf = false;
   onMessage: (message: unknown) => void = () => undefined;
   onClose: () => void = () => undefined;
-  /** when the last message arrives; later messages do not arrive before it */
+  /** the arrival time of the last message that this side sent; later messages cannot arrive earlier */
   arrival = 0;
   /** number of messages that wait until the path has healed */
   stalled = 0;

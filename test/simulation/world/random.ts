@@ -1,6 +1,6 @@
 /**
- * Seeded random numbers. Each part of the simulation has its own stream, so drawing more numbers in one part does not
- * change the numbers of another part.
+ * Seeded random numbers. One seed gives several independent streams. Drawing more numbers from one stream does not
+ * change the numbers of another stream.
  */
 
 export class Random {

@@ -24,8 +24,8 @@ const facts = expand({
 type Failure = (words: string) => "late" | "lost" | undefined;
 
 /**
- * A server with a role. `late`: the command is carried out, but no answer comes. `lost`: the command is not carried
- * out.
+ * A fake Redis server. `failure` decides which commands fail. "late": the server runs the command, but no answer comes.
+ * "lost": the server does not run the command.
  */
 class Server {
   role: string;

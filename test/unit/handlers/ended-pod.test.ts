@@ -1,4 +1,6 @@
-/** Another pod, perhaps of another tenant, can get the address of an ended pod at once. */
+/**
+ * The handlers send no password to the address of an ended pod. A pod of another tenant can get that address at once.
+ */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";

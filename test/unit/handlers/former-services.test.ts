@@ -1,4 +1,7 @@
-/** A tenant decides how many former master Services a group has, and how large the selector of its master Service is. */
+/**
+ * The work of a round stays limited, although a tenant controls the number of former master Services and the size of
+ * the selector.
+ */
 import { expect, test } from "vitest";
 import { serviceRepairs } from "../../../handlers/owned/service-repairs.ts";
 import type { Service } from "../../../kube/types.ts";

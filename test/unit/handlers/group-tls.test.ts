@@ -21,7 +21,7 @@ const HOUR_MS = 3_600_000;
 const GROUP = { namespace: "shop", cluster: "cache" };
 const PLACE = PATH.secrets("shop", "cache-tls");
 const NAMES = masterNames("shop", "cache-master");
-/** The pods have no address, so their certificates are not requested. */
+/** The pods have no address, so the handlers do not connect to them to check which certificates they present. */
 const PODS: PodFact[] = expand({ redis: { a: "master 1000" }, sentinels: { a: "a 7" } }).members.map(({ pod }) => ({
   ...pod,
   ip: undefined,

@@ -112,7 +112,8 @@ test("a long list of CAs after the certificates of TLS 1.2 is refused", async ()
 
 test("an answer that arrives just after the connection was ended does not end the process", async () => {
   const port = await serve("", { maxVersion: "TLSv1.2" });
-  // The signal and the server's answer arrive in the same turn of the event loop, in this order.
+  // A message on the connection `signal` makes the test end `socket`. That message and the server's answer arrive in
+  // the same turn of the event loop, in this order.
   const signal = connect(await listen(createServer((other) => other.once("data", () => socket.end()))), "127.0.0.1");
   onTestFinished(() => void signal.destroy());
   await once(signal, "connect");
@@ -126,7 +127,8 @@ test("an answer that arrives just after the connection was ended does not end th
   expect(socket.writableEnded).toBe(true);
 });
 
-// A test with CAs that have issued each other could not fail: without the repair, the process would never answer again.
+// If two CAs have issued each other, Node collects their issuers for ever. A test with such CAs would hang instead of
+// failing. So this test uses a normal CA, and checks that Node collects no issuer.
 test("Node does not collect the issuers of the server's certificate", async () => {
   const { promise, resolve } = Promise.withResolvers<PeerCertificate>();
   const tls = { ca: authority.cert, checkServerIdentity: (_: string, seen: PeerCertificate) => void resolve(seen) };

@@ -6,7 +6,10 @@ import type { PodFact } from "../../../model/facts.ts";
 import { FAILOVER } from "../../../model/timing.ts";
 import { expand } from "../../scenarios/expand.ts";
 
-/** A group with one pod. `state` sets the state of the link to its Redis, which has just changed at each reading. */
+/**
+ * Creates a group with one pod. The mock `state` sets the state of the link to the pod's Redis. The link always reports
+ * that its state has just changed (`forMs` is 0).
+ */
 function setUp() {
   vi.useFakeTimers({ toFake: ["Date", "performance"] });
   const state = vi.spyOn(Link.prototype, "state", "get");

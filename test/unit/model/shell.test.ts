@@ -1,4 +1,7 @@
-/** Commands with values from the cluster, which a tenant may have chosen to run code on an administrator's machine. */
+/**
+ * Tests the quoting of values in printed commands. A tenant could choose a value that runs code on the machine of an
+ * administrator who copies the command.
+ */
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { shell } from "../../../model/shell.ts";

@@ -1,6 +1,6 @@
 /**
  * A mutant is a deliberate bug that the simulator must find. Mutants are only run by hand (`npm run simulate:mutants`),
- * so this test fails if a change of the product removes a line that a mutant replaces.
+ * so an outdated mutant could go unnoticed. This test checks that each text that a mutant replaces still exists.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** The reviews of all namespaces come from the address of the API server. A flood of one must not harm the others. */
+/**
+ * A flood of reviews from one namespace must not harm other namespaces. The caller's address cannot tell them apart,
+ * because all reviews come from the API server.
+ */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { type ConnectionOptions, connect, type TLSSocket } from "node:tls";
@@ -16,7 +19,7 @@ const POD = "127.0.0.2";
 let served: Served;
 const sockets: TLSSocket[] = [];
 beforeEach(async () => {
-  // With this patience, a body that does not end keeps its room until the test closes its connection.
+  // With this long `patienceMs`, an unfinished body keeps its reserved memory until the test closes the connection.
   served = await startServed({ patienceMs: 600_000 });
 });
 afterEach(async () => {
@@ -126,7 +129,7 @@ test("a review whose first bytes arrive after its head is answered", async () =>
   const { socket, answer } = await send("", 4 * KIB, { sent: 0 });
   const body = reviewOf("shop").padEnd(4 * KIB);
   await new Promise((resolve) => socket.write(body.slice(0, 100), resolve));
-  // Another answer shows that the webhook had time to read the first piece alone.
+  // Wait for the answer to another request, so that the webhook reads the first piece before the rest arrives.
   await served.client.post("/mutate/pods", reviewOf("blog"));
   socket.write(body.slice(100));
   expect(await answer).toMatch(/^HTTP\/1.1 200/);

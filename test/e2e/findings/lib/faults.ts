@@ -10,7 +10,7 @@ import { waitUntil } from "../../lib/wait.ts";
 import { parameter, podNamed, redis, SENTINEL } from "./ask.ts";
 import { HOLD } from "./store.ts";
 
-/** The kubelet delays the second restart of a container by 10 s. */
+/** Time limit in ms for a container to restart. The kubelet delays the second restart of a container by 10 s. */
 const RESTART_MS = 45_000;
 
 /** Runs a shell command in a container, and returns its output. */
@@ -64,8 +64,9 @@ export async function release(group: Group, pods: readonly string[]): Promise<vo
 }
 
 /**
- * Drops the TCP packets that the pod receives and that match, such as `ip saddr 10.0.0.1`. No match removes the rules.
- * The rules are in the pod's network namespace, so they also apply within one node, and they end with the pod.
+ * Drops the pod's incoming TCP packets that match one of the nftables expressions, such as `ip saddr 10.0.0.1`. An
+ * empty `matches` removes all rules. The rules are in the pod's network namespace, so they also apply to traffic within
+ * one node, and they end with the pod.
  */
 export async function drop(group: Group, pod: string, matches: readonly string[]): Promise<void> {
   const rules = matches.map((match) => `ip protocol tcp ${match} drop`);

@@ -1,4 +1,4 @@
-/** The data of the tests, and the wait of a recovery. */
+/** Helpers that write and check test data, and that follow the recovery of a group through its Events. */
 import { expect } from "vitest";
 import type { Reason } from "../../../../model/reasons.ts";
 import { countOf, seed } from "../../lib/data.ts";
@@ -42,8 +42,8 @@ export async function untilWaiting(group: Group, text: string): Promise<void> {
 }
 
 /**
- * Waits for the Event that says how the master was chosen. The master record cannot tell that: it has the reason
- * MasterRouted if the process without the Lease moves the Service first.
+ * Waits for the Event that says how the master was chosen. The reason in the master record is not reliable here: it is
+ * MasterRouted if the handlers' replica without the Lease updates the Service first.
  */
 export async function expectChosenBy({ k8s, namespace }: Group, reason: Reason): Promise<void> {
   await waitForEvent(k8s, namespace, "Service", SERVICE, reason);

@@ -12,7 +12,7 @@ export const SERVICE = masterServiceName("store");
 export const HOLD = "/data/hold";
 export const THREE = { replicas: 2, sentinels: 3 };
 
-/** With `snapshot`, a server saves only on request, because no test lasts an hour. */
+/** The server's options for data files. `snapshot` saves after an hour, so within a test only SAVE writes a file. */
 const FILES = { snapshot: "--save 3600 1", aof: "--appendonly yes --appendfsync always", none: "--save ''" };
 
 export interface Store {
@@ -37,7 +37,7 @@ function manifest({ pods = 3, files = "snapshot", volumes = false, endsSlowly = 
   const labels = { app: "store" };
   const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const template = {
-    // The guard would replace a stopped or cut-off master before the test has made all conditions of its fault.
+    // Disable the guard. With it, a stopped or cut-off master would be replaced before the test has set up its fault.
     metadata: { labels, annotations: { [ANNOTATION.cluster]: "store", [ANNOTATION.guard]: "disabled", ...annotations } },
     spec: {
       terminationGracePeriodSeconds: 120,

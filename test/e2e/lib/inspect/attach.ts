@@ -67,7 +67,7 @@ async function arm(scriptId: string, url: string): Promise<void> {
   stdout.write("armed\n");
 }
 
-/** The inspector opens shortly after the signal. */
+/** Returns the inspector's WebSocket URL. Retries, because the inspector opens a moment after SIGUSR1. */
 async function debuggerUrl(): Promise<string> {
   const deadline = performance.now() + OPEN_MS;
   for (;;) {
