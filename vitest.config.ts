@@ -1,4 +1,3 @@
-import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { AloneLast } from "./test/e2e/lib/file-order.ts";
 
@@ -8,11 +7,11 @@ const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 /** Tests that start the real server as a process and take minutes. */
 const PROCESSES = "test/unit/**/*process.test.ts";
 
-/** Tests that make the faults of docs/simulation-findings.md on the real cluster. */
+/** Tests that reproduce the bugs of docs/simulation-findings.md on the real cluster. */
 const FINDINGS = "test/e2e/findings/*.test.ts";
 
-/** How many clusters run the cluster tests side by side. Each needs two processors, or the tests become slow (ADR 0097). */
-const CLUSTERS = Number(process.env.REDIS_HA_E2E_CLUSTERS ?? (availableParallelism() >= 4 ? 2 : 1));
+/** How many clusters run the cluster tests side by side (ADR 0097). */
+const CLUSTERS = Number(process.env.REDIS_HA_E2E_CLUSTERS ?? 2);
 
 /**
  * `npx vitest run --project unit` runs one of these projects. `npm test` runs all except cert-manager, release and
