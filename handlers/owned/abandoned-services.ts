@@ -165,7 +165,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     // Conditional on the version that was read: refused if the Service has changed since, for example because the group
     // has pods and a master again.
     await kube.mergePatch(PATH.services(namespace, name), givenBack(service, originalOf(service), selector));
-    const pods = listed(plain.map((pod) => pod.name));
+    const pods = listed(plain.map(({ name = "" }) => name));
     options.reporter.report({
       reason: REASON.ServiceGivenBack,
       message:
