@@ -106,6 +106,8 @@ export default defineConfig({
           setupFiles: ["test/e2e/lib/file-lock.ts"],
           // Each worker has its own cluster, because tests stop nodes and the handlers (ADR 0097).
           maxWorkers: CLUSTERS,
+          // Load the modules once for each worker. Loading them for each file would cost a second each time.
+          isolate: false,
           // Applies only to tests that are marked with `concurrent`.
           maxConcurrency: 2,
           testTimeout: 180_000,

@@ -10,7 +10,7 @@ export default defineConfig({
     root: import.meta.dirname,
     include: ["**/*.test.ts"],
     pool: "forks",
-    maxWorkers: 2,
+    maxWorkers: 3,
     maxConcurrency: 4,
     testTimeout: 120_000,
     hookTimeout: 180_000,

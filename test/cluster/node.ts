@@ -78,6 +78,8 @@ export async function startKubelet(layout: Layout, binaries: Binaries, node: Nod
       `--cert-dir=${join(node.dir, "kubelet", "pki")}`,
       `--node-ip=${node.address}`,
       `--hostname-override=${node.name}`,
+      // By default the kubelet reads the statistics of each container every 10 s, which costs CPU time.
+      "--housekeeping-interval=1m",
     ]),
     { ...inside, name: "kubelet" },
   );

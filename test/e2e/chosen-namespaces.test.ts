@@ -58,7 +58,7 @@ async function runCommandOfEvent(k8s: K8s, namespace: string): Promise<void> {
 test("with --only-namespaces a group without all rights gets no master, until the command in the Event grants them", {
   timeout: 240_000,
 }, async ({ k8s, space }) => {
-  const cli = await commandLine(ownCluster());
+  const cli = commandLine(ownCluster());
   const doctor = async (): Promise<string> => (await cli.run("doctor", "-n", space.namespace)).stdout;
   expect(await doctor()).toContain("can read Secrets in each namespace that gets a group");
   try {
@@ -96,7 +96,7 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
   k8s,
   space: { namespace, apply },
 }) => {
-  const cli = await commandLine(ownCluster());
+  const cli = commandLine(ownCluster());
   const account = `${SYSTEM}:redis-ha`;
   const asHandlers = (...words: string[]): Promise<string> =>
     k8s.kubectl([`--as=system:serviceaccount:${account}`, "-n", namespace, ...words]).then(({ stdout }) => stdout, messageOf);
@@ -185,7 +185,7 @@ async function expectLabelsRefused(k8s: K8s, namespace: string, policy: string):
 test("the webhook gets only objects of chosen namespaces with Pod Security; elsewhere a group is refused with a command", async ({
   k8s,
 }) => {
-  const cli = await commandLine(ownCluster());
+  const cli = commandLine(ownCluster());
   const enforce = (namespace: string, level: string) =>
     k8s.kubectl(["label", "namespace", namespace, `${POD_SECURITY.label}=${level}`, "--overwrite"]);
   await inOtherNamespace(k8s, (chosen) =>

@@ -29,7 +29,7 @@ test("status, explain, doctor, switchover and history of a real group; without t
   const group = space.group();
   await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
-  const { program, run: cli, atTerminal } = await commandLine(ownCluster());
+  const { program, run: cli, atTerminal } = commandLine(ownCluster());
   const name = `${space.namespace}/cache`;
   const { master } = await group.whole(EXPECTED);
 
@@ -106,7 +106,7 @@ test("install applies the same objects as kustomize, and changes nothing in an e
     (await k8s.kubectl(["-n", "redis-ha-system", "get", "deployment", "redis-ha", "-o", "jsonpath={.metadata.generation}"]))
       .stdout;
   const before = await generation();
-  const installed = await (await commandLine(ownCluster())).run("install");
+  const installed = await commandLine(ownCluster()).run("install");
   expect(installed.code, installed.stderr).toBe(EXIT.ok);
   expect(installed.stdout).toContain("installed: redis-ha");
   expect(await generation()).toBe(before);

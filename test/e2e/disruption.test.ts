@@ -45,7 +45,7 @@ const internalIp = ({ status }: Node): string => status?.addresses?.find(({ type
  * kube-proxy does the rest.
  */
 async function loadBalanced({ k8s, group, space }: { k8s: K8s; group: Group; space: Space }): Promise<void> {
-  const { run } = await commandLine(ownCluster());
+  const { run } = commandLine(ownCluster());
   const status = async (): Promise<string> => (await run("status", `${space.namespace}/cache`)).stdout;
   await waitUntil("a load balancer to be asked for", 60_000, async () => expect(await status()).toContain(NO_ADDRESS));
   await k8s.kube.mergePatch(`${PATH.services(space.namespace, "cache-master")}/status`, {

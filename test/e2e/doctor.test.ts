@@ -158,7 +158,7 @@ test("doctor finds every problem and the command that fixes it; after the repair
   k8s,
   space,
 }) => {
-  const cli = await commandLine(ownCluster());
+  const cli = commandLine(ownCluster());
   const group = space.group();
   const inside = ["-n", space.namespace];
   // Doctor warns about a namespace without this label (chosen-namespaces.test.ts).

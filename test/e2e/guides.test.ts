@@ -18,7 +18,7 @@ test.for(IN_EVERY_TEST)("%s", { timeout: 300_000 }, async (file, { k8s }) => {
   } finally {
     await removeNamespace(k8s, namespace);
     // The guide may have removed redis-ha, which the other tests need.
-    const { code, stderr } = await (await commandLine(cluster)).run("install");
+    const { code, stderr } = await commandLine(cluster).run("install");
     expect(code, stderr).toBe(0);
   }
 });

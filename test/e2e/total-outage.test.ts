@@ -173,7 +173,7 @@ describe("all pods of a StatefulSet are deleted at once", () => {
     const event = await waitForEvent(k8s, space.namespace, "Service", "store-master", REASON.HaltedManualRecovery);
     expect(event.type).toBe("Warning");
     // `redis-ha promote` makes the request that the halt message on the Service describes.
-    const { run, atTerminal } = await commandLine(ownCluster());
+    const { run, atTerminal } = commandLine(ownCluster());
     const name = `${space.namespace}/store`;
     await waitUntil("status to show the halt", 30_000, async () => {
       const seen = await run("status", name);

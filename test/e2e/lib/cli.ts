@@ -1,6 +1,7 @@
 /** Runs the program `redis-ha` as a user does: the bundled program with the kubeconfig of a test cluster. */
+import { join } from "node:path";
 import { env, execPath } from "node:process";
-import { bundle } from "../../../scripts/bundle.ts";
+import { DIST, PROGRAM } from "../../../scripts/bundle.ts";
 import { kubeconfigPath } from "../../cluster/cluster.ts";
 import { type RunResult, run } from "../../cluster/process.ts";
 
@@ -15,8 +16,9 @@ export interface CommandLine {
   atTerminal(typed: string, ...args: readonly string[]): Promise<RunResult>;
 }
 
-export async function commandLine(cluster: string): Promise<CommandLine> {
-  const program = await bundle();
+/** Uses the bundle that setup.ts has built. */
+export function commandLine(cluster: string): CommandLine {
+  const program = join(DIST, PROGRAM);
   const access = { ...env, KUBECONFIG: kubeconfigPath({ name: cluster }) };
   const options = { env: access, allowFailure: true, timeoutMs: TIMEOUT_MS };
   return {

@@ -1,8 +1,8 @@
 /**
  * Runs the test client (test/client) as a pod. Requests go through the API server, so the client works in any cluster.
  */
-import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { buildSync } from "esbuild";
 import { PATH } from "../../../kube/paths.ts";
 import type { Held } from "../../client/holders.ts";
 import type { Where } from "../../client/locate.ts";
@@ -13,11 +13,14 @@ import { waitUntil } from "./wait.ts";
 
 export type { Held, Target, Verdict, Where, Window };
 
-const SOURCES = join(PROJECT, "test", "client");
+const MAIN = join(PROJECT, "test", "client", "main.ts");
 const PORT = 8099;
 const START_MS = 60_000;
 const CALM_MS = 2000;
 const CALM_GAP_MS = 500;
+
+/** The client as JavaScript, which starts faster than TypeScript. It is built at the first use. */
+let program: string | undefined;
 
 /** The result of one command: the reply, or the text of the error reply. */
 export type Answer = { readonly reply: unknown } | { readonly error: string };
@@ -60,14 +63,10 @@ export class ClientPod {
 
   /** Starts the client pod and waits until it answers. Without `node`, the scheduler chooses the node. */
   static async start(k8s: K8s, namespace: string, name = "client", node?: string): Promise<ClientPod> {
-    const data = Object.fromEntries(
-      readdirSync(SOURCES)
-        .filter((file) => file.endsWith(".ts"))
-        .map((file) => [file, readFileSync(join(SOURCES, file), "utf8")]),
-    );
+    program ??= buildSync({ entryPoints: [MAIN], bundle: true, platform: "node", write: false }).outputFiles[0]?.text;
     await k8s.kube.create(`/api/v1/namespaces/${namespace}/configmaps`, {
       metadata: { name },
-      data: { ...data, "package.json": '{"type":"module"}' },
+      data: { "main.cjs": program },
     });
     await k8s.kube.create(PATH.pods(namespace), manifest(name, await serverImage(k8s), node));
     const client = new ClientPod(k8s, namespace, name);
@@ -167,7 +166,7 @@ function manifest(name: string, image: string, node: string | undefined): object
           name: "client",
           image,
           imagePullPolicy: "IfNotPresent",
-          command: ["/usr/local/bin/node", "--disable-warning=ExperimentalWarning", "/client/main.ts", String(PORT)],
+          command: ["/usr/local/bin/node", "/client/main.cjs", String(PORT)],
           ports: [{ containerPort: PORT }],
           resources: { requests: { cpu: "50m", memory: "64Mi" } },
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] }, readOnlyRootFilesystem: true },

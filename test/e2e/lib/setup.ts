@@ -3,7 +3,7 @@ import { env } from "node:process";
 import type { TestProject } from "vitest/node";
 import { PATH } from "../../../kube/paths.ts";
 import type { Node } from "../../../kube/types.ts";
-import { down, load, up } from "../../cluster/cluster.ts";
+import { buildProjectImages, down, load, type ProjectImage, up } from "../../cluster/cluster.ts";
 import { step } from "../../cluster/progress.ts";
 import { IMAGES } from "./images.ts";
 import { connectK8s, installFromSources, type K8s } from "./k8s.ts";
@@ -16,21 +16,23 @@ export default async function setup(project: TestProject): Promise<() => Promise
   const first = env.REDIS_HA_E2E_CLUSTER ?? "e2e";
   const count = Math.min(project.config.maxWorkers, project.vitest.state.getPaths().length);
   const clusters = Array.from({ length: count }, (_, at) => (at === 0 ? first : `${first}-${at + 1}`));
-  await Promise.all(clusters.map(start));
+  const images = step("build redis-ha from this checkout", async () => await buildProjectImages());
+  await Promise.all([images, ...clusters.map((cluster) => start(cluster, images))]);
   project.provide("clusters", clusters);
   return async () => {
     if (env.REDIS_HA_KEEP === undefined) for (const name of clusters) await down({ name });
   };
 }
 
-async function start(cluster: string): Promise<void> {
+async function start(cluster: string, images: Promise<readonly ProjectImage[]>): Promise<void> {
   // rights.test.ts reads the audit log.
   await up({ name: cluster, images: IMAGES, auditLog: true });
   const k8s = connectK8s({ cluster });
   // Remove what an interrupted run or a kept failed test has left.
   await k8s.kubectl(["delete", "namespaces", "-l", "redis-ha-test=true", "--wait=false"]);
   await loadMissing(k8s, cluster);
-  await step(`install redis-ha from this checkout in ${cluster}`, async () => await installFromSources(k8s, cluster));
+  const built = await images;
+  await step(`install redis-ha in ${cluster}`, async () => await installFromSources(k8s, cluster, built));
   k8s.close();
 }
 
