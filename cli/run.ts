@@ -13,15 +13,15 @@ const STOP_MS = 20_000;
 /**
  * V8's Maglev compiler frees the memory of finished jobs on a background thread, and malloc then keeps 14 MiB
  * permanently. With this flag the main thread frees the memory, at no measurable cost (bench/webhook/README.md). V8
- * ignores unknown flags.
+ * prints an error for an unknown flag, and continues.
  */
-const SMALL = "--no-maglev-destroy-on-background";
+const LESS_MEMORY_FLAG = "--no-maglev-destroy-on-background";
 
 /**
  * Runs the server until a signal or a bug ends the process. After an error in the Redis client the server continues.
  */
 export async function runServer(flags: ServeFlags): Promise<void> {
-  setFlagsFromString(SMALL);
+  setFlagsFromString(LESS_MEMORY_FLAG);
   const { log, flush } = createLog({ level: flags.logLevel });
   const metrics = createMetrics({ processMetrics: true });
   let running: Running | undefined;

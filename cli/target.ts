@@ -29,7 +29,7 @@ export interface Target {
 /**
  * @throws Problem if `--system-namespace` is not the default. Only kustomize and Helm install into another namespace.
  */
-export function requireUsualPlace({ systemNamespace }: TargetFlags): void {
+export function requireDefaultNamespace({ systemNamespace }: TargetFlags): void {
   if (systemNamespace !== SYSTEM_NAMESPACE)
     throw new Problem(
       `install and uninstall work only in namespace ${SYSTEM_NAMESPACE}; for ${systemNamespace}, run kubectl apply -k or kubectl delete -k with its overlay`,

@@ -137,8 +137,8 @@ export class Group {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
     const { promoteNotBefore, handoverNotBefore, majority } = this.#memory;
-    // No event occurs at these deadlines, so a timer starts the round. At the last deadline in the list, the policy
-    // `failover` stops waiting for a silent replica.
+    // No event occurs at these deadlines, so a timer starts the round. They are the next try of a promotion, the next
+    // try of a hand-over, and the end of the wait for a silent replica (policy `failover`).
     const retries = [promoteNotBefore, handoverNotBefore, (majority?.since ?? 0) + FAILOVER.silentReplicaMs]
       .map((at) => at - now)
       .filter((wait) => wait > 0);

@@ -17,9 +17,9 @@ export interface Memory {
   /** since when every round has had a confirmed master; absent: the last round had none */
   readonly confirmedSince?: number | undefined;
   /**
-   * Set only while there is no confirmed master. `since`: when a majority of the sentinels and at least one Redis began
-   * to answer. `missingSince`: when they stopped answering. Waits for missing data start at `since`, because this
-   * process could not choose a master before then.
+   * Since when this process has been able to choose a master: a majority of the sentinels and at least one Redis
+   * answer. Waits for missing data count from `since`. `missingSince`: when these answers stopped.
+   * Set only while there is no confirmed master.
    */
   readonly majority: { readonly since: number; readonly missingSince: number | undefined } | undefined;
   /** when the group was first seen */

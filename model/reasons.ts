@@ -116,10 +116,10 @@ export const MASTER_CHANGED: ReadonlySet<Reason> = new Set<Reason>([
 ]);
 
 /** The reason in a master record that is a claim: the first master is chosen but not confirmed yet. */
-export const CLAIMED = REASON.WaitingForPods;
+export const CLAIM_REASON = REASON.WaitingForPods;
 
 /** Whether a master record is a claim. */
-export const isClaim = ({ reason }: { readonly reason: string }): boolean => reason === CLAIMED;
+export const isClaim = ({ reason }: { readonly reason: string }): boolean => reason === CLAIM_REASON;
 
 /** The Events of these reasons have the type Warning. */
 export const WARNING: ReadonlySet<Reason> = new Set<Reason>([

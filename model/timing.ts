@@ -132,9 +132,9 @@ export const GUARD = {
 } as const;
 
 /**
- * A planned change of master: hand-over, adoption and release. Writes to the old master are paused until it is demoted
- * (ADR 0005, ADR 0068). A hand-over also waits for `PROXIES.waitMs`, `FAILOVER.voteMs`, `FAILOVER.agreeMs` and
- * `ROUTING`. If every step reaches its limit, one try takes about 45 s, of which `ROUTING.patchMs` is 31 s.
+ * A planned change of master: hand-over, adoption and release (ADR 0005, ADR 0068). The waits of a hand-over, in order:
+ * `PROXIES.waitMs`, `equalMs`, `FAILOVER.voteMs`, `FAILOVER.agreeMs`, `demoteMs`, `ROUTING`. Writes are paused from
+ * `equalMs` on. If every step reaches its limit, one try takes about 45 s, of which `ROUTING.patchMs` is 31 s.
  */
 export const TRANSFER = {
   /**

@@ -16,7 +16,10 @@ export interface ClientCa {
   };
 }
 
-/** The first record of the server is an alert, or has this type and a ServerHello after two headers (RFC 8446, 5.1). */
+/**
+ * The server's first TLS record is an alert or a handshake record (type 22). In a handshake record, the body of the
+ * ServerHello starts at byte 9: after the record header (5 bytes) and the handshake header (4 bytes). RFC 8446, 5.1.
+ */
 const HELLO = { recordType: 22, bodyAt: 9 } as const;
 
 /** Makes the server run TLS over checked streams. Call this function before adding listeners for `connection`. */
@@ -47,7 +50,8 @@ export function checkClients(server: Server, { newCheck }: ClientCa, logger: pin
       secure ??= Object.defineProperty(socket, "remoteAddress", { value: remoteAddress });
     };
     const toOpenSsl = (bytes: Buffer): void => {
-      // After `end`, an answer of OpenSSL would fail an assertion in Node (js_stream_socket.js) and end the process.
+      // Drop input once the stream or the TLS socket has ended. OpenSSL could reply to it, and that write would fail an
+      // assertion in Node (js_stream_socket.js) and crash the process.
       if (encrypted.writable && secure?.writableEnded !== true) encrypted.emit("data", bytes);
     };
     tcp.on("data", (bytes: Buffer) => {

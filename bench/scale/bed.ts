@@ -11,7 +11,7 @@ import type { Layout } from "../../test/cluster/layout.ts";
 import { step } from "../../test/cluster/progress.ts";
 import { etcdFolder, startApi } from "./api-server.ts";
 import { copyGroup } from "./copies.ts";
-import { countPrograms } from "./cpu.ts";
+import { measureProgramCpu } from "./cpu.ts";
 import { HandlersProcess } from "./handlers.ts";
 import type { GroupPlan } from "./model-group.ts";
 import { ModelServers } from "./model-servers.ts";
@@ -49,7 +49,7 @@ export async function startBed(cluster: string, names: readonly string[], store:
 /** Waits until the control plane is idle. The EndpointSlice controller needs a while for thousands of Services. */
 async function untilIdle({ controlPlane }: Layout): Promise<void> {
   await waitFor({ what: "an idle control plane", timeoutMs: 120_000 }, async () => {
-    const used = countPrograms(controlPlane);
+    const used = measureProgramCpu(controlPlane);
     await sleep(1000);
     return Object.values(used()).every((ms) => ms < 100) || undefined;
   });

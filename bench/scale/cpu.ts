@@ -14,7 +14,7 @@ export function processCpuMs(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
 }
 
-/** The CPU time of the container of this process so far, with all processes that have ended in it. */
+/** The CPU time so far of the container in which `pid` runs, including its processes that have ended. */
 export function containerCpuMs(pid: number): number {
   const groups = readFileSync(`/proc/${pid}/cgroup`, "utf8");
   const v1 = /:[^:]*cpuacct[^:]*:(.*)/.exec(groups)?.[1];
@@ -24,7 +24,7 @@ export function containerCpuMs(pid: number): number {
 }
 
 /** Returns a function that tells how much CPU time each program of the machine has used since this call. */
-export function countPrograms(machine: Machine): () => Record<string, number> {
+export function measureProgramCpu(machine: Machine): () => Record<string, number> {
   const read = (): Map<number, number> =>
     new Map(processesIn(machine.cgroup).flatMap((pid) => (existsSync(`/proc/${pid}`) ? [[pid, processCpuMs(pid)]] : [])));
   const before = read();

@@ -7,7 +7,7 @@ import { ROUTINE } from "../../model/timing.ts";
 import { down, waitFor } from "../../test/cluster/cluster.ts";
 import { step } from "../../test/cluster/progress.ts";
 import { type Bed, startBed } from "./bed.ts";
-import { countPrograms } from "./cpu.ts";
+import { measureProgramCpu } from "./cpu.ts";
 import { type Failovers, watchFailovers } from "./failovers.ts";
 import { HandlersProcess } from "./handlers.ts";
 import { measureAnswers, measureIdle, measureRareRequests } from "./idle.ts";
@@ -89,7 +89,7 @@ async function phase({ layout }: Bed, what: string, profiled: HandlersProcess, w
   if (folder !== undefined) mkdirSync(folder, { recursive: true });
   const file = `${what.replaceAll(" ", "-")}.cpuprofile`;
   const endProfile = folder === undefined ? undefined : await startProfile(profiled.inspector, join(folder, file));
-  const used = countPrograms(layout.controlPlane);
+  const used = measureProgramCpu(layout.controlPlane);
   try {
     await step(what, work);
   } finally {

@@ -36,8 +36,8 @@ const LEAST_MS = 300_000;
  */
 const BUCKET_MS = 60_000;
 /**
- * The most that memory may grow over the measured time, in MiB. Even a small leak exceeds this limit: if each of the
- * 180 faults in half an hour leaks 100 KiB, memory grows by 18 MiB.
+ * The most that memory may grow over the measured time, in MiB. For example, a leak of 100 KiB for each fault exceeds
+ * this limit after about 120 measured faults.
  */
 const MOST_GROWTH_MIB = 12;
 /**

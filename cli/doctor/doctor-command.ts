@@ -1,7 +1,7 @@
 /** `redis-ha doctor`: lists the problems of the installation and the groups, each with what to do about it. */
 import { Command } from "commander";
 import { runCommand } from "../exit.ts";
-import { onCluster, requireUsualPlace, type TargetFlags, withTarget } from "../target.ts";
+import { onCluster, requireDefaultNamespace, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
 import { beforeInstall } from "./before-install/run.ts";
 import { examine, exitCode, renderFindings } from "./examine.ts";
@@ -23,7 +23,7 @@ export function doctorCommand(): Command {
       runCommand(() =>
         onCluster(flags, async (target) => {
           if (flags.beforeInstall === true) {
-            requireUsualPlace(flags);
+            requireDefaultNamespace(flags);
             return await beforeInstall(target.kube, flags.json === true);
           }
           const facts = await progress("checking the groups and the installation", gather(target));

@@ -7,13 +7,13 @@ import { PATH } from "../../kube/paths.ts";
 import type { Deployment, KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
 import { DEPLOYMENT, SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
-import { onCluster, requireUsualPlace, type Target, type TargetFlags, withCluster } from "../target.ts";
+import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { asYaml, CLUSTER_WIDE_BINDING, manifests, objectsOf, pathOf } from "./manifests.ts";
 import { hasOnlyNamedSecrets } from "./named-secrets.ts";
-import { untilNotGoing } from "./namespace.ts";
+import { untilNotTerminating } from "./namespace.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "./namespace-rules.ts";
 
 interface Flags extends TargetFlags {
@@ -52,7 +52,7 @@ export function installCommand(): Command {
     .option("--timeout <seconds>", "how long to wait until redis-ha is ready", wholeNumber, 120)
     .action((flags: Flags) =>
       runCommand(async () => {
-        requireUsualPlace(flags);
+        requireDefaultNamespace(flags);
         if (flags.dryRun === true) print(asYaml(manifests(flags)).trimEnd());
         else await onCluster(flags, async (target) => await install(target, flags));
         return EXIT.ok;
@@ -98,7 +98,7 @@ async function hasRule(target: Target, rule: NamespaceRule): Promise<boolean> {
 
 async function install(target: Target, flags: Flags): Promise<void> {
   const timeoutS = flags.timeout;
-  await untilNotGoing(target.kube, timeoutS * 1000);
+  await untilNotTerminating(target.kube, timeoutS * 1000);
   const onlyNamespaces = flags.onlyNamespaces ?? (flags.allNamespaces !== true && (await isLimited(target)) ? [] : undefined);
   const requirePodSecurity = flags.requirePodSecurity ?? (await hasRule(target, POD_SECURITY_RULE));
   const onlyNamedSecrets = flags.onlyNamedSecrets ?? (await hasOnlyNamedSecrets(target.kube));

@@ -16,7 +16,7 @@ interface Namespace {
  * Returns when the namespace is not being deleted: at once if it is active or does not exist.
  * @throws Problem if the deletion takes longer than `withinMs`
  */
-export async function untilNotGoing(kube: Pick<Kube, "get">, withinMs: number): Promise<void> {
+export async function untilNotTerminating(kube: Pick<Kube, "get">, withinMs: number): Promise<void> {
   const start = performance.now();
   const wait = async (): Promise<void> => {
     while (await isGoing(kube)) {

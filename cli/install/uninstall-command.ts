@@ -9,10 +9,10 @@ import { EXIT, Problem, runCommand } from "../exit.ts";
 import { withLabels } from "../handlers.ts";
 import type { PrintedGroup } from "../status/printed.ts";
 import { readStatus } from "../status/read.ts";
-import { onCluster, requireUsualPlace, type Target, type TargetFlags, withCluster } from "../target.ts";
+import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, confirm, print, progress } from "../terminal.ts";
 import { manifests, objectsOf, pathOf } from "./manifests.ts";
-import { untilNotGoing } from "./namespace.ts";
+import { untilNotTerminating } from "./namespace.ts";
 import { NAMESPACE_RULES } from "./namespace-rules.ts";
 
 interface Flags extends TargetFlags {
@@ -30,14 +30,14 @@ export function uninstallCommand(): Command {
     .option("-y, --yes", "do not ask")
     .action((flags: Flags) =>
       runCommand(async () => {
-        requireUsualPlace(flags);
+        requireDefaultNamespace(flags);
         return await onCluster(flags, async (target) => {
           const groups = await progress("asking the handlers", readStatus({ ...target, namespace: undefined }));
           print(consequences(groups));
           if (flags.yes !== true && !(await confirm("Remove redis-ha?")))
             throw new Problem("not confirmed, so nothing was changed (--yes skips the question)", EXIT.refused);
           await remove(target);
-          await untilNotGoing(target.kube, GONE_MS);
+          await untilNotTerminating(target.kube, GONE_MS);
           print(`${colorsFor().green("removed")}; redis-ha install brings it back, and it finds the groups again`);
           return EXIT.ok;
         });

@@ -8,7 +8,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { MasterRecord } from "../../model/facts.ts";
 import { IN_SYNC_GATE, LABEL, MARK, REQUEST } from "../../model/names.ts";
 import type { ClaimAction, MarkPodAction, MarkServiceAction, RestoreRecordAction } from "../../model/plan.ts";
-import { CLAIMED, REASON } from "../../model/reasons.ts";
+import { CLAIM_REASON, REASON } from "../../model/reasons.ts";
 import { haltText } from "../watch/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
 import { recordOf } from "./route-service.ts";
@@ -72,7 +72,7 @@ export async function markService(context: ActContext, action: MarkServiceAction
 
 /** The patch is conditional: if two replicas of the handlers choose a first master, only the first patch succeeds. */
 export async function claim(context: ActContext, action: ClaimAction): Promise<ActResult> {
-  return writeRecord(context, recordOf(action.pod, 0, CLAIMED, "", new Date().toISOString()));
+  return writeRecord(context, recordOf(action.pod, 0, CLAIM_REASON, "", new Date().toISOString()));
 }
 
 /** Writes the record only. The selector stays, because no master is confirmed yet. */

@@ -15,8 +15,7 @@ export class SentinelHints {
       const candidate = candidateOf(event.message);
       if (candidate?.name === masterName) this.#hint = { address: candidate.address, at: steadyNow() };
     }
-    // The failover is over. The event also starts a round: `findMaster` reads the new master from the sentinels, and
-    // the policy `route` moves the Service.
+    // The failover is over. The header of policies/route.ts describes how the Service then moves.
     if (event.channel === "+switch-master" || event.channel.startsWith("-failover-abort")) this.#hint = undefined;
   }
 

@@ -1,6 +1,6 @@
 /**
- * Repairs what another program changed in the group's Services. Pure. Keeps harmless changes (ADR 0064): more ports,
- * another type that leads to pods, labels and annotations. The policy `route` repairs the selector of the master
+ * Repairs what another program changed in the group's Services. Pure. Keeps harmless changes (ADR 0064): extra ports,
+ * labels, annotations, and any type except ExternalName. The policy `route` repairs the selector of the master
  * Service.
  */
 import type { Service } from "../../kube/types.ts";
@@ -56,14 +56,14 @@ function follow(master: Service | undefined, cluster: string, formerMasterServic
     });
 }
 
-/** @param all false: selector and publishNotReadyAddresses are left to the policy `route` */
-function repair(service: Service | undefined, { spec: wanted }: ServiceSpec, all: boolean): Change | undefined {
+/** @param withSelector false: selector and publishNotReadyAddresses are left to the policy `route` */
+function repair(service: Service | undefined, { spec: wanted }: ServiceSpec, withSelector: boolean): Change | undefined {
   if (service === undefined) return undefined;
   const { metadata, spec = {} } = service;
   const { name = "", resourceVersion } = metadata ?? {};
   const patch: Record<string, unknown> = {};
   const wrong: string[] = [];
-  if (all) {
+  if (withSelector) {
     const present = spec.selector ?? {};
     const keys = [...new Set([...Object.keys(present), ...Object.keys(wanted.selector)])];
     if (keys.some((key) => present[key] !== wanted.selector[key])) {

@@ -20,7 +20,7 @@ import { listed } from "../../model/short.ts";
 import { CAUGHT_UP_BYTES } from "./marks.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
-import { proxiesAreReady, wanted } from "./proxies.ts";
+import { pendingHandover, proxiesAreReady } from "./proxies.ts";
 
 /** The message of `bootstrap` and `recover` while they wait for the list of plain pods, which may have data. */
 export const CHECKS_PLAIN_PODS =
@@ -78,7 +78,7 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
   // A hand-over pauses writes. Do not start it while the replica is far behind, or right after a failed try.
   if (source.redis.offset - successor.redis.offset > CAUGHT_UP_BYTES || facts.at < memory.handoverNotBefore)
     return { actions: [], state: "waiting", stop: true };
-  const handoverWanted = wanted(memory, "adoption", facts.at);
+  const handoverWanted = pendingHandover(memory, "adoption", facts.at);
   if (!proxiesAreReady({ facts }, undefined, handoverWanted.since))
     return { actions: [], state: "handover", stop: true, memory: { handoverWanted } };
   return {
@@ -152,7 +152,7 @@ export const release: Policy = ({ facts, found, memory }): Step => {
   if (copied({ redis: successor.redis }, found.address)) {
     const early = found.redis.offset - successor.redis.offset > CAUGHT_UP_BYTES || facts.at < memory.handoverNotBefore;
     if (early) return { actions: [], state: "handover", stop: true };
-    const handoverWanted = wanted(memory, "release", facts.at);
+    const handoverWanted = pendingHandover(memory, "release", facts.at);
     if (!proxiesAreReady({ facts }, found.member.pod, handoverWanted.since))
       return { actions: [], state: "handover", stop: true, memory: { handoverWanted } };
     return complete;

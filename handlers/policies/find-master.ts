@@ -43,8 +43,9 @@ function mastersNamed(facts: GroupFacts): NamedAddress[] {
 }
 
 /**
- * Whether the server in the master record was promoted from a replica of a master that the sentinels still name. This
- * happens if only a silent sentinel knows of the promotion. The Service already sends writes to the recorded server.
+ * Whether the sentinels missed a promotion: the recorded server is master now, but they still name the master that it
+ * used to follow. This happens if only a silent sentinel knows of the promotion. The Service already sends writes to
+ * the recorded server.
  */
 function wasPromotedFrom(facts: GroupFacts, record: MasterRecord, named: readonly NamedAddress[]): boolean {
   const masters = redisUp(facts).filter(({ redis }) => redis.role === "master");

@@ -22,7 +22,7 @@ import {
 import { ANNOTATION, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
-import { proxiesAreReady, wanted } from "./proxies.ts";
+import { pendingHandover, proxiesAreReady } from "./proxies.ts";
 import { handoverCandidates, lacksData, priorityOf, rank } from "./successor.ts";
 
 /**
@@ -105,7 +105,7 @@ export const handover: Policy = (context): Step => {
   const why = cause(context);
   if (found.kind !== "confirmed" || why === undefined || !facts.leading)
     return { actions: [], memory: { handoverWanted: undefined } };
-  const handoverWanted = wanted(memory, why, facts.at);
+  const handoverWanted = pendingHandover(memory, why, facts.at);
   const asked = request(context);
   if (asked !== undefined && asked === found.member.pod.name) {
     return { actions: [{ kind: "mark-service", halted: facts.masterService?.halted, clearRequests: ["handover"] }] };

@@ -1,6 +1,7 @@
 /**
- * Proves that the master that the sentinels name has ended for good, or has been replaced already
- * (docs/architecture.md, "The master's process dies"). Pure. A timeout alone is no proof.
+ * Finds the reason why the master that the sentinels name may be replaced: its process has ended, a majority of the
+ * sentinels reports it as down, or it has handed over (docs/architecture.md, "The master's process dies"). Pure.
+ * A timeout that only redis-ha sees is not enough.
  */
 import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
 import {

@@ -8,13 +8,17 @@ import type { Context } from "./policy.ts";
  * Returns the cause of the pending hand-over, and when it was first wanted. A new cause resets that time, for example
  * an eviction after a cordon.
  */
-export function wanted(memory: Pick<Memory, "handoverWanted">, cause: string, at: number): { cause: string; since: number } {
+export function pendingHandover(
+  memory: Pick<Memory, "handoverWanted">,
+  cause: string,
+  at: number,
+): { cause: string; since: number } {
   return memory.handoverWanted?.cause === cause ? memory.handoverWanted : { cause, since: at };
 }
 
 /**
  * Whether a planned change of master may begin. A delay is safe, because the old master still serves clients.
- * @param leaving the old master's pod; undefined: the old master keeps running as long as it is needed
+ * @param leaving the old master's pod, which may be about to end; undefined: no pod is ending (an adoption)
  * @param since when the change was first wanted, in ms since 1970
  */
 export function proxiesAreReady(

@@ -79,7 +79,8 @@ export function silentCandidates(facts: GroupFacts, replid: string, memory: Memo
     const last = { member, redis: redis.last };
     // The state is `unknown` while a closed connection is opened again, for example after CLIENT KILL in a hand-over.
     const isRecent = redis.state === "unknown" || redis.forMs < lostFor + FAILOVER.silentReplicaMs;
-    // A server with more data gets the whole wait, even if it becomes silent late in the failover (ADR 0052).
+    // A server with more data than all answering candidates is waited for until it has been silent for
+    // `silentReplicaMs`, even if its silence began late in the failover (ADR 0052).
     const isAhead =
       (redis.state === "unknown" || redis.forMs < FAILOVER.silentReplicaMs) && answering.every((other) => isAheadOf(last, other));
     const isFormerMaster = redis.last.role === "master" && member !== lost && !pod.orphan;

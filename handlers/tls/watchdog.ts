@@ -5,12 +5,12 @@ import type { Usage } from "./usage.ts";
 /** How often `check` must be called, in ms. */
 export const CHECK_MS = 50;
 /**
- * Numbers of checks without a message. They replace times, because no checks run while the machine is stopped. After
- * `ping` the process is asked for a message, and after `late` it counts as late. `blocked` is the least before a kill.
- * After `stopped` checks in which it has used no CPU time either, it is killed without blame.
+ * Limits counted in checks, not in ms, so that a suspended machine does not look like a silent process. Checks without
+ * a message: `ping` sends a ping, `late` sets `isLate`, `blocked` allows a kill for too much CPU time. Checks without
+ * a message and without CPU time: `stopped` kills the process, and blames no namespace.
  */
 const CHECKS = { ping: 2, late: 5, blocked: 10, stopped: 60 } as const;
-/** The limits of one step. A usual handshake needs 5 ms and less than 1 MiB. */
+/** The limits of one step: a synchronous piece of work for a namespace. A handshake needs 5 ms and under 1 MiB. */
 const STEP = { cpuMs: 1000, bytes: 32 * 1024 * 1024 } as const;
 
 export interface Step {

@@ -42,7 +42,10 @@ export interface Streams {
   close(): void;
 }
 
-/** If an answer about all groups takes t ms to compute, the admin port reuses it for REUSE_FACTOR × t ms. */
+/**
+ * A result about all groups that takes t ms to compute is reused for REUSE_FACTOR × t ms. This applies to the overview
+ * here, and to the answers of the admin port (cli/admin.ts).
+ */
 export const REUSE_FACTOR = 10;
 
 const LOOK_MS = 100;

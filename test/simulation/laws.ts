@@ -40,7 +40,7 @@ const ASTRAY_MS = 4000;
  */
 const LIFTED_MS = 3000;
 /** Faults that can delay the end of a pause for longer than LIFTED_MS. */
-const IN_THE_WAY: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
+const DELAY_UNPAUSE: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
   "split",
   "cut off",
   "cut handlers off",
@@ -53,11 +53,11 @@ export class Laws {
   breach: Breach | undefined;
   readonly #group: SimGroup;
   readonly #planned: boolean;
-  /** true: the plan has only planned work and changes of the selector, so the handlers always run */
-  readonly #attended: boolean;
+  /** true: every fault is planned work (`isPlanned`) or a change of the selector, so the handlers always run */
+  readonly #handlersAlwaysRun: boolean;
   /**
-   * true: all faults are busy servers, and the sum of their `busyMs` is below half of down-after (with armed guards:
-   * below half of BUSY_MS)
+   * true: all faults are busy servers, and too short to justify a failover. Together they last less than half of
+   * down-after, or less than half of BUSY_MS if the guards are already active.
    */
   readonly #onlyBusy: boolean;
   /** true: the only fault is a cut of the network, which begins after the guards are armed (ready to pause a master) */
@@ -79,7 +79,7 @@ export class Laws {
     this.#group = group;
     const all = [...(plan.early ?? []), ...plan.faults];
     this.#planned = all.every(isPlanned);
-    this.#attended = all.every((fault) => isPlanned(fault) || fault.kind === "merge selector");
+    this.#handlersAlwaysRun = all.every((fault) => isPlanned(fault) || fault.kind === "merge selector");
     const busyMs = all.reduce((sum, fault) => sum + (fault.kind === "busy redis" ? fault.busyMs : Number.POSITIVE_INFINITY), 0);
     const { guard, apart, replicas, downAfterMs } = plan.shape;
     const isArmed =
@@ -95,7 +95,7 @@ export class Laws {
     });
     group.onVote = (sentinel, candidate) => this.#voted(sentinel, candidate);
     group.onEnding = (server) => this.#held(server);
-    if (all.some(({ kind }) => IN_THE_WAY.has(kind))) return;
+    if (all.some(({ kind }) => DELAY_UNPAUSE.has(kind))) return;
     for (const handler of group.handlers) {
       handler.onSaid = (reason) => {
         if (reason === REASON.HandoverAborted) this.#givenUp(handler.name);
@@ -214,7 +214,7 @@ export class Laws {
         this.#broken("PAUSE", `${server.name} has been paused for ${Math.round((world.now - since) / 1000)} s`);
     }
     this.#fenced();
-    if (this.#attended && this.#astraySince !== undefined && world.now - this.#astraySince > ASTRAY_MS)
+    if (this.#handlersAlwaysRun && this.#astraySince !== undefined && world.now - this.#astraySince > ASTRAY_MS)
       this.#broken("ROUTED", `the master Service has selected no pod for ${ASTRAY_MS / 1000} s`);
     world.schedule(LOOK_MS, () => this.#look());
   }

@@ -90,7 +90,7 @@ export class PodFaults {
   }
 
   /**
-   * Simulates a new pod template: replaces the Redis pods one at a time, and waits for a healthy group before each.
+   * Simulates a new pod template: replaces the Redis pods one at a time, and waits for a healthy group after each.
    * Separate sentinel pods are not replaced.
    */
   rollout(): void {

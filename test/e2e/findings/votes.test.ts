@@ -51,7 +51,8 @@ test("the only sentinel that answers is not asked for its vote", async ({ space 
 });
 
 test("new sentinels vote on the promotion while the only old sentinel is silent", async ({ space }) => {
-  // With data files, a recovery would wait for the crashed master, and could not promote a replica without votes.
+  // Use no data files, so that a wrong promotion without votes (by a recovery) is possible and the test can detect it.
+  // With data files, a recovery would wait for the crashed master.
   const group = await startStore(space, { files: "none" });
   await write(group, "old");
   await signalAll(group, [A, B, C], [SENTINEL], "SIGSTOP");
