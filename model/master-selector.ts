@@ -11,6 +11,15 @@ export const masterSelector = (cluster: string, instance: string): Record<string
   [LABEL.instance]: instance,
 });
 
+/** The selector as a merge patch: the master's labels, and null for every other present key. */
+export function selectorPatch(
+  cluster: string,
+  instance: string,
+  present: Readonly<Record<string, string>>,
+): Record<string, string | null> {
+  return { ...Object.fromEntries(Object.keys(present).map((key) => [key, null])), ...masterSelector(cluster, instance) };
+}
+
 /**
  * Describes how `selector` differs from the selector for this pod; undefined: they are equal. An additional key is a
  * difference too: Kubernetes selects only pods that have every label, so the Service may then select no pod.

@@ -7,7 +7,7 @@ import { isConflict, isNotFound, KubeError } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import type { Address, GroupFacts, GroupId, MasterRecord, PodFact, ServiceFact } from "../../model/facts.ts";
-import { masterSelector, whyNotRouted } from "../../model/master-selector.ts";
+import { selectorPatch, whyNotRouted } from "../../model/master-selector.ts";
 import { firstMaster, nameAt } from "../../model/members.ts";
 import { MARK, REQUEST } from "../../model/names.ts";
 import type { RouteAction } from "../../model/plan.ts";
@@ -38,15 +38,6 @@ export function recordOf(pod: PodFact, epoch: number, reason: string, replid: st
     reason,
     ...(replid === "" ? {} : { replid }),
   };
-}
-
-/** The selector as a merge patch: the master's labels, and null for every other present key. */
-export function selectorPatch(
-  cluster: string,
-  instance: string,
-  present: Readonly<Record<string, string>>,
-): Record<string, string | null> {
-  return { ...Object.fromEntries(Object.keys(present).map((key) => [key, null])), ...masterSelector(cluster, instance) };
 }
 
 /**

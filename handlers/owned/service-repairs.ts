@@ -5,7 +5,7 @@
  */
 import type { Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { masterSelector } from "../../model/master-selector.ts";
+import { selectorPatch } from "../../model/master-selector.ts";
 import { LABEL, MARK } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
@@ -46,11 +46,11 @@ function follow(master: Service | undefined, cluster: string, formerMasterServic
   if (record === undefined) return [];
   const instance = master?.spec?.selector?.[LABEL.instance];
   if (instance === undefined) return [];
-  const selector = masterSelector(cluster, instance);
   return formerMasterServices()
     .filter(({ spec }) => spec?.selector?.[LABEL.instance] !== instance)
     .slice(0, MOST_FORMER)
-    .map(({ metadata: { name = "", resourceVersion } = {} }) => {
+    .map(({ metadata: { name = "", resourceVersion } = {}, spec }) => {
+      const selector = selectorPatch(cluster, instance, spec?.selector ?? {});
       const patch = { metadata: { resourceVersion, annotations: { [MARK.master]: record } }, spec: { selector } };
       return { kind: "Service", name, write: { patch }, pace: PACE };
     });
@@ -95,7 +95,8 @@ function repair(service: Service | undefined, { spec: wanted }: ServiceSpec, wit
     wrong.push("its ports");
   }
   if (wrong.length === 0) return undefined;
-  const message = `${selectorManager(service) ?? "another program"} changed Service ${name} (${wrong.join(", ")}), so clients may have failed to connect. redis-ha corrected the Service`;
+  const program = patch.selector === undefined ? undefined : selectorManager(service);
+  const message = `${program ?? "another program"} changed Service ${name} (${wrong.join(", ")}), so clients may have failed to connect. redis-ha corrected the Service`;
   return {
     kind: "Service",
     name,

@@ -3,12 +3,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
-import { recordOf, selectorPatch, writeRoute } from "../../../handlers/act/route-service.ts";
+import { recordOf, writeRoute } from "../../../handlers/act/route-service.ts";
 import { HISTORY_LENGTH, serviceFact } from "../../../handlers/watch/service-fact.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { MasterRecord, PodFact } from "../../../model/facts.ts";
+import { selectorPatch } from "../../../model/master-selector.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
 import { silentLog } from "../../../report/log.ts";
 import { expand } from "../../scenarios/expand.ts";

@@ -218,7 +218,7 @@ test("the group keeps its master record when it gets another master Service, and
 
 test("the former master Service leads to the master too when master-service names another one", async () => {
   const labels = { "redis-ha.io/cluster": "orders" };
-  const selector = { ...labels, "redis-ha.io/instance": "i-a" };
+  const selector = { ...labels, "redis-ha.io/instance": "i-a", "added-by": "helm" };
   const moved = { ...labels, "redis-ha.io/instance": "i-b" };
   put("older", { ...PLAIN, selector, labels, annotations: { "redis-ha.io/master": "old" } });
   put("legacy", { ...PLAIN, selector: moved, labels, annotations: { "redis-ha.io/master": "new" } });
