@@ -56,7 +56,7 @@ export function consequences(groups: readonly PrintedGroup[]): string[] {
       `  ${namespace}/${cluster}: Services ${service}, ${cluster}-replicas, ${cluster}-sentinel, the Secrets of its password; Service ${service} → ${master ?? "none"}`,
   );
   return [
-    `${groups.length} groups stay, and every Redis and sentinel of them keeps running:`,
+    "These groups stay, and all their Redis servers and sentinels keep running:",
     ...objects,
     BINDINGS_STAY,
     "What no longer works without redis-ha:",
