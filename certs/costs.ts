@@ -2,7 +2,7 @@
  * Checks the bytes of certificates before OpenSSL reads them. A crafted certificate can keep OpenSSL busy for minutes,
  * and a call of OpenSSL cannot be interrupted. ADR 0101 describes the attack behind each limit. Pure.
  */
-import { hasMoreValues, type Value, valuesOf } from "./der.ts";
+import { countValues, type Value, valuesOf } from "./der.ts";
 import { ALLOWED_KEYS, hasExplicitCurve } from "./keys.ts";
 
 const MOST = {
@@ -26,9 +26,14 @@ export const MOST_BASE64 = Math.floor((MOST_KIB * 1024 * 4) / 3);
 /** OpenSSL's memory for each character of PEM, in bytes. Measured with a certificate whose name has 950 parts. */
 export const BYTES_PER_CHARACTER = 30;
 
+/** OpenSSL's memory for a parsed certificate, in bytes: for each byte of DER, and for each ASN.1 value. */
+const MEMORY = { perByte: 4, perValue: 200 } as const;
+
 /** The tag of the extensions, and the OIDs of two extensions in hex (RFC 5280, 4.1, 4.2.1.10 and 4.2.1.13). */
 const EXTENSIONS_TAG = 0xa3;
 const OID = { nameConstraints: "551d1e", crlPoints: "551d1f" } as const;
+/** The tag of `fullName` in a CRL distribution point. */
+const FULL_NAME_TAG = 0xa0;
 
 interface Parts {
   /** the whole certificate */
@@ -50,16 +55,28 @@ export const isDerCertificate = (der: Buffer): boolean => partsOf(der) !== undef
 export function whyCostly(all: readonly Buffer[]): string | undefined {
   if (all.some(hasExplicitCurve)) return `a certificate with explicit curve parameters; use ${ALLOWED_KEYS}`;
   const parts = all.flatMap((der) => partsOf(der) ?? []);
-  if (parts.some(({ der }) => hasMoreValues(der, MOST.values)))
+  if (parts.some(({ der }) => countValues(der, MOST.values) > MOST.values))
     return `a certificate with more than ${MOST.values} values; use fewer names and extensions`;
   if (parts.some(({ fields }) => fields.some(({ content }) => content.length > MOST.fieldBytes)))
     return `a certificate whose issuer, subject or key has more than ${MOST.fieldBytes} bytes`;
   const extensions = (wanted: string): Buffer[] =>
     parts.flatMap((one) => one.extensions).flatMap(({ oid, bytes }) => (oid === wanted ? bytes : []));
-  if (extensions(OID.crlPoints).some((bytes) => hasMoreValues(bytes, MOST.crlValues)))
+  if (extensions(OID.crlPoints).some((bytes) => countValues(bytes, MOST.crlValues) > MOST.crlValues))
     return "a certificate with too many CRL distribution points";
+  if (!extensions(OID.crlPoints).every(hasOnlyFullNames)) return "a CRL distribution point without a full name, such as a URL";
   const isConstrained = Buffer.concat(extensions(OID.nameConstraints)).length > MOST.constraintBytes;
   return isConstrained ? `more than ${MOST.constraintBytes} bytes of name constraints` : undefined;
+}
+
+/** An upper estimate of OpenSSL's memory for these certificates, in bytes. They must have passed `whyCostly`. */
+export const memoryOf = (all: readonly Buffer[]): number =>
+  Math.ceil(all.reduce((sum, der) => sum + MEMORY.perByte * der.length + MEMORY.perValue * countValues(der, MOST.values), 0));
+
+/** For each point with a relative name, OpenSSL keeps a copy of the issuer's name (RFC 5280, 4.2.1.13). */
+function hasOnlyFullNames(extension: Buffer): boolean {
+  const inside = (value: Value | undefined): Value[] | undefined => value && valuesOf(value.content);
+  const points = inside(inside(valuesOf(extension)?.at(-1))?.[0]);
+  return points?.every((point) => inside(inside(point)?.[0])?.[0]?.tag === FULL_NAME_TAG) === true;
 }
 
 /** Splits the signed part of a certificate (TBSCertificate). undefined: a part is not DER. */

@@ -5,7 +5,7 @@ export interface Value {
   readonly content: Buffer;
 }
 
-const TAG = { constructed: 0x20, octetString: 0x04, long: 0x1f } as const;
+const TAG = { context: 0x80, constructed: 0x20, octetString: 0x04, long: 0x1f } as const;
 /** OpenSSL also accepts these BER tags: a SEQUENCE or SET that is marked as primitive, and an OCTET STRING in pieces. */
 const NOT_DER: readonly number[] = [0x10, 0x11, 0x24];
 
@@ -22,10 +22,10 @@ export function valuesOf(bytes: Buffer): Value[] | undefined {
 }
 
 /**
- * Whether these bytes may hold more than `most` values, including those inside the extensions. Bytes that are not DER
- * count as one value for every two bytes, because no value is shorter.
+ * How many values these bytes may hold, including those inside the extensions. Stops counting above `most`. Bytes that
+ * are not DER count as one value for every two bytes, because no value is shorter.
  */
-export function hasMoreValues(der: Buffer, most: number): boolean {
+export function countValues(der: Buffer, most: number): number {
   let count = 0;
   const walk = (bytes: Buffer, isInExtension: boolean): void => {
     for (let rest = bytes; rest.length > 0 && count <= most; ) {
@@ -35,12 +35,17 @@ export function hasMoreValues(der: Buffer, most: number): boolean {
       // The value of an extension is an OCTET STRING that contains DER (RFC 5280, 4.1).
       const isExtension = value.tag === TAG.octetString && !isInExtension;
       if (isExtension || (value.tag & TAG.constructed) !== 0) walk(value.content, isInExtension || isExtension);
+      else if (mayHideList(value)) count += value.content.length / 2;
       rest = value.rest;
     }
   };
   walk(der, false);
-  return count > most;
+  return count;
 }
+
+/** OpenSSL reads a list under a context tag even if the tag says "primitive". Such a list is never printable text. */
+const mayHideList = ({ tag, content }: Value): boolean =>
+  (tag & TAG.context) !== 0 && content.some((byte) => byte < 0x20 || byte > 0x7e);
 
 /** Reads a tag and a definite length (X.690, 8.1). undefined: the bytes do not begin with a complete DER value. */
 function firstValue(bytes: Buffer): (Value & { rest: Buffer }) | undefined {

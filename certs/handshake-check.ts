@@ -5,7 +5,7 @@
  */
 import type { X509Certificate } from "node:crypto";
 import { ByteQueue } from "./byte-queue.ts";
-import { whyCostly } from "./costs.ts";
+import { memoryOf, whyCostly } from "./costs.ts";
 import { collectParsed } from "./garbage.ts";
 import { HandshakeKeys } from "./handshake-keys.ts";
 import { MOST_CERTIFICATES, parseCertificate } from "./inspect.ts";
@@ -17,6 +17,7 @@ const MESSAGE = {
   clientHello: 1,
   serverHello: 2,
   certificate: 11,
+  certificateRequest: 13,
   serverHelloDone: 14,
   finished: 20,
   compressed: 25,
@@ -24,14 +25,19 @@ const MESSAGE = {
 const MOST = {
   /** a record, a ClientHello or the Certificate message. The largest TLS Secret of a group gives a chain of 24 KiB. */
   bytes: 32 * 1024,
-  /** each other message. OpenSSL needs 50 bytes of memory for each byte of a hostile CertificateRequest. */
+  /** each other message */
   otherBytes: 4096,
   /** A usual handshake has 5 to 7 records. */
   records: 128,
 } as const;
 
+/** The most memory that OpenSSL needs for each byte of a CertificateRequest, in bytes. */
+const MEMORY_PER_REQUEST_BYTE = 50;
+
 export class HandshakeCheck {
   readonly keys: HandshakeKeys;
+  /** called before OpenSSL reads a message that the connection keeps, with the memory that it needs in bytes */
+  onMemory: ((bytes: number) => void) | undefined;
   readonly #clientCas: readonly X509Certificate[] | undefined;
   readonly #records = new ByteQueue();
   readonly #messages = new ByteQueue();
@@ -97,12 +103,15 @@ export class HandshakeCheck {
   #readMessage(kind: number, body: Buffer, isTls13: boolean): void {
     const isLast = kind === (isTls13 ? MESSAGE.finished : MESSAGE.serverHelloDone);
     if (kind === MESSAGE.serverHello) this.keys.readServerHello(body);
+    if (kind === MESSAGE.certificateRequest) this.onMemory?.(MEMORY_PER_REQUEST_BYTE * body.length);
     if (kind === MESSAGE.compressed) throw new Error("the certificates are compressed");
     // A client that resumes a session sends no certificate.
     if (isLast && (this.#clientCas === undefined ? this.#state === "certified" : isTls13)) this.#state = "complete";
     if (kind !== MESSAGE.certificate) return;
     if (this.#state === "certified") throw new Error("it has two chains");
-    checkChain(certificatesOf(body, isTls13), this.#clientCas);
+    const chain = certificatesOf(body, isTls13);
+    checkChain(chain, this.#clientCas);
+    this.onMemory?.(memoryOf(chain));
     this.#state = "certified";
   }
 }

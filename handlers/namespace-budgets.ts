@@ -48,6 +48,9 @@ const MESSAGE = {
   memory:
     "redis-ha has no memory for some groups of this namespace, and does not manage them. " +
     "Delete groups or large objects, or give redis-ha more memory. redis-ha tries again every 5 minutes",
+  tls:
+    "redis-ha has no memory for some TLS connections of this namespace, so it cannot see these servers. " +
+    "Use fewer pods with TLS or shorter certificate chains, or give redis-ha more memory",
   others:
     "redis-ha has no memory for the NetworkPolicies and PodDisruptionBudgets of this namespace, and does not update those " +
     "of its groups. Delete large objects, or give redis-ha more memory. redis-ha tries again every 5 minutes",
@@ -132,7 +135,7 @@ export class NamespaceBudgets {
     return {
       cpu: this.cpuOf(namespace),
       replies: () => new ReplyMemory(this.#replies, namespace),
-      certificates: new CertificateMemory(this.memory.room, namespace),
+      certificates: new CertificateMemory(this.memory.room, namespace, () => this.#exceeded.set(namespace, "tls")),
       tls: new NamespaceTls(this.#tls, namespace),
     };
   }

@@ -1,6 +1,6 @@
 /**
- * Counts the memory that OpenSSL needs for the certificates of one group. This memory is outside V8's heap, and a
- * tenant decides how large the certificates are (ADR 0083).
+ * Counts the memory that OpenSSL needs for the certificates and TLS connections of one group. The TLS process shares
+ * the container's memory with the handlers, and a tenant decides how large the certificates are (ADR 0083, ADR 0102).
  */
 import { BYTES_PER_CHARACTER } from "../../certs/costs.ts";
 import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
@@ -16,14 +16,30 @@ const extraBytes = (characters: number): number => BYTES_PER_CHARACTER * Math.ma
 export class CertificateMemory {
   readonly #room: MemoryRoom;
   readonly #holding: Holding;
+  readonly #connections: Holding;
+  readonly #onRefused: (() => void) | undefined;
+  #hasCertificates = false;
 
-  constructor(room: MemoryRoom, namespace: string) {
+  /** @param onRefused called when a connection does not fit */
+  constructor(room: MemoryRoom, namespace: string, onRefused?: () => void) {
     this.#room = room;
     this.#holding = { namespace, used: 0, reserved: 0 };
+    this.#connections = { namespace, used: 0, reserved: 0 };
+    this.#onRefused = onRefused;
   }
 
   /** Sets how many characters of PEM the group keeps. Returns false, and changes nothing, if its namespace has no room. */
   resize(characters: number): boolean {
-    return this.#room.resize(this.#holding, extraBytes(characters));
+    if (!this.#room.resize(this.#holding, extraBytes(characters))) return false;
+    this.#hasCertificates = characters > 0;
+    // A group without certificates opens no more connections, so its reservation can shrink.
+    return this.addConnections(0);
+  }
+
+  /** See `ConnectionMemory`. Freed bytes stay reserved, so that the group can always connect again. */
+  addConnections(bytes: number): boolean {
+    const fits = this.#room.resize(this.#connections, this.#connections.used + bytes, this.#hasCertificates);
+    if (!fits) this.#onRefused?.();
+    return fits;
   }
 }

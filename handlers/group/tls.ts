@@ -7,6 +7,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { GroupCertificate, InspectedCertificate } from "../../certs/group-certificate.ts";
 import { isNotFound } from "../../kube/error.ts";
+import { fewAtOnce } from "../../kube/few-at-once.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Secret } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
@@ -29,6 +30,9 @@ const UNKNOWN_MS = 2000;
 const DENIED_MS = 5000;
 /** How long to keep a Secret that no pod names any more, in ms. The server of a deleted pod may still run. */
 const UNUSED_MS = 300_000;
+
+/** Two reads at once for each namespace. A Secret stays in memory until the TLS process has inspected it. */
+const inTurn = fewAtOnce(2);
 
 /** The notifier keeps a condition with a subject until `clear` is called. */
 const SUBJECT = "tls";
@@ -116,7 +120,8 @@ export class GroupTls {
       const every = entry.known === undefined ? UNKNOWN_MS : denied ? DENIED_MS : secretPeriodMs(this.#options.schedule);
       if (entry.reading.isRunning || now - entry.readAt < every) continue;
       entry.readAt = now;
-      entry.reading.track(this.#read(name, entry), this.#failed);
+      const read = (): Promise<void> => this.#read(name, entry);
+      entry.reading.track(inTurn(this.#options.group.namespace, read, { what: `Secret ${name}` }), this.#failed);
     }
     this.forget(now - UNUSED_MS);
     this.#shown.look(pods, (name) => this.#entries.get(name)?.known);
@@ -137,6 +142,7 @@ export class GroupTls {
   };
 
   async #read(name: string, entry: Entry): Promise<void> {
+    if (this.#entries.get(name) !== entry) return;
     const { kube, group, source, tls } = this.#options;
     const secret = await kube.get<Secret>(PATH.secrets(group.namespace, name)).catch((error: unknown) => {
       if (isNotFound(error)) return undefined;
@@ -184,7 +190,7 @@ export class GroupTls {
     const { authority, certificate = "" } = identity.material;
     if (!this.#resize(entry, authority.length + certificate.length)) return undefined;
     entry.client?.release();
-    entry.client = this.#options.tls?.client(identity);
+    entry.client = this.#options.tls?.client(identity, this.#options.certificates);
     return entry.client;
   }
 

@@ -7,6 +7,9 @@ import { InvalidReply } from "./reply-reader.ts";
  */
 export type ConnectionFault = "refused" | "timeout" | "denied" | "invalid";
 
+/** The code of the error with which a connection ends if the TLS process ends (ADR 0102). */
+export const TLS_PROCESS_ERROR = "ERR_TLS_PROCESS";
+
 /** Only a running server returns errors such as LOADING and MASTERDOWN. */
 export function replyMeansUp(error: Error): boolean {
   return /^(LOADING|MASTERDOWN|BUSY|NOREPLICAS|READONLY|MISCONF)/.test(error.message);

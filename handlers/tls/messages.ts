@@ -59,8 +59,12 @@ export interface Failure {
   readonly code?: string | undefined;
 }
 
-/** A message about the connection or the inspection with this `id`. `closed` and `inspected` are the last message. */
+/**
+ * A message about the connection or the inspection with this `id`. `memory` says how many more bytes the connection
+ * needs. `closed` and `inspected` are the last message.
+ */
 export type Answer = { readonly id: number } & (
+  | { readonly kind: "memory"; readonly bytes: number }
   | { readonly kind: "secure"; readonly fingerprint?: string | undefined }
   | { readonly kind: "data"; readonly base64: string }
   | { readonly kind: "written" | "paused" }

@@ -6,11 +6,14 @@ import { TLS_FILES } from "../../model/names.ts";
 import type { Peer, Receiver, TlsConnector } from "../observe/charged-socket.ts";
 import { CpuBudget } from "../observe/cpu-budget.ts";
 import type { Identity, Inspect } from "./messages.ts";
-import { RemoteSocket } from "./remote-socket.ts";
+import { type ConnectionMemory, RemoteSocket } from "./remote-socket.ts";
 import type { TlsSupervisor } from "./supervisor.ts";
 
 /** How long a server may take to present its certificate, in ms. */
 const FINGERPRINT_MS = 1000;
+
+/** The memory of a connection in the TLS process, without the certificates of its server. */
+const CONNECTION_BYTES = 64 * 1024;
 
 /** The last ID of an identity, a connection or an inspection. */
 let lastId = 0;
@@ -39,8 +42,8 @@ export class NamespaceTls {
   }
 
   /** Returns a client for the servers of a group. Call `release` when the client opens no more connections. */
-  client(identity: Identity): TlsClient {
-    return new TlsClient(this.#supervisor, this.#namespace, identity);
+  client(identity: Identity, memory?: ConnectionMemory): TlsClient {
+    return new TlsClient(this.#supervisor, this.#namespace, identity, memory);
   }
 
   /** Why the namespace gets no TLS work now, for an Event; undefined: it is not suspended. */
@@ -63,9 +66,11 @@ export class TlsClient implements TlsConnector {
   readonly identity: Identity;
   readonly #supervisor: TlsSupervisor;
   readonly #namespace: string;
+  readonly #memory: ConnectionMemory | undefined;
   readonly #id = ++lastId;
 
-  constructor(supervisor: TlsSupervisor, namespace: string, identity: Identity) {
+  constructor(supervisor: TlsSupervisor, namespace: string, identity: Identity, memory?: ConnectionMemory) {
+    this.#memory = memory;
     this.#supervisor = supervisor;
     this.#namespace = namespace;
     this.identity = identity;
@@ -100,10 +105,10 @@ export class TlsClient implements TlsConnector {
   #open({ host, port, cpu = new CpuBudget() }: Peer, receive: Receiver, onlyFingerprint: boolean): RemoteSocket {
     const [id, identity, namespace] = [++lastId, this.#id, this.#namespace];
     const process = this.#supervisor.processFor(namespace);
-    const socket = new RemoteSocket({ id, cpu, receive, send: (command) => process?.send(command) });
-    if (process === undefined) {
+    const socket = new RemoteSocket({ id, cpu, receive, memory: this.#memory, send: (command) => process?.send(command) });
+    if (process === undefined || !socket.reserve(CONNECTION_BYTES)) {
       // Fail later. ioredis does not listen yet, and would see a close without an error.
-      setImmediate(() => socket.hear(undefined));
+      setImmediate(() => (process === undefined ? socket.hear(undefined) : socket.failForMemory()));
       return socket;
     }
     if (!process.loaded.has(identity)) process.send({ kind: "load", id: identity, ...this.identity });

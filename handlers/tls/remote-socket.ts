@@ -1,17 +1,26 @@
 /** The end of a TLS connection in the handlers: a plain stream with the parts of a socket that ioredis uses. */
 import { Duplex } from "node:stream";
 import { type Receiver, SHORTEST_WAIT_MS } from "../observe/charged-socket.ts";
+import { TLS_PROCESS_ERROR } from "../observe/connection-error.ts";
 import type { CpuBudget } from "../observe/cpu-budget.ts";
 import type { Answer, Command } from "./messages.ts";
 
 /** `faultOf` counts this error as a timeout. A close without an error would count as a sign that the server has ended. */
-const INTERRUPTED = { message: "the TLS process is not available", code: "ERR_TLS_PROCESS" } as const;
+const INTERRUPTED = { message: "the TLS process is not available", code: TLS_PROCESS_ERROR } as const;
+const NO_MEMORY = { message: "the namespace has no memory for another TLS connection", code: "ERR_TLS_MEMORY" } as const;
+
+/** Counts the memory that the connections of a group need in the TLS process. */
+export interface ConnectionMemory {
+  /** Adds these bytes, or frees them if negative. Returns false, and changes nothing, if the namespace has no room. */
+  addConnections(bytes: number): boolean;
+}
 
 interface Options {
   readonly id: number;
   readonly cpu: CpuBudget;
   readonly receive: Receiver;
   readonly send: (command: Command) => void;
+  readonly memory: ConnectionMemory | undefined;
 }
 
 /** Emits `connect` after the TLS handshake, and no `data`. */
@@ -24,6 +33,7 @@ export class RemoteSocket extends Duplex {
   #pause: NodeJS.Timeout | undefined;
   #timeout: NodeJS.Timeout | undefined;
   #onWritten: (() => void) | undefined;
+  #reserved = 0;
 
   constructor(options: Options) {
     super({ read: () => undefined });
@@ -31,12 +41,26 @@ export class RemoteSocket extends Duplex {
     options.cpu.connections += 1;
   }
 
+  /** Reserves memory until the connection ends. Returns false if the namespace has no room. */
+  reserve(bytes: number): boolean {
+    const fits = this.#options.memory?.addConnections(bytes) !== false;
+    if (fits) this.#reserved += bytes;
+    return fits;
+  }
+
+  /** Ends the connection because `reserve` has failed. */
+  failForMemory(): void {
+    this.destroy(Object.assign(new Error(), NO_MEMORY));
+  }
+
   /** Takes an answer of the TLS process. undefined: the process is not available. */
   hear(answer: Answer | undefined): void {
     if (this.destroyed) return;
     if (answer === undefined) this.destroy(Object.assign(new Error(), INTERRUPTED));
     else if (answer.kind === "written") this.#onWritten?.();
-    else {
+    else if (answer.kind === "memory") {
+      if (!this.reserve(answer.bytes)) this.failForMemory();
+    } else {
       this.#queue.push(answer);
       if (this.#pause === undefined) this.#deliver();
     }
@@ -71,6 +95,7 @@ export class RemoteSocket extends Duplex {
     clearTimeout(this.#timeout);
     this.#queue.length = 0;
     this.#options.cpu.connections -= 1;
+    this.#options.memory?.addConnections(-this.#reserved);
     this.#options.send({ kind: "destroy", id: this.#options.id });
     done(error);
   }

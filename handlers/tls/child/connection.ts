@@ -60,6 +60,7 @@ export class Connection {
       failure ??= { message, code };
     });
     socket.once("close", () => this.#closed(failure));
+    socket.on("memory", (bytes: number) => report({ kind: "memory", id, bytes }));
     socket.once("secureConnect", () => {
       report({ kind: "secure", id, fingerprint: onlyFingerprint ? socket.getPeerX509Certificate()?.fingerprint256 : undefined });
       if (onlyFingerprint) socket.destroy();

@@ -4,7 +4,7 @@ import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "n
 import { HandshakeCheck } from "../../../certs/handshake-check.ts";
 import { connectCharged, KEEP_ALIVE_MS, type Peer, type Receiver } from "../../observe/charged-socket.ts";
 
-/** `readMore` continues to read after the receiver has returned Infinity. */
+/** `readMore` continues to read after the receiver has returned Infinity. The event `memory` is `HandshakeCheck.onMemory`. */
 export type ChargedTlsSocket = TLSSocket & { readonly readMore: () => void };
 
 /**
@@ -39,6 +39,7 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
     final: (done) => tcp.end(() => done()),
   });
   const socket: TLSSocket = connectTls({ ...tls, host: peer.host, socket: encrypted });
+  check.onMemory = (bytes) => socket.emit("memory", bytes);
   socket.on("keylog", (line) => check.keys.readKeyLog(line));
   // Return only the server's own certificate. By default Node also follows the chain of issuers, and loops for ever if
   // two CAs have signed each other's certificates.

@@ -37,5 +37,5 @@ export const ecPair = (paramEncoding: "named" | "explicit"): { publicKey: Buffer
     privateKeyEncoding: { type: "sec1", format: "der" },
   });
 
-/** Returns `count` CRL distribution points with a relative name. OpenSSL copies the issuer's name for each one. */
-export const relativePoints = (count: number): Buffer => hex("3004a002a100".repeat(count));
+/** Returns `count` CRL distribution points of the smallest size. */
+export const crlPoints = (count: number): Buffer => hex("3004a002a000".repeat(count));

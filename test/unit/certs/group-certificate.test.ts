@@ -8,7 +8,7 @@ import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
 import { blocksOf, parseCertificate } from "../../../certs/inspect.ts";
 import { readPrivateKey } from "../../../certs/keys.ts";
 import { masterNames } from "../../../model/names.ts";
-import { bareCertificate, ecPair, element, relativePoints, sequence, toPem } from "./bare-certificate.ts";
+import { bareCertificate, crlPoints, ecPair, element, sequence, toPem } from "./bare-certificate.ts";
 
 const NOW = Date.parse("2026-11-22T12:00:00Z");
 const DAY_MS = 86_400_000;
@@ -226,9 +226,8 @@ test.each<[string, (points: Buffer) => Buffer]>([
   ["a list that is marked as primitive", (points) => element(0x10, points)],
   ["a list with a long tag", (points) => Buffer.concat([Buffer.from([0x3f]), element(0x10, points)])],
 ])("a certificate with thousands of values is refused before it is parsed: %s", (_title, list) => {
-  const withPoints = (count: number): Buffer =>
-    bareCertificate(ecPair("named").publicKey, { extension: list(relativePoints(count)) });
-  expect(parseCertificate(withPoints(10))).toBeDefined();
+  const withPoints = (count: number): Buffer => bareCertificate(ecPair("named").publicKey, { extension: list(crlPoints(count)) });
+  expect(new X509Certificate(withPoints(10)).serialNumber).toBe("01");
   expect(inspectGroupCertificate(secret({ "ca.crt": toPem(withPoints(2000)) }), NAMES, NOW).problems).toEqual([
     "is not usable: ca.crt has a certificate with more than 512 values; use fewer names and extensions",
   ]);
@@ -249,7 +248,11 @@ test("a file with more than 64 certificates is refused", () => {
 
 test.each<[string, Parameters<typeof bareCertificate>[1], number]>([
   ["issuer, subject or key has more than 2048 bytes", { issuer: sequence(element(0x14, Buffer.alloc(3000))) }, 1],
-  ["too many CRL distribution points", { extension: sequence(relativePoints(150)) }, 1],
+  ["too many CRL distribution points", { extension: sequence(crlPoints(150)) }, 1],
+  // OpenSSL copies the issuer's name for each point with a relative name (tag a1).
+  ["without a full name", { extension: sequence(sequence(element(0xa0, element(0xa1)))) }, 1],
+  // The tag 81 marks the list of names as primitive. OpenSSL still reads the names inside.
+  ["more than 512 values", { oid: "551d23", extension: sequence(element(0x81, Buffer.from("a4023000".repeat(900), "hex"))) }, 1],
   // The tag 81 marks the list as primitive. OpenSSL still reads the constraints inside.
   ["more than 1024 bytes of name constraints", { oid: "551d1e", extension: sequence(element(0x81, Buffer.alloc(400))) }, 3],
 ])("certificates are refused before they are parsed: %s", (problem, parts, count) => {

@@ -203,3 +203,16 @@ test("the Secret of a pod is not read if `tls` is forbidden", () => {
   tls.look(pods, false);
   expect(get).not.toHaveBeenCalled();
 });
+
+test("only two Secrets of a namespace are read at once, because each stays in memory until its inspection", async () => {
+  const answers: (() => void)[] = [];
+  const get = vi
+    .spyOn(api.kube, "get")
+    .mockImplementation(() => new Promise((resolve) => answers.push(() => resolve(undefined))));
+  const pods = ["a", "b", "c"].map((tlsSecret) => ({ settings: { tlsSecret } }) as unknown as PodFact);
+  tls.look(pods, false);
+  expect(get).toHaveBeenCalledTimes(2);
+  for (const answer of answers) answer();
+  await vi.waitFor(() => expect(get).toHaveBeenCalledTimes(3));
+  answers.at(-1)?.();
+});

@@ -9,7 +9,7 @@ import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
 import { MOST_CERTIFICATES } from "../../../certs/inspect.ts";
 import { tlsOptions } from "../../../handlers/tls/child/tls-options.ts";
 import { connectChargedTls } from "../../../handlers/tls/child/tls-socket.ts";
-import { bareCertificate, ecPair, relativePoints, sequence, toPem } from "../certs/bare-certificate.ts";
+import { bareCertificate, crlPoints, ecPair, sequence, toPem } from "../certs/bare-certificate.ts";
 
 const HOUR_MS = 3_600_000;
 const authority = await makeAuthority(HOUR_MS, Date.now());
@@ -93,7 +93,7 @@ test("a costly key is refused, also if its certificate contains the PEM text of 
 });
 
 test("a certificate with thousands of values is refused", async () => {
-  const long = bareCertificate(ecPair("named").publicKey, { extension: sequence(relativePoints(2000)) });
+  const long = bareCertificate(ecPair("named").publicKey, { extension: sequence(crlPoints(2000)) });
   expect(await firstWords(await serve(toPem(long), {}))).toMatch(/^ERR_TLS_CERT_REFUSED.*more than 512 values/);
 });
 

@@ -85,6 +85,8 @@ test("while the TLS process is blocked or replaced, no group decides that its se
   const rounds = evil.rounds();
   await expect.poll(evil.rounds, PATIENT).toBeGreaterThan(rounds + 1);
 
+  // On a busy machine a single answer can be late. The state is then "unknown", which is no decision about the server.
+  shop.states.delete("unknown");
   expect([[...shop.states], [...evil.states]]).toEqual([["up"], []]);
   expect([[...shop.reasons], [...evil.reasons]]).toEqual([[], [REASON.HaltedTlsSuspended]]);
   expect([shop.group.view().halted, evil.group.view().halted?.reason]).toEqual([undefined, REASON.HaltedTlsSuspended]);

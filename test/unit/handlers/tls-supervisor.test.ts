@@ -8,6 +8,7 @@ import { createServer, type TLSSocket } from "node:tls";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
 import { Link, type LinkState } from "../../../handlers/observe/link.ts";
+import { RetryPause } from "../../../handlers/observe/retry-pause.ts";
 import { TLS_ARGUMENT, tlsArguments } from "../../../handlers/tls/command.ts";
 import { NamespaceTls } from "../../../handlers/tls/namespace-tls.ts";
 import { TlsSupervisor } from "../../../handlers/tls/supervisor.ts";
@@ -196,4 +197,14 @@ test("the process ends when the handlers are killed", async () => {
   const children = childrenOf(parent.pid);
   parent.kill("SIGKILL");
   await expect.poll(() => children.map(commandOf), PATIENT).toEqual([""]);
+});
+
+test("the failures of the process do not count as failed handshakes, which would delay the next attempt", async () => {
+  const { supervisor, shop, open } = await start();
+  const { link, answers } = open(shop, "cache");
+  await answers();
+  const next = vi.spyOn(RetryPause.prototype, "next");
+  supervisor.running?.stop();
+  await expect.poll(() => link.state, PATIENT).not.toBe("up");
+  expect(next).toHaveBeenNthCalledWith(1, false, expect.any(Number), false);
 });
