@@ -5,7 +5,7 @@
  *
  * Each pair of guards has one TCP connection, and both guards send one byte in each tick. The peer's kernel
  * acknowledges the byte, so a peer that waits for the CPU does not look lost. SCRIPT (boot/guard-task) sends all
- * commands to Redis and Sentinel. The limits mirror GUARD in model/timing.ts, which has their reasons.
+ * commands to Redis and Sentinel. Most limits mirror GUARD in model/timing.ts, which has their reasons.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -28,8 +28,8 @@ enum { TICK_MS = 100 };
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
 enum { REFRESH_LEAST = 10, REFRESH_MOST = 300 };
 /*
- * How many times in a row the task `peers` must fail before the guard disarms. The tries are a second apart, so
- * check_server has the two seconds that it needs to detect a busy server.
+ * How many times in a row the task `peers` must fail before the guard disarms. The task also fails if Redis is busy,
+ * which must not disarm the guard. Three tries span two seconds, enough for check_server to detect a busy server.
  */
 enum { TRIES = 3 };
 /*

@@ -131,7 +131,10 @@ export interface AttachAction {
   readonly master: Address;
 }
 
-/** Makes a master without clients wait for a master (PLACEHOLDER in names.ts). It keeps its data and refuses writes. */
+/**
+ * Turns an unused master into a replica of a dummy address (PLACEHOLDER in names.ts). It keeps its data and refuses
+ * writes.
+ */
 export interface DemoteAction {
   readonly kind: "demote";
   readonly member: MemberFact;

@@ -15,9 +15,9 @@ data_files() {
   aof=$value
 }
 
-# snapshot FILE: reads the file's header (rdb.c) and prints `BEGAN CONTENT`. BEGAN is the start time of the snapshot, in
-# seconds since 1970 (0: unknown). CONTENT is `keys`, `nothing` (an empty snapshot) or `other`. `other` means that the
-# file has only Redis functions, has commands after an empty snapshot, or is not a snapshot.
+# snapshot FILE: reads the first 8 KiB (rdb.c) and prints `BEGAN CONTENT`. BEGAN is the snapshot's start in seconds
+# since 1970 (0: unknown). CONTENT is `keys`, `nothing` (an empty snapshot) or `other`: only Redis functions, commands
+# after an empty snapshot, no snapshot at all, or a header (with functions and module data) longer than 8 KiB.
 snapshot() {
   LC_ALL=C od -An -v -tu1 -N 8192 "$1" 2>/dev/null | awk -v size="$(wc -c <"$1")" '
     function number(bytes,   n) { n = 0; while (bytes-- > 0) n = n * 256 + byte[at++]; return n }
@@ -96,9 +96,9 @@ file_times() {
     END { printf "%s:%.0f", newest == "" ? 0 : newest, bytes }'
 }
 
-# snapshot_began SECONDS: prints when the snapshot $rdb began, in ms. SECONDS is the field `ctime` inside the file,
-# which can come from the clock of another node. The function prints the file's creation time if that matches SECONDS.
-# The result is never later than the file's modification time.
+# snapshot_began SECONDS: prints when the snapshot $rdb began, in ms. SECONDS is the start that the RDB header records,
+# possibly by another node's clock. Prints the file's creation time if it is within a second of SECONDS, as it is more
+# exact. Otherwise prints SECONDS, or the modification time if SECONDS is 0 or not a full second before that time.
 snapshot_began() {
   changed=$(file_times "$rdb")
   changed=${changed%:*}

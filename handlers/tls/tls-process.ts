@@ -9,7 +9,7 @@ import { CHECK_MS, type Fault, Watchdog } from "./watchdog.ts";
 const IDLE_CHECKS = 60_000 / CHECK_MS;
 /** How much of the end of stderr is kept for the log. */
 const STDERR_CHARACTERS = 2000;
-/** An administrator or the kernel sends these signals, so the running step is not the cause. */
+/** An administrator or the kernel sends these signals. So do not blame the namespace whose work was running. */
 const FROM_OUTSIDE: ReadonlySet<string | null> = new Set(["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"]);
 
 /** Gets the answers to one request. undefined: the process has ended, which says nothing about a server. */
@@ -120,7 +120,8 @@ export class TlsProcess {
       step: FROM_OUTSIDE.has(signal) ? undefined : last,
     };
     const { what, step, isPast } = this.#fault ?? crash;
-    // If later markers were still in the pipe, the watchdog has judged a step that had already ended.
+    // The watchdog can suspect a step whose end message was still in the pipe. So blame the step's namespace only if
+    // the step was still running at the exit, or if the fault was measured at the step's end (`isPast`).
     this.#end({ what, blamed: isPast || step === last ? step?.namespace : undefined, stderr: this.#stderr });
   }
 

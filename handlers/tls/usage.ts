@@ -6,7 +6,7 @@ export interface Usage {
   readonly cpuMs: number;
   /** resident memory, in bytes */
   readonly rss: number;
-  /** whether the process needs more memory than the handlers leave of the container's limit */
+  /** whether the process's own memory exceeds the container's limit minus the handlers' memory (within OWN_BYTES) */
   readonly isOverLimit: boolean;
 }
 
@@ -24,7 +24,8 @@ export function usageReader(pid: number | undefined): () => Usage {
       const [user, system] = readFileSync(`/proc/${pid}/task/${pid}/stat`, "utf8").split(") ")[1]?.split(" ").slice(11) ?? [];
       const status = readFileSync(`/proc/${pid}/status`, "utf8");
       const bytes = (pattern: RegExp): number => 1024 * Number(pattern.exec(status)?.[1] ?? 0);
-      // The resident memory of the handlers includes the shared pages, about 50 MiB. They are the reserve.
+      // The handlers' resident memory includes about 50 MiB of shared pages, which the kernel can reclaim.
+      // Subtracting them too leaves a safety margin below the container's limit.
       const limit = Math.min(OWN_BYTES.most, Math.max(OWN_BYTES.least, container - process.memoryUsage.rss()));
       const cpuMs = (Number(user) + Number(system)) * TICK_MS;
       return { cpuMs, rss: bytes(/^VmRSS:\s+(\d+)/m), isOverLimit: bytes(/^RssAnon:\s+(\d+)/m) > limit };

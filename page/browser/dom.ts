@@ -1,6 +1,6 @@
 /**
  * Describes elements and updates the document to match. Existing elements are reused, so focus, selection and scrolling
- * stay.
+ * stay, unless an element is moved. Removing an element moves the siblings after it.
  */
 
 export type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;

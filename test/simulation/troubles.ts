@@ -90,9 +90,9 @@ export class Troubles {
   }
 
   /**
-   * Returns the latest time at which a replica's acknowledgement can reach `server`, a master that is cut off from time
-   * `from` until time `at`. That can be later than `from`: when another network fault ends at the master or at a
-   * replica, TCP retransmits a delayed acknowledgement.
+   * Returns the latest time at which the master `server` may have received a replica's acknowledgement. That is `from`,
+   * the start of its fault, unless another fault (of this server, or a cut of any server) ended between `from` and
+   * `at`. TCP may then deliver a delayed acknowledgement up to SLOW_AFTER_MS after that end.
    */
   lastReportAt(server: RedisServer, at: number, from: number): number {
     const cuts = [...this.#troubles.values()].flat().filter(({ kind }) => kind === "cut off");

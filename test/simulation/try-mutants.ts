@@ -22,7 +22,7 @@ const { values } = parseArgs({
 const jobs = Number(values.jobs ?? availableParallelism());
 const SEEDS = Array.from({ length: Number(values.seeds) }, (_, at) => at + 1);
 
-/** Runs the seeds in their order. Returns the first verdict with a broken invariant. */
+/** Runs the seeds in parallel. Returns the first broken verdict that arrives, which may not have the lowest seed. */
 async function firstBroken(pool: WorkerPool, seeds: readonly number[]): Promise<Verdict | undefined> {
   let found: Verdict | undefined;
   const remaining = seeds.values();

@@ -17,8 +17,8 @@ const HELD = "held-";
 const PROBE_MS = 10_000;
 const HOLD_AGAIN_MS = 1500;
 /**
- * The API server waits at most this long, in s, for a webhook that accepts the connection but does not answer. A longer
- * `timeoutSeconds` has no effect.
+ * The API server's time limit for a TLS handshake, in s. The dead webhook never completes the handshake, so a longer
+ * `timeoutSeconds` has no effect on it.
  */
 const SILENT_S = 10;
 

@@ -28,7 +28,8 @@ function serve(chain: string, options: TlsOptions): Promise<number> {
   const server = createTlsServer({ ...options, key: leaf.key, cert: `${leaf.cert}\n${chain}` }, (socket) => {
     socket.on("error", () => undefined).end("hello");
   });
-  // `keylog` is the first event that passes the TLS socket. With TLS 1.3 it comes before the certificates are sent.
+  // Make the server split its certificates into small records. `keylog` is the first event that gives access to the
+  // TLS socket, and with TLS 1.3 it fires before the certificates are sent.
   server.on("keylog", (_line, socket) => socket.setMaxSendFragment(512));
   return listen(server);
 }
