@@ -89,9 +89,9 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
   const startGroups = async (): Promise<void> => {
     const { namespace, watchNamespace, watchSecrets = false } = flags;
     const scope = watchNamespace === undefined ? {} : { watchNamespace };
-    const succeeds = isEarlierProcessOf(process.env.POD_NAME);
+    const isEarlierProcess = isEarlierProcessOf(process.env.POD_NAME);
     const { forbidden } = injectConfig(VERSION, flags);
-    const options = { kube, reporter, log, metrics, namespace, identity, succeeds, forbidden, watchSecrets, ...scope };
+    const options = { kube, reporter, log, metrics, namespace, identity, isEarlierProcess, forbidden, watchSecrets, ...scope };
     parts.handlers = await startHandlers({ ...options, kube: withSecretRights(options.kube, options.namespace) });
   };
   // In parallel: the handlers must not wait for the webhook's first certificate.

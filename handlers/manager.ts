@@ -44,7 +44,7 @@ export interface HandlersOptions {
    * whether the Lease's holder is an earlier process that has certainly ended. If so, this process takes the Lease at
    * once. Default: never
    */
-  readonly succeeds?: (holder: string) => boolean;
+  readonly isEarlierProcess?: (holder: string) => boolean;
   /** watch only this namespace, so that a Role is enough; nodes are then not watched. Default: all namespaces */
   readonly watchNamespace?: string;
   /** watch the metadata of Secrets, so that unchanged ones are not requested again; needs more rights */
@@ -231,7 +231,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     name: LEASE,
     ...LEADERSHIP,
     identity: options.identity,
-    ...(options.succeeds === undefined ? {} : { succeeds: options.succeeds }),
+    ...(options.isEarlierProcess === undefined ? {} : { isEarlierProcess: options.isEarlierProcess }),
     onGained: () => {
       metrics.leaseHeld.set(1);
       log.info({ reason: REASON.LeaseTaken }, "this replica leads");

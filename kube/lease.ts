@@ -23,7 +23,7 @@ export interface LeaderOptions {
    * Whether the holder is an earlier process that has certainly ended. Then this process takes the Lease at once.
    * Default: never.
    */
-  succeeds?: (holder: string) => boolean;
+  isEarlierProcess?: (holder: string) => boolean;
   /** How long a holder keeps the Lease without renewing it. */
   leaseMs: number;
   /** How often the holder renews the Lease. */
@@ -71,12 +71,12 @@ export function nextStep(
   identity: string,
   nowMs: number,
   defaultLeaseMs: number,
-  succeeds: (holder: string) => boolean = () => false,
+  isEarlierProcess: (holder: string) => boolean = () => false,
 ): LeaseStep {
   if (!sighting.lease) return { kind: "create" };
   const { holderIdentity, leaseDurationSeconds } = sighting.lease.spec ?? {};
   if (holderIdentity === identity) return { kind: "renew" };
-  if (!holderIdentity || succeeds(holderIdentity)) return { kind: "take" };
+  if (!holderIdentity || isEarlierProcess(holderIdentity)) return { kind: "take" };
   const durationMs = leaseDurationSeconds ? Math.min(leaseDurationSeconds * 1000, LONGEST_LEASE_MS) : defaultLeaseMs;
   const leftMs = sighting.seenAt + durationMs - nowMs;
   return leftMs <= 0 ? { kind: "take" } : { kind: "wait", ms: leftMs };
@@ -189,7 +189,7 @@ export function electLeader(options: LeaderOptions): Leadership {
     stopping.signal.addEventListener("abort", () => watch.stop());
     await watch.synced;
     while (!stopping.signal.aborted) {
-      const step = nextStep(sighting, identity, performance.now(), leaseMs, options.succeeds);
+      const step = nextStep(sighting, identity, performance.now(), leaseMs, options.isEarlierProcess);
       if (step.kind === "wait") {
         await pause(step.ms + Math.random() * 100);
         continue;

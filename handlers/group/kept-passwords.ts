@@ -10,7 +10,7 @@ import type { Service } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { MARK, passwordKeyName } from "../../model/names.ts";
 import { createSecret, NoPassword, PASSWORDS, readPassword, type SecretPlace } from "../owned/password-secret.ts";
-import { PASSWORDS_VERSION } from "../watch/service-fact.ts";
+import { PASSWORDS_VERSION_LENGTH } from "../watch/service-fact.ts";
 import type { GroupOptions } from "./source.ts";
 
 const ALGORITHM = "aes-256-gcm";
@@ -66,7 +66,7 @@ async function readKey(kube: Kube, group: GroupId): Promise<Buffer | undefined> 
 
 const placeOf = ({ cluster }: GroupId): SecretPlace => ({ name: passwordKeyName(cluster), key: "key" });
 
-const versionOf = (text: string | undefined): string | undefined => text?.slice(0, PASSWORDS_VERSION);
+const versionOf = (text: string | undefined): string | undefined => text?.slice(0, PASSWORDS_VERSION_LENGTH);
 
 const same = (one: readonly string[], other: readonly string[]): boolean => JSON.stringify(one) === JSON.stringify(other);
 

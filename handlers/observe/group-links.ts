@@ -139,7 +139,14 @@ export class GroupLinks {
           const { ip, port } = pod.address;
           const { cpu, replies, wake } = this.#options;
           const budgets = { cpu, memory: replies?.().ofPlainPod() };
-          const link = new Link({ host: ip, port, ...budgets, passwords: this.#loginInClear, name: "redis-ha", onChange: wake });
+          const link = new Link({
+            host: ip,
+            port,
+            ...budgets,
+            passwords: this.#passwordsWithoutTls,
+            name: "redis-ha",
+            onChange: wake,
+          });
           outsider = { address: pod.address, link, open: this.#password === undefined };
           this.#outsiders.set(pod.uid, outsider);
         }
@@ -214,7 +221,7 @@ export class GroupLinks {
    * The passwords for plain pods. A group with TLS sends none: a plain pod has no TLS, so others on the network could
    * read the passwords.
    */
-  readonly #loginInClear = (): readonly string[] =>
+  readonly #passwordsWithoutTls = (): readonly string[] =>
     [...this.#members.values()].some(({ pod }) => pod.settings.tlsSecret !== undefined) ? [] : this.#passwords;
 
   #open(pod: PodFact, ip: string): Member {

@@ -13,7 +13,7 @@ export const NO_ADDRESS = "no address yet";
  * How many characters of the encrypted passwords (MARK.passwords) serve as their version: the random nonce, in base64.
  * Facts are shown to people, so the rest is left out.
  */
-export const PASSWORDS_VERSION = 16;
+export const PASSWORDS_VERSION_LENGTH = 16;
 
 /**
  * A tenant can write these annotations, so redis-ha keeps at most this many characters of each. The limit for a request
@@ -31,7 +31,7 @@ export function serviceFact(service: Service): ServiceFact | undefined {
   const handover = annotations[REQUEST.handover]?.slice(0, LONGEST.request);
   const promote = annotations[REQUEST.promote]?.slice(0, LONGEST.request);
   const selectorWriter = selectorManager(service);
-  const passwordsVersion = annotations[MARK.passwords]?.slice(0, PASSWORDS_VERSION);
+  const passwordsVersion = annotations[MARK.passwords]?.slice(0, PASSWORDS_VERSION_LENGTH);
   return {
     name,
     uid,
