@@ -29,6 +29,8 @@ export type { GroupOptions, GroupSource, GroupView } from "./group/source.ts";
 const BUSY_MS = 20;
 /** Limits of the pause between rounds while a planned hand-over waits for kube-proxy. */
 const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
+/** The pause after a round that decided nothing because of the TLS process. The event that began it does not come again. */
+const TLS_WAIT_ROUND_MS = 200;
 
 export class Group {
   readonly #options: GroupOptions;
@@ -43,6 +45,8 @@ export class Group {
   /** the last round has completed a failover */
   #hasFailedOver = false;
   #hasBegun = false;
+  /** the last round decided nothing, because the TLS process was late or was being replaced */
+  #waitsForTls = false;
   #memory: Memory;
   #facts: GroupFacts | undefined;
   #plan: Plan | undefined;
@@ -133,6 +137,7 @@ export class Group {
   #pauseMs(): number {
     const now = steadyNow();
     if (this.#hints.hint(now) !== undefined) return BUSY_MS;
+    if (this.#waitsForTls && this.#objects.tls.halted === undefined) return TLS_WAIT_ROUND_MS;
     if (this.#plan?.state === "handover") {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
@@ -150,6 +155,7 @@ export class Group {
     // Start the group's timeouts now. With many groups, the first round may have been queued for a long time.
     if (!this.#hasBegun) this.#memory = freshMemory(steadyNow());
     this.#hasBegun = true;
+    this.#waitsForTls = false;
     const pods = source.pods();
     const settings = source.settings();
     // A halted group must not keep its connections to pods that are gone.
@@ -167,7 +173,8 @@ export class Group {
     const members = await this.#links.read(pods, source.leading());
     if (this.#rounds.isStopped) return;
     // While the TLS process is interrupted, a missing answer says nothing about a server (ADR 0102).
-    if (this.#objects.tls.isInterrupted) return;
+    this.#waitsForTls = this.#objects.tls.isInterrupted;
+    if (this.#waitsForTls) return;
     const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts);
     if (outsiders === undefined || this.#rounds.isStopped) return;
     const facts = this.#gather(members, settings, outsiders, masterService);

@@ -38,7 +38,8 @@ export class CertificateMemory {
 
   /** See `ConnectionMemory`. Freed bytes stay reserved, so that the group can always connect again. */
   addConnections(bytes: number): boolean {
-    const fits = this.#room.resize(this.#connections, this.#connections.used + bytes, this.#hasCertificates);
+    const { used, reserved } = this.#connections;
+    const fits = this.#room.resize(this.#connections, used + bytes, false, this.#hasCertificates ? reserved : 0);
     if (!fits) this.#onRefused?.();
     return fits;
   }

@@ -70,10 +70,13 @@ export class ShownCertificates {
 
   async #ask(pods: readonly PodFact[], known: (secretName: string) => Known | undefined): Promise<void> {
     const checks = pods.flatMap((pod) => {
-      const secret = pod.settings.tlsSecret === undefined ? undefined : known(pod.settings.tlsSecret);
-      return secret === undefined || pod.terminating ? [] : serversOf(pod).map((server) => ({ server, secret }));
+      const name = pod.settings.tlsSecret ?? "";
+      const secret = known(name);
+      return secret === undefined || pod.terminating ? [] : serversOf(pod).map((server) => ({ server, name, secret }));
     });
-    const shown = await Promise.all(checks.map(({ server, secret }) => secret.client.fingerprintOf(server)));
+    // Ask one server at a time, because the group keeps the memory for the most connections that it had at once.
+    const shown: (string | undefined)[] = [];
+    for (const { server, name } of checks) shown.push(await known(name)?.client.fingerprintOf(server));
     // Ignore a server that does not answer: its certificate is unknown.
     const others = checks.filter(
       ({ secret }, index) => shown[index] !== undefined && shown[index] !== secret.certificate.fingerprint,

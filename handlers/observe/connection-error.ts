@@ -7,8 +7,8 @@ import { InvalidReply } from "./reply-reader.ts";
  */
 export type ConnectionFault = "refused" | "timeout" | "denied" | "invalid";
 
-/** The code of the error with which a connection ends if the TLS process ends (ADR 0102). */
-export const TLS_PROCESS_ERROR = "ERR_TLS_PROCESS";
+/** The error codes of a connection if the TLS process has ended, or if the namespace has no memory there (ADR 0102). */
+export const TLS_ERROR = { process: "ERR_TLS_PROCESS", memory: "ERR_TLS_MEMORY" } as const;
 
 /** Only a running server returns errors such as LOADING and MASTERDOWN. */
 export function replyMeansUp(error: Error): boolean {

@@ -9,7 +9,7 @@ import { CONNECTION } from "../../model/timing.ts";
 import { callAll, LinkError } from "./calls.ts";
 import type { TlsConnector } from "./charged-socket.ts";
 import { type Credential, type Endpoint, newClient, patience } from "./client.ts";
-import { type ConnectionFault, faultOf, replyMeansUp, TLS_PROCESS_ERROR } from "./connection-error.ts";
+import { type ConnectionFault, faultOf, replyMeansUp, TLS_ERROR } from "./connection-error.ts";
 import type { ReplyMemory } from "./reply-memory.ts";
 import { RetryPause } from "./retry-pause.ts";
 import { SilenceWatch } from "./silence-watch.ts";
@@ -214,7 +214,8 @@ export class Link {
     redis.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "ECONNREFUSED") wasAccepted = false;
       // Another namespace may have ended the TLS process. That must not lead to the long pauses after many handshakes.
-      if (error.code === TLS_PROCESS_ERROR) this.#handshake = false;
+      if (error.code === TLS_ERROR.process) this.#handshake = false;
+      if (error.code === TLS_ERROR.memory) this.#handshake = true;
       // The errors that follow only say that the connection is closed.
       if (outcome === "invalid") return;
       outcome = faultOf(error);

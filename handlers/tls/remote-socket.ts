@@ -1,13 +1,13 @@
 /** The end of a TLS connection in the handlers: a plain stream with the parts of a socket that ioredis uses. */
 import { Duplex } from "node:stream";
 import { type Receiver, SHORTEST_WAIT_MS } from "../observe/charged-socket.ts";
-import { TLS_PROCESS_ERROR } from "../observe/connection-error.ts";
+import { TLS_ERROR } from "../observe/connection-error.ts";
 import type { CpuBudget } from "../observe/cpu-budget.ts";
 import type { Answer, Command } from "./messages.ts";
 
 /** `faultOf` counts this error as a timeout. A close without an error would count as a sign that the server has ended. */
-const INTERRUPTED = { message: "the TLS process is not available", code: TLS_PROCESS_ERROR } as const;
-const NO_MEMORY = { message: "the namespace has no memory for another TLS connection", code: "ERR_TLS_MEMORY" } as const;
+const INTERRUPTED = { message: "the TLS process is not available", code: TLS_ERROR.process } as const;
+const NO_MEMORY = { message: "the namespace has no memory for another TLS connection", code: TLS_ERROR.memory } as const;
 
 /** Counts the memory that the connections of a group need in the TLS process. */
 export interface ConnectionMemory {
