@@ -28,6 +28,7 @@ const STAGES: Readonly<Record<string, Stage>> = {
     run: both(program([TSC, "--noEmit"]), program([TSC, "--noEmit", "-p", "page/browser"])),
   },
   unit: { what: "unit tests, scenarios", limitMinutes: 10, run: vitest("unit", "default") },
+  hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, run: vitest("hostile", "verbose") },
   // The simulator has its own clock, so its results do not depend on the load of the machine.
   simulation: {
     what: "2,000 simulated groups with faults",
@@ -37,7 +38,6 @@ const STAGES: Readonly<Record<string, Stage>> = {
   },
   process: { what: "the server under load, as a process", limitMinutes: 10, run: vitest("process", "verbose") },
   page: { what: "the page in a real Chromium", limitMinutes: 10, run: vitest("page", "verbose") },
-  hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, run: vitest("hostile", "verbose") },
   boot: { what: "the boot scripts with real servers", limitMinutes: 20, run: vitest("boot", "verbose") },
   protocol: {
     what: "the protocol of the sentinels, with every supported version",
