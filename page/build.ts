@@ -14,6 +14,8 @@ export interface Asset {
 const folder = join(import.meta.dirname, "browser");
 /** The oldest browsers that the page supports. The build adds no polyfills. */
 const TARGET = ["chrome111", "firefox113", "safari16.4"];
+/** The parts of the style sheet, in order. A later rule overrides an earlier one. */
+const STYLES = ["base", "header", "tones", "overview", "group", "picture", "events", "changes", "screens"];
 
 /** The page's files. The script and the style sheet are minified. */
 export async function buildPage(): Promise<Asset[]> {
@@ -31,7 +33,9 @@ export async function buildPage(): Promise<Asset[]> {
       packages: "external",
       logLevel: "warning",
     }),
-    readFile(join(folder, "style.css"), "utf8").then((css) => transform(css, { loader: "css", minify: true, target: TARGET })),
+    Promise.all(STYLES.map((name) => readFile(join(folder, "styles", `${name}.css`), "utf8"))).then((parts) =>
+      transform(parts.join("\n"), { loader: "css", minify: true, target: TARGET }),
+    ),
     readFile(join(folder, "index.html"), "utf8"),
     readFile(join(folder, "icon.svg"), "utf8"),
   ]);
