@@ -14,8 +14,10 @@ export interface Result {
 
 interface Limits {
   readonly timeMs: number;
-  /** true: the program gets only the CPU time that other programs do not use */
+  /** true: other programs run at the same time, so this program's output is printed when it ends */
   readonly inBackground: boolean;
+  /** true: the program gets only the CPU time that other programs do not use */
+  readonly lowestPriority: boolean;
 }
 
 export type Run = (limits: Limits) => Promise<Result>;
@@ -23,6 +25,11 @@ export type Run = (limits: Limits) => Promise<Result>;
 export const ROOT = join(import.meta.dirname, "..");
 const STILL_RUNNING_MS = 10_000;
 const REASON_LINES = 12;
+/**
+ * A shell script that executes its arguments at the lowest priority. `nice` alone is not enough, because Linux first
+ * divides the CPU time between sessions ("The autogroup feature" in sched(7)). So the script needs its own session.
+ */
+const AT_LOWEST_PRIORITY = '{ echo 19 >/proc/self/autogroup; chrt --idle -p 0 $$; } 2>/dev/null; exec nice -n 19 "$@"';
 
 /** Runs two checks as one stage. Each gets the whole time limit. */
 export function both(first: Run, second: Run): Run {
@@ -128,16 +135,17 @@ function reasonOf(messages: readonly string[]): string {
 /** Runs a script of the repository with this Node. Ends it after its time limit. */
 async function start(command: readonly string[], limits: Limits, attached: boolean): Promise<{ code: number; output: string }> {
   const [script = "", ...args] = command;
-  const niceness = limits.inBackground ? "19" : "0";
-  const child = spawn("nice", ["-n", niceness, process.execPath, join(ROOT, script), ...args], {
+  const shellScript = limits.lowestPriority ? AT_LOWEST_PRIORITY : 'exec "$@"';
+  const child = spawn("sh", ["-c", shellScript, "sh", process.execPath, join(ROOT, script), ...args], {
     cwd: ROOT,
+    detached: limits.lowestPriority,
     stdio: attached ? "inherit" : ["ignore", "pipe", "pipe"],
     timeout: limits.timeMs,
     killSignal: "SIGTERM",
   });
-  // The terminal sends Ctrl-C to the child too. Wait until it has cleaned up, then report.
-  const ignore = (): void => undefined;
-  process.on("SIGINT", ignore);
+  // On Ctrl-C, wait until the child has cleaned up. The terminal signals the child too, unless it has its own session.
+  const interrupt = (): boolean => limits.lowestPriority && child.kill("SIGINT");
+  process.on("SIGINT", interrupt);
   const stop = (): boolean => child.kill("SIGTERM");
   process.on("SIGTERM", stop);
   const chunks: Buffer[] = [];
@@ -150,7 +158,7 @@ async function start(command: readonly string[], limits: Limits, attached: boole
     });
     return { code, output: Buffer.concat(chunks).toString() };
   } finally {
-    process.off("SIGINT", ignore);
+    process.off("SIGINT", interrupt);
     process.off("SIGTERM", stop);
   }
 }

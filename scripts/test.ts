@@ -11,8 +11,10 @@ import { both, program, type Result, ROOT, type Run, seconds, vitest } from "./s
 interface Stage {
   readonly what: string;
   readonly limitMinutes: number;
-  /** The stage runs beside the next stages, at the lowest priority. The stage with this name waits for its end. */
+  /** The stage runs beside the next stages. The stage with this name waits for its end. With "end", no stage waits. */
   readonly inBackgroundUntil?: string;
+  /** true: in the background, the stage gets only the CPU time that the other stages do not use */
+  readonly lowestPriority?: boolean;
   readonly run: Run;
 }
 
@@ -32,23 +34,27 @@ const STAGES: Readonly<Record<string, Stage>> = {
   // The simulator has its own clock, so its results do not depend on the load of the machine.
   simulation: {
     what: "2,000 simulated groups with faults",
-    limitMinutes: 30,
-    inBackgroundUntil: "parts",
+    limitMinutes: 75,
+    inBackgroundUntil: "end",
+    lowestPriority: true,
     run: vitest("simulation", "verbose"),
   },
-  process: { what: "the server under load, as a process", limitMinutes: 10, run: vitest("process", "verbose") },
-  page: { what: "the page in a real Chromium", limitMinutes: 10, run: vitest("page", "verbose") },
-  boot: { what: "the boot scripts with real servers", limitMinutes: 20, run: vitest("boot", "verbose") },
-  protocol: {
-    what: "the protocol of the sentinels, with every supported version",
-    limitMinutes: 10,
-    run: vitest("protocol", "verbose"),
-  },
+  // The next four stages mostly wait, so they run in pairs (ADR 0097).
   conformance: {
     what: "the simulator's models compared with real servers",
     limitMinutes: 10,
+    inBackgroundUntil: "protocol",
     run: vitest("conformance", "verbose"),
   },
+  process: { what: "the server under load, as a process", limitMinutes: 10, run: vitest("process", "verbose") },
+  protocol: {
+    what: "the protocol of the sentinels, with every supported version",
+    limitMinutes: 10,
+    inBackgroundUntil: "boot",
+    run: vitest("protocol", "verbose"),
+  },
+  page: { what: "the page in a real Chromium", limitMinutes: 10, run: vitest("page", "verbose") },
+  boot: { what: "the boot scripts with real servers", limitMinutes: 20, run: vitest("boot", "verbose") },
   parts: {
     what: "the cluster's programs and images, built from their sources once for each machine",
     limitMinutes: 40,
@@ -80,7 +86,7 @@ async function runStage(name: string, stage: Stage, inBackground: boolean): Prom
   console.log(`\n== ${name}: ${stage.what}${inBackground ? " (in the background)" : ""}`);
   const began = performance.now();
   const result = await stage
-    .run({ timeMs: stage.limitMinutes * 60_000, inBackground })
+    .run({ timeMs: stage.limitMinutes * 60_000, inBackground, lowestPriority: inBackground && stage.lowestPriority === true })
     .catch((error: unknown): Result => ({ passed: 0, failed: 1, skipped: 0, notes: [`${name}: ${String(error)}`] }));
   const finished = { ...result, tookMs: performance.now() - began };
   console.log(`== ${name}: ${summaryOf(finished)}`);
