@@ -11,6 +11,9 @@ import { importImages, killNode, startContainerd, startKubelet } from "./node.ts
 import { type RunOptions, type RunResult, run } from "./process.ts";
 import { readRecord, runningLayout } from "./state.ts";
 
+/** With these settings of Go, kubectl needs a third less CPU time to start. Go collects garbage only at the limit. */
+const QUICK_START = { GOMAXPROCS: "1", GOGC: "off", GOMEMLIMIT: "256MiB" };
+
 /** The cluster that a function works on, by its name. Without a name: DEFAULT_NAME. */
 export type Choice = { name?: string };
 
@@ -56,7 +59,7 @@ export async function kubectlCommand(
   const layout = layoutFor(choice);
   // Else kubectl would keep its cache in the user's home.
   const own = { KUBECONFIG: layout.kubeconfig, KUBECACHEDIR: join(layout.dir, "kubectl") };
-  return { command: join(binaries.kubernetes, "kubectl"), args: [...args], env: { ...env, ...own } };
+  return { command: join(binaries.kubernetes, "kubectl"), args: [...args], env: { ...env, ...own, ...QUICK_START } };
 }
 
 /** Runs kubectl until it ends, for example `kubectl(["apply", "-f", "-"], { input: yaml })`. */
