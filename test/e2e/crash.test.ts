@@ -17,7 +17,7 @@ import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { leader, leadingProcess, podOf } from "./lib/handlers.ts";
 import { EXAMPLES, type K8s, SYSTEM, signal } from "./lib/k8s.ts";
 import { newestTimeline } from "./lib/newest-timeline.ts";
-import { type Space, test } from "./lib/scenario.ts";
+import { test } from "./lib/scenario.ts";
 import { type Breakpoint, type Moment, stopAt } from "./lib/stop-at.ts";
 import { messageOf, say, waitUntil } from "./lib/wait.ts";
 
@@ -66,14 +66,6 @@ const PROOF = /connections to it are refused, and replica|the kubelet reports th
 let breakpoint: Breakpoint | undefined;
 afterEach(() => breakpoint?.close());
 
-async function startGroup(space: Space): Promise<Group> {
-  const group = space.group();
-  await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
-  await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
-  await space.client.startWriters(await group.throughService());
-  return group;
-}
-
 async function twoHandlers(k8s: K8s): Promise<void> {
   await waitUntil("two replicas of the handlers", WHOLE_MS, async () => {
     const { status } = await k8s.kube.get<Deployment>(PATH.deployments(SYSTEM, DEPLOYMENT.handlers));
@@ -103,6 +95,7 @@ async function armed(k8s: K8s, moment: Moment): Promise<{ holder: string; stop: 
 /** Starts a hand-over or a failover, and waits until the leading process stops at `moment`. Returns its identity. */
 async function stopLeaderAt(k8s: K8s, group: Group, moment: Moment): Promise<string> {
   await twoHandlers(k8s);
+  await group.client.startWriters(await group.throughService());
   await group.client.calm();
   const { holder, stop } = await armed(k8s, moment);
   const master = await group.master();
@@ -142,8 +135,7 @@ const moments = (steps: typeof EVERY): Moment[] =>
   (["handover", "failover"] as const).flatMap((kind) => steps[kind].map((step) => ({ kind, step })));
 
 describe.each(moments(STEPS))("the leader dies in a $kind at: $step", (moment) => {
-  test("the other replica of the handlers completes the change", async ({ k8s, space }) => {
-    const group = await startGroup(space);
+  test("the other replica of the handlers completes the change", async ({ k8s, sharedGroup: group }) => {
     const dead = await stopLeaderAt(k8s, group, moment);
     breakpoint?.kill();
     const leaseMs = await takenOver(dead, async () => await leadingProcess(k8s));
@@ -167,7 +159,10 @@ const ALONE = [
 
 describe.each(ALL ? ALONE : [])("the replica of the handlers that leads is dead $when", ({ when, led, gapMs }) => {
   test("the other replica of the handlers fails over and hands over", async ({ k8s, space }) => {
-    const group = await startGroup(space);
+    const group = space.group();
+    await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
+    await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
+    await space.client.startWriters(await group.throughService());
     await twoHandlers(k8s);
     const dead = await leader(k8s);
     // SIGSTOP keeps the process from releasing its Lease. The liveness probe restarts it only after 2 minutes.
@@ -207,8 +202,7 @@ describe.each(ALL ? ALONE : [])("the replica of the handlers that leads is dead 
 describe.each(moments(BREAKPOINTS))(
   "the leader is stopped in a $kind at: $step, and resumes when another one leads",
   (moment) => {
-    test("the former leader stops acting", async ({ k8s, space }) => {
-      const group = await startGroup(space);
+    test("the former leader stops acting", async ({ k8s, sharedGroup: group }) => {
       const stopped = await stopLeaderAt(k8s, group, moment);
       const leaseMs = await takenOver(stopped, async () => await leadingProcess(k8s));
       // Give the new leader time to read the group's state and to begin to act.

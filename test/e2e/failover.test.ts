@@ -1,13 +1,12 @@
-import { join } from "node:path";
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
 import type { Timeline } from "../../model/timeline.ts";
 import { underFault, verdict } from "./lib/fault.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
+import type { Group } from "./lib/group.ts";
 import { timelines } from "./lib/handlers-view.ts";
 import { metricOfEachReplica } from "./lib/installation.ts";
-import { EXAMPLES, type K8s, signal } from "./lib/k8s.ts";
+import { type K8s, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
 import { say, waitUntil } from "./lib/wait.ts";
 
@@ -23,21 +22,23 @@ const KILL_LOST = 8;
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
 /**
- * Checks that the change of master has one timeline with at least these steps. Both replicas of the handlers must serve
- * the timeline, and each step must be in the metrics.
+ * Checks that exactly one timeline has started since the time `since` (ms), and that it has at least these steps. Both
+ * replicas of the handlers must serve the timeline, and each step must be in the metrics.
  */
-async function checkTimeline(k8s: K8s, group: Group, kind: Timeline["kind"], steps: readonly string[]): Promise<void> {
+async function checkTimeline(group: Group, since: number, kind: Timeline["kind"], steps: readonly string[]): Promise<void> {
+  const { k8s } = group;
+  const isNew = ({ startedAt }: Timeline): boolean => Date.parse(startedAt) >= since;
   const found = await waitUntil("the timeline of the change", 15_000, async () => {
-    const all = await group.timelines();
-    if (all.length === 0) throw new Error("there is none yet");
-    return all;
+    const newer = (await group.timelines()).filter(isNew);
+    if (newer.length === 0) throw new Error("there is none yet");
+    return newer;
   });
   for (const one of found)
     say(`${one.kind} ${one.from} → ${one.to}: ${one.steps.map(({ step, ms }) => `${step} ${ms}`).join(", ")}`);
   expect(found.map((one) => one.kind)).toEqual([kind]);
   expect(found[0]?.steps.map(({ step }) => step)).toEqual(expect.arrayContaining([...steps]));
   await waitUntil("the timeline from both replicas of the handlers", 5000, async () => {
-    const served = await timelines(k8s, group.namespace, group.cluster);
+    const served = (await timelines(k8s, group.namespace, group.cluster)).filter(isNew);
     expect(served.map((one) => one.steps)).toEqual([...found, ...found].map((one) => one.steps));
   });
   for (const step of steps) {
@@ -68,35 +69,31 @@ async function checkMinReplicasStays(k8s: K8s, group: Group): Promise<void> {
     expect(String(masters)).toContain("parallel-syncs,1");
   });
   expect(await minReplicas()).toContain("1");
+  await k8s.kubectl(["-n", group.namespace, "scale", "deployment", "cache", "--replicas=3"]);
 }
 
 test("kill -9 of the master: writes continue through the Service, the old master returns as a replica", async ({
   k8s,
-  space,
+  sharedGroup: group,
 }) => {
-  const group = space.group();
-  await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
-  await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
-  await space.client.startWriters(await group.throughService());
+  await group.client.startWriters(await group.throughService());
+  const since = Date.now();
   const killed = await underFault(group, "kill -9", EXPECTED, async (pod) => {
-    await signal(k8s, space.namespace, pod, "redis", "SIGKILL");
+    await signal(k8s, group.namespace, pod, "redis", "SIGKILL");
   });
   expect(killed.gapMs).toBeLessThan(KILL_GAP_MS);
   await waitUntil("the old one to be a replica", 10_000, async () => {
     const old = (await group.redises()).find(({ pod }) => pod === killed.before);
     expect(old?.role, old?.problem).toBe("slave");
   });
-  await checkTimeline(k8s, group, "failover", ["detected", "voted", "promoted", "agreed", "patched", "endpoint"]);
+  await checkTimeline(group, since, "failover", ["detected", "voted", "promoted", "agreed", "patched", "endpoint"]);
   expect((await verdict(group)).missing).toBeLessThanOrEqual(KILL_LOST);
 });
 
-test("kubectl delete pod of the master: handed over without a lost write", async ({ k8s, space }) => {
-  const group = space.group();
-  await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
-  await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
-  await space.client.startWriters(await group.throughService());
+test("kubectl delete pod of the master: handed over without a lost write", async ({ k8s, sharedGroup: group }) => {
+  await group.client.startWriters(await group.throughService());
   const deleted = await underFault(group, "delete pod", EXPECTED, async (pod) => {
-    await k8s.kube.remove(PATH.pods(space.namespace, pod));
+    await k8s.kube.remove(PATH.pods(group.namespace, pod));
   });
   expect(deleted.gapMs).toBeLessThan(HANDOVER_GAP_MS);
   expect((await verdict(group)).missing).toBe(0);
@@ -104,19 +101,17 @@ test("kubectl delete pod of the master: handed over without a lost write", async
 
 test("an annotation on the Service requests a hand-over; then a pod leaves, and the master still needs a replica", async ({
   k8s,
-  space,
+  sharedGroup: group,
 }) => {
-  const group = space.group();
-  await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
-  await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
-  await space.client.startWriters(await group.throughService());
+  await group.client.startWriters(await group.throughService());
+  const [since, earlier] = [Date.now(), await group.history()];
   const asked = await underFault(group, "handover on request", EXPECTED, async () => {
-    await k8s.kubectl(["-n", space.namespace, "annotate", "service", "cache-master", "redis-ha.io/handover=any"]);
+    await k8s.kubectl(["-n", group.namespace, "annotate", "service", "cache-master", "redis-ha.io/handover=any"]);
   });
   expect(asked.gapMs).toBeLessThan(HANDOVER_GAP_MS);
-  expect(await group.history(), "one handover, not one after the other").toHaveLength(1);
+  expect(await group.history(), "one handover, not one after the other").toHaveLength(earlier.length + 1);
   expect((await group.service()).metadata?.annotations).not.toHaveProperty("redis-ha.io/handover");
-  await checkTimeline(k8s, group, "handover", [
+  await checkTimeline(group, since, "handover", [
     "paused",
     "equal",
     "voted",

@@ -8,6 +8,7 @@ const READY_MS = 15_000;
 
 test("quickstart: one annotated Deployment is a writable group of three within 15 s", async ({ k8s, space }) => {
   const group = space.group();
+  await space.client.untilStarted();
   const start = performance.now();
   await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
   await waitUntil("a ready group", READY_MS, async () => await group.ready({ replicas: 2, sentinels: 3 }));

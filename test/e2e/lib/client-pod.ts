@@ -54,6 +54,8 @@ export class ClientPod {
   readonly #k8s: K8s;
   readonly #namespace: string;
   readonly #name: string;
+  /** resolves when the pod answers; undefined before the first request */
+  #started: Promise<unknown> | undefined;
 
   private constructor(k8s: K8s, namespace: string, name: string) {
     this.#k8s = k8s;
@@ -63,15 +65,27 @@ export class ClientPod {
 
   /** Starts the client pod and waits until it answers. Without `node`, the scheduler chooses the node. */
   static async start(k8s: K8s, namespace: string, name = "client", node?: string): Promise<ClientPod> {
+    const client = await ClientPod.create(k8s, namespace, name, node);
+    await client.untilStarted();
+    return client;
+  }
+
+  /** Creates the client pod, and returns at once. The first request waits until the pod answers. */
+  static async create(k8s: K8s, namespace: string, name = "client", node?: string): Promise<ClientPod> {
     program ??= buildSync({ entryPoints: [MAIN], bundle: true, platform: "node", write: false }).outputFiles[0]?.text;
     await k8s.kube.create(`/api/v1/namespaces/${namespace}/configmaps`, {
       metadata: { name },
       data: { "main.cjs": program },
     });
     await k8s.kube.create(PATH.pods(namespace), manifest(name, await serverImage(k8s), node));
-    const client = new ClientPod(k8s, namespace, name);
-    await waitUntil(`the client pod ${namespace}/${name}`, START_MS, async () => await client.#post("/ping", {}, 2000));
-    return client;
+    return new ClientPod(k8s, namespace, name);
+  }
+
+  /** Waits until the pod has answered for the first time. Throws after START_MS. */
+  async untilStarted(): Promise<void> {
+    const ping = async (): Promise<unknown> => await this.#send("/ping", {}, 2000);
+    this.#started ??= waitUntil(`the client pod ${this.#namespace}/${this.#name}`, START_MS, ping);
+    await this.#started;
   }
 
   /** Sends commands one after the other on one connection, each with the time limit `timeoutMs`. */
@@ -139,6 +153,11 @@ export class ClientPod {
   }
 
   async #post<T>(path: string, body: unknown, timeoutMs = 15_000): Promise<T> {
+    await this.untilStarted();
+    return await this.#send<T>(path, body, timeoutMs);
+  }
+
+  async #send<T>(path: string, body: unknown, timeoutMs: number): Promise<T> {
     const proxy = `/api/v1/namespaces/${this.#namespace}/pods/${this.#name}:${PORT}/proxy${path}`;
     const answer = await this.#k8s.kube.request<T | Failure>({
       method: "POST",

@@ -1,16 +1,14 @@
-/**
- * `test` for the real cluster: each test gets its own namespace with a client pod, and a failure comes with
- * diagnostics.
- */
+/** `test` for the real cluster. It provides a namespace with a client pod, and prints diagnostics after a failure. */
+import { join } from "node:path";
 import { env } from "node:process";
 import { test as base } from "vitest";
 import { ClientPod } from "./client-pod.ts";
 import { ownCluster } from "./clusters.ts";
 import { diagnose } from "./diagnose.ts";
-import { Group } from "./group.ts";
-import { connectK8s, type K8s } from "./k8s.ts";
+import { Group, WHOLE_MS } from "./group.ts";
+import { connectK8s, EXAMPLES, type K8s } from "./k8s.ts";
 import { makeNamespace, removeNamespace } from "./namespace.ts";
-import { say } from "./wait.ts";
+import { say, waitUntil } from "./wait.ts";
 
 export interface Space {
   readonly namespace: string;
@@ -24,38 +22,83 @@ export interface Space {
 }
 
 interface Fixtures {
-  k8s: K8s;
-  space: Space;
+  $file: { k8s: K8s; sharedSpace: OpenSpace };
+  $test: { space: Space; sharedGroup: Group };
 }
 
+interface OpenSpace extends Space {
+  /** Prints the state of the namespace and its groups after a test has failed. */
+  reportFailure(testName: string): Promise<void>;
+  /** Deletes the namespace. With REDIS_HA_KEEP=all, the namespace stays if a failure was reported. */
+  close(): Promise<void>;
+}
+
+async function openSpace(k8s: K8s): Promise<OpenSpace> {
+  const namespace = await makeNamespace(k8s);
+  const client = await ClientPod.create(k8s, namespace);
+  const groups = new Map<string, Group>();
+  let hasFailed = false;
+  return {
+    namespace,
+    client,
+    group: (cluster = "cache", { anew = false } = {}) => {
+      const existing = anew ? undefined : groups.get(cluster);
+      const group = existing ?? new Group(k8s, client, namespace, cluster);
+      groups.set(cluster, group);
+      return group;
+    },
+    apply: async (source) => {
+      if ("file" in source) await k8s.kubectl(["-n", namespace, "apply", "-f", source.file]);
+      else await k8s.kubectl(["-n", namespace, "apply", "-f", "-"], { input: source.yaml });
+    },
+    reportFailure: async (testName) => {
+      hasFailed = true;
+      say(`${testName} in ${namespace}\n${await diagnose(k8s, namespace, [...groups.values()])}`);
+    },
+    close: async () => {
+      if (env.REDIS_HA_KEEP === "all" && hasFailed) say(`kept: namespace ${namespace}`);
+      else await removeNamespace(k8s, namespace);
+    },
+  };
+}
+
+/**
+ * A test chooses between two fixtures. `space` is a new, empty namespace. `sharedGroup` is the whole group of the
+ * quickstart, which all tests of the file use in turn. Such a test must leave three pods, and stop its writers.
+ */
 export const test = base.extend<Fixtures>({
-  // biome-ignore lint/correctness/noEmptyPattern: the test runner reads the names from this very pattern
-  k8s: async ({}, use) => {
-    const k8s = connectK8s({ cluster: ownCluster() });
-    await use(k8s);
-    k8s.close();
-  },
+  k8s: [
+    // biome-ignore lint/correctness/noEmptyPattern: the test runner reads the names from this very pattern
+    async ({}, use) => {
+      const k8s = connectK8s({ cluster: ownCluster() });
+      await use(k8s);
+      k8s.close();
+    },
+    { scope: "file" },
+  ],
   space: async ({ k8s, task }, use) => {
-    const namespace = await makeNamespace(k8s);
-    const client = await ClientPod.start(k8s, namespace);
-    const groups = new Map<string, Group>();
-    await use({
-      namespace,
-      client,
-      group: (cluster = "cache", { anew = false } = {}) => {
-        const existing = anew ? undefined : groups.get(cluster);
-        const group = existing ?? new Group(k8s, client, namespace, cluster);
-        groups.set(cluster, group);
-        return group;
-      },
-      apply: async (source) => {
-        if ("file" in source) await k8s.kubectl(["-n", namespace, "apply", "-f", source.file]);
-        else await k8s.kubectl(["-n", namespace, "apply", "-f", "-"], { input: source.yaml });
-      },
+    const space = await openSpace(k8s);
+    await use(space);
+    if (task.result?.state === "fail") await space.reportFailure(task.name);
+    await space.close();
+  },
+  sharedSpace: [
+    async ({ k8s }, use) => {
+      const space = await openSpace(k8s);
+      await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
+      await use(space);
+      await space.close();
+    },
+    { scope: "file" },
+  ],
+  sharedGroup: async ({ sharedSpace, task }, use) => {
+    const group = sharedSpace.group();
+    const whole = async (): Promise<unknown> => await group.whole({ replicas: 2, sentinels: 3 });
+    await waitUntil("a whole group", WHOLE_MS, whole).catch(async (error: unknown) => {
+      await sharedSpace.reportFailure(task.name);
+      throw error;
     });
-    if (task.result?.state === "fail")
-      say(`${task.name} in ${namespace}\n${await diagnose(k8s, namespace, [...groups.values()])}`);
-    if (env.REDIS_HA_KEEP === "all" && task.result?.state === "fail") say(`kept: namespace ${namespace}`);
-    else await removeNamespace(k8s, namespace);
+    await use(group);
+    if (task.result?.state === "fail") await sharedSpace.reportFailure(task.name);
   },
 });
