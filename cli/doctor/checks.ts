@@ -69,7 +69,7 @@ export const oldKubernetes = (version: string): Finding =>
 export const versions: Check = ({ deployments: { webhook: deployment }, version, kubernetes, pods }) => {
   const image =
     deployment === undefined || deployment === MISSING ? "" : (deployment.spec?.template.spec?.containers[0]?.image ?? "");
-  const running = /:([^:/@]+)(@|$)/.exec(image)?.[1];
+  const running = /^[^@]*:([^:/@]+)(@|$)/.exec(image)?.[1];
   const found: Finding[] = [];
   if (running !== undefined && running !== version)
     found.push(

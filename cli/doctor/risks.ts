@@ -145,7 +145,7 @@ function settings({ name, redis }: GroupPods): Finding[] {
         "broken",
         "data",
         `${name} requires ${minReplicasToWrite} replicas for a write, and has ${redis.length - 1}: the master refuses all writes`,
-        annotate(newest.pod, ANNOTATION.minReplicasToWrite, "1"),
+        annotate(newest.pod, ANNOTATION.minReplicasToWrite, String(needed)),
       ),
     );
   if (!/[:@]/.test(image.split("/").at(-1) ?? "") || image.endsWith(":latest"))

@@ -15,6 +15,12 @@ test("a healthy installation with a healthy group has no findings, and doctor sa
   ]);
 });
 
+test("the digest of an image without a tag does not count as its version", () => {
+  const containers = [{ name: "redis-ha", image: `example.org:5000/redis-ha@sha256:${"a".repeat(64)}` }];
+  const pinned = { ...DEPLOYMENT, spec: { replicas: 2, selector: {}, template: { spec: { containers } } } };
+  expect(examine({ ...healthy(), deployments: { webhook: pinned, handlers: pinned } })).toEqual([]);
+});
+
 const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string, RegExp, RegExp][] = [
   [
     "not installed",
@@ -264,6 +270,14 @@ const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string
     "data",
     /requires 3 replicas for a write, and has 2/,
     /min-replicas-to-write":"1"/,
+  ],
+  [
+    "min-replicas in a group of one pod",
+    () => ({ pods: [redis("a", { annotations: { "redis-ha.io/min-replicas-to-write": "1" } })] }),
+    "broken",
+    "data",
+    /requires 1 replicas for a write, and has 0/,
+    /min-replicas-to-write":"0"/,
   ],
   [
     "a floating image",
