@@ -99,12 +99,13 @@ export class SystemSecret {
     return true;
   }
 
-  #halt({ name }: PodFact): false {
+  #halt({ name, settings }: PodFact): false {
     const { namespace } = this.#options.group;
     const { name: secret, key } = this.#place;
+    const container = settings.container === undefined ? "" : shell` -c ${settings.container}`;
     const message =
       `Secret ${secret} is gone, and redis-ha does not know the password of ${name}, so no master can be chosen or moved; put it back with: ` +
-      `P="$(${shell`kubectl -n ${namespace} exec ${name}`} -- printenv ${ENV.systemPassword})" && ` +
+      `P="$(${shell`kubectl -n ${namespace} exec ${name}`}${container} -- printenv ${ENV.systemPassword})" && ` +
       `${shell`kubectl -n ${namespace} create secret generic ${secret}`} --from-literal=${key}="$P"`;
     this.#halted = { reason: REASON.HaltedSecretMissing, message };
     this.#notifier.raise(this.#halted);

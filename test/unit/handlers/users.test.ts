@@ -121,6 +121,12 @@ describe("the Secret of redis-ha's own user", () => {
     expect([made.logins.length, made.logins[0]?.password]).toEqual([16, "p19"]);
   });
 
+  test("the command that restores the Secret names the Redis container of a pod with several containers", async () => {
+    const named = running.map((pod) => ({ ...pod, settings: { ...pod.settings, container: "server" } }));
+    await secret().ensure(named, false);
+    expect(reports.join()).toContain("exec a -c server -- printenv");
+  });
+
   test("is not made anew while pods run with an unknown password: the message has the command that restores it", async () => {
     const made = secret();
     expect(await made.ensure(running, false)).toBe(false);
