@@ -180,7 +180,8 @@ addEventListener("input", ({ target }) => {
   draw();
 });
 addEventListener("resize", draw);
-document.addEventListener("visibilitychange", draw);
+// Draw at once: a hidden page would never get the animation frame that `draw` may be waiting for.
+document.addEventListener("visibilitychange", drawNow);
 byId("skip").addEventListener("click", (event) => {
   // Do not follow the link: it would replace the URL fragment, which names the selected group.
   event.preventDefault();
