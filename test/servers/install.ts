@@ -3,10 +3,11 @@
  * cache with their own loader and libraries, and nothing is installed.
  */
 import { execFile } from "node:child_process";
-import { chmod, mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { chmod, mkdir, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { withLock } from "../cluster/lock.ts";
 
 const run = promisify(execFile);
 
@@ -204,33 +205,8 @@ async function mirrors(): Promise<{ sites: string[]; architecture: string }> {
   return { sites, architecture };
 }
 
-/** Allows one download at a time on a machine. Removes a lock whose owner has ended. */
-async function lock<T>(act: () => Promise<T>): Promise<T> {
-  const path = join(cache, "lock");
-  const owner = join(path, "pid");
-  for (let tries = 0; tries < 600; tries++) {
-    try {
-      await mkdir(path);
-      await writeFile(owner, String(process.pid));
-      try {
-        return await act();
-      } finally {
-        await rm(path, { recursive: true, force: true });
-      }
-    } catch (error) {
-      if (!(error instanceof Error && "code" in error && error.code === "EEXIST")) throw error;
-      const held = await stat(owner).catch(() => undefined);
-      if (held !== undefined && !(await ownerLives(owner))) await rm(path, { recursive: true, force: true });
-      await new Promise((resolve) => setTimeout(resolve, 500));
-    }
-  }
-  throw new Error(`another process has held ${path} for 5 minutes`);
-}
-
-async function ownerLives(file: string): Promise<boolean> {
-  const pid = Number.parseInt(await readFile(file, "utf8").catch(() => ""), 10);
-  return Number.isFinite(pid) && (await exists(`/proc/${pid}`));
-}
+/** Runs `work` while no other process writes to the cache. */
+const lock = <T>(work: () => Promise<T>): Promise<T> => withLock(join(cache, "flock"), "the download of the servers", work);
 
 async function exists(path: string): Promise<boolean> {
   return (await stat(path).catch(() => undefined)) !== undefined;

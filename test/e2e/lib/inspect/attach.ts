@@ -73,7 +73,8 @@ async function debuggerUrl(): Promise<string> {
   for (;;) {
     try {
       const [target] = (await (await fetch(INSPECTOR)).json()) as { webSocketDebuggerUrl: string }[];
-      if (target !== undefined) return target.webSocketDebuggerUrl;
+      if (target === undefined) throw new Error("the inspector lists no target");
+      return target.webSocketDebuggerUrl;
     } catch (error) {
       if (performance.now() > deadline) throw error;
     }
