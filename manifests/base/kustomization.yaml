@@ -18,3 +18,4 @@ resources:
   - admission-policy.yaml
   - account-policy.yaml
   - handlers-policy.yaml
+  - dedicated-policy.yaml

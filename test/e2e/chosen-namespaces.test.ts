@@ -14,6 +14,7 @@ import { REASON } from "../../model/reasons.ts";
 import { comparable } from "../../scripts/comparable.ts";
 import { type CommandLine, commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
+import { dedicate } from "./lib/dedicated.ts";
 import { WHOLE_MS } from "./lib/group.ts";
 import { EXAMPLES, type K8s, PROJECT, SYSTEM } from "./lib/k8s.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
@@ -112,6 +113,8 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
     expect(await install(cli), "an upgrade").toContain("only Secrets that you grant by name");
     expect((await cli.run("doctor", "-n", namespace)).stdout).not.toContain("can read Secrets");
 
+    // The same group shows that the pods of groups can start in a dedicated namespace.
+    await dedicate(k8s, namespace, ["own", TLS_SECRET]);
     const more = [`${ANNOTATION.tls}: secret:${TLS_SECRET}`, `${ANNOTATION.users}: separate`];
     await apply({ yaml: annotatedQuickstart(ANNOTATION.auth, ["secret:own/password", ...more].join("\n        ")) });
     await runCommandOfEvent(k8s, namespace);

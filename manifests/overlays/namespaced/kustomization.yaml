@@ -106,6 +106,14 @@ patches:
       kind: ValidatingAdmissionPolicyBinding
       metadata:
         name: redis-ha-secrets
+  # The pods of redis-ha run in the namespace of the groups here, so that namespace would have to allow their accounts.
+  - target: { name: redis-ha-dedicated-.* }
+    patch: |-
+      $patch: delete
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicy
+      metadata:
+        name: redis-ha-dedicated-pods
   - target: { kind: PriorityClass }
     patch: |-
       $patch: delete

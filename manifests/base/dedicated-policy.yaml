@@ -1,0 +1,154 @@
+# Limits a captured webhook in namespaces with the label redis-ha.io/dedicated=true (docs/adr/0104). The webhook can
+# forge the labels and the owner of a pod, so the policy checks every new pod of such a namespace.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-dedicated-pods
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      # The webhook gets only new pods, so it cannot change a running pod or add an ephemeral container.
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [pods]
+        operations: [CREATE]
+  variables:
+    - name: annotations
+      expression: "has(namespaceObject.metadata.annotations) ? namespaceObject.metadata.annotations : {}"
+    # The messages put names into a command. So the lists keep only names without a special meaning for a shell.
+    - name: allowedAccounts
+      expression: >-
+        variables.annotations[?'redis-ha.io/allowed-service-accounts'].orValue('default')
+        .split(',').map(name, name.trim()).filter(name, name.matches('^[a-z0-9.-]+$'))
+    - name: allowedSecrets
+      expression: >-
+        variables.annotations[?'redis-ha.io/allowed-secrets'].orValue('')
+        .split(',').map(name, name.trim()).filter(name, name.matches('^[a-z0-9.-]+$'))
+    # Pull Secrets have their own list, so that no pod can mount the password of a registry.
+    - name: allowedPullSecrets
+      expression: >-
+        variables.annotations[?'redis-ha.io/allowed-pull-secrets'].orValue('')
+        .split(',').map(name, name.trim()).filter(name, name.matches('^[a-z0-9.-]+$'))
+    - name: account
+      expression: object.spec.?serviceAccountName.orValue('default')
+    - name: containers
+      expression: object.spec.containers + object.spec.?initContainers.orValue([])
+    - name: volumes
+      expression: object.spec.?volumes.orValue([])
+    # Kubernetes 1.30 cannot flatten lists, so this expression and the last one join and split them. Pods need only two
+    # of the three Secrets of a group: GROUP-redis-ha-key is only for the handlers.
+    - name: refusedSecrets
+      expression: >-
+        (variables.containers.map(container,
+        (container.?env.orValue([]).map(one, one.?valueFrom.?secretKeyRef.?name.orValue('')) +
+        container.?envFrom.orValue([]).map(one, one.?secretRef.?name.orValue(''))).join(',')) +
+        variables.volumes.map(volume, volume.?secret.?secretName.orValue('')) +
+        variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, one.?secret.?name.orValue('')).join(',')))
+        .join(',').split(',')
+        .filter(name, name != '' && !(name in variables.allowedSecrets) && !name.matches('^[a-z0-9-]+-redis-ha(-system)?$'))
+        .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')
+    - name: refusedPullSecrets
+      expression: >-
+        object.spec.?imagePullSecrets.orValue([]).map(one, one.?name.orValue(''))
+        .filter(name, name != '' && !(name in variables.allowedPullSecrets))
+        .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')
+    # Lists the allowed types of volumes and sources, so that the policy also refuses types of a later Kubernetes.
+    - name: refusedFields
+      expression: >-
+        (variables.volumes.map(volume, dyn(volume).filter(field, !(field in
+        ['name', 'emptyDir', 'configMap', 'downwardAPI', 'secret', 'projected', 'persistentVolumeClaim', 'ephemeral', 'image'])).join(',')) +
+        variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, dyn(one).filter(field, !(field in
+        ['configMap', 'downwardAPI', 'secret', 'serviceAccountToken', 'clusterTrustBundle'])).join(',')).join(',')) +
+        variables.containers.map(container,
+        (container.?env.orValue([]).filter(one, has(one.valueFrom)).map(one, one.valueFrom) + container.?envFrom.orValue([]))
+        .map(one, dyn(one).filter(field, !(field in
+        ['fieldRef', 'resourceFieldRef', 'fileKeyRef', 'configMapKeyRef', 'secretKeyRef', 'prefix', 'configMapRef', 'secretRef']))
+        .join(',')).join(',')) +
+        (has(object.spec.resourceClaims) ? ['resourceClaims'] : []))
+        .join(',').split(',').filter(field, field != '')
+  validations:
+    - expression: variables.account in variables.allowedAccounts
+      reason: Forbidden
+      messageExpression: >-
+        'This namespace is dedicated to redis-ha, and its pods cannot use the ServiceAccount ' + variables.account +
+        '. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
+        ' --overwrite redis-ha.io/allowed-service-accounts=' + (variables.allowedAccounts + [variables.account]).join(',')
+    - expression: variables.refusedSecrets.size() == 0
+      reason: Forbidden
+      messageExpression: >-
+        'This namespace is dedicated to redis-ha, and its pods cannot use the Secret ' + variables.refusedSecrets[0] +
+        '. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
+        ' --overwrite redis-ha.io/allowed-secrets=' + (variables.allowedSecrets + [variables.refusedSecrets[0]]).join(',')
+    - expression: variables.refusedPullSecrets.size() == 0
+      reason: Forbidden
+      messageExpression: >-
+        'This namespace is dedicated to redis-ha, and its pods cannot use the pull Secret ' + variables.refusedPullSecrets[0] +
+        '. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
+        ' --overwrite redis-ha.io/allowed-pull-secrets=' + (variables.allowedPullSecrets + [variables.refusedPullSecrets[0]]).join(',')
+    - expression: variables.refusedFields.size() == 0
+      reason: Forbidden
+      messageExpression: >-
+        'This namespace is dedicated to redis-ha, and its pods cannot use ' + variables.refusedFields[0] +
+        ', which could reach other credentials. Use a PersistentVolumeClaim or an allowed Secret. ' +
+        'An administrator can remove all limits: kubectl label namespace ' + request.namespace + ' redis-ha.io/dedicated-'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-dedicated-pods
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-dedicated-pods
+  validationActions: [Deny]
+  matchResources:
+    namespaceSelector:
+      matchLabels:
+        redis-ha.io/dedicated: "true"
+---
+# The webhook also gets some changes of master Services. With externalIPs it could receive the traffic to any address of
+# the cluster. With an external name it could lead an Ingress to any server.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-dedicated-services
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [services]
+        operations: [UPDATE]
+  matchConditions:
+    # The webhook services.redis-ha.io has the same condition, and cannot change the old object.
+    - name: was-a-master-service
+      expression: oldObject.spec.?selector[?'redis-ha.io/instance'].hasValue()
+  validations:
+    - expression: >-
+        object.spec.?externalIPs.orValue([]).all(address, address in oldObject.spec.?externalIPs.orValue([])) &&
+        (object.spec.type != 'ExternalName' || object.spec == oldObject.spec)
+      reason: Forbidden
+      messageExpression: >-
+        'This namespace is dedicated to redis-ha, and its master Services cannot get externalIPs or an external name. ' +
+        'Create another Service. An administrator can remove all limits: kubectl label namespace ' + request.namespace +
+        ' redis-ha.io/dedicated-'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-dedicated-services
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-dedicated-services
+  validationActions: [Deny]
+  matchResources:
+    namespaceSelector:
+      matchLabels:
+        redis-ha.io/dedicated: "true"

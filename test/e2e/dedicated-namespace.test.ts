@@ -1,0 +1,98 @@
+/**
+ * What a captured webhook can write into a pod or a master Service of a dedicated namespace (ADR 0104). The policies
+ * see only the result, so the tests send that result as a dry run. chosen-namespaces.test.ts runs a group there.
+ */
+import { expect } from "vitest";
+import { PATH } from "../../kube/paths.ts";
+import { dedicate } from "./lib/dedicated.ts";
+import type { K8s } from "./lib/k8s.ts";
+import { inOtherNamespace } from "./lib/namespace.ts";
+import { test } from "./lib/scenario.ts";
+import { messageOf, waitUntil } from "./lib/wait.ts";
+import { createProbes } from "./lib/webhook-reach.ts";
+
+const ADMITTED = "admitted";
+const container = (fields: object, name = "added") => ({ name, image: "docker.io/library/redis:7", ...fields });
+const volume = (source: object) => ({ volumes: [{ name: "added", ...source }] });
+const projected = (source: object) => volume({ projected: { sources: [{ configMap: { name: "any" } }, source] } });
+const variable = (name: string) => ({ name: "A", valueFrom: { secretKeyRef: { name, key: "k" } } });
+
+/** The parts of a pod spec that give a container this Secret. */
+const waysTo = (name: string): object[] => [
+  ...[{ env: [{ name: "B", value: "b" }, variable(name)] }, { envFrom: [{ prefix: "A", secretRef: { name } }] }].flatMap((use) => [
+    { containers: [container({}, "first"), container(use)] },
+    { initContainers: [container(use)] },
+    { initContainers: [container({ ...use, restartPolicy: "Always" })] },
+  ]),
+  volume({ secret: { secretName: name } }),
+  projected({ secret: { name } }),
+];
+
+const secretRef = { name: "release" };
+const REFUSED_FIELDS = {
+  csi: volume({ csi: { driver: "a.example.org", nodePublishSecretRef: secretRef } }),
+  flexVolume: volume({ flexVolume: { driver: "a/b", secretRef } }),
+  cephfs: volume({ cephfs: { monitors: ["a"], secretRef } }),
+  azureFile: volume({ azureFile: { secretName: "release", shareName: "a" } }),
+  hostPath: volume({ hostPath: { path: "/var/lib/kubelet" } }),
+  podCertificate: projected({ podCertificate: { signerName: "example.org/a", keyType: "ED25519", credentialBundlePath: "a" } }),
+  resourceClaims: { resourceClaims: [{ name: "a", resourceClaimName: "a" }] },
+};
+
+/** Sends a pod without any label or annotation of redis-ha. Returns ADMITTED, or the message of the refusal. */
+async function tryPod(k8s: K8s, namespace: string, spec: object): Promise<string> {
+  const body = { metadata: { name: "probe" }, spec: { containers: [container({}, "first")], ...spec } };
+  const request = k8s.kube.request({ method: "POST", path: PATH.pods(namespace), query: { dryRun: "All" }, body });
+  return await request.then(() => ADMITTED, messageOf);
+}
+
+test("a pod of a dedicated namespace gets only allowed credentials, and each refusal has a command", async ({ k8s }) => {
+  await inOtherNamespace(k8s, async (namespace) => {
+    const attempt = (spec: object): Promise<string> => tryPod(k8s, namespace, spec);
+    const expectAll = async (specs: readonly object[], text: string): Promise<void> => {
+      for (const spec of specs) expect(await attempt(spec), JSON.stringify(spec).slice(0, 300)).toContain(text);
+    };
+    const allow = async (spec: object): Promise<void> => {
+      const refusal = await attempt(spec);
+      expect(refusal).toContain("This namespace is dedicated to redis-ha");
+      await k8s.kubectl((/: kubectl (.+)/.exec(refusal)?.[1] ?? "").split(" "));
+      await waitUntil("the command to apply", 30_000, async () => expect(await attempt(spec)).toBe(ADMITTED));
+    };
+    await k8s.kube.create(`/api/v1/namespaces/${namespace}/serviceaccounts`, { metadata: { name: "deployer" } });
+    await expectAll([...waysTo("release"), ...Object.values(REFUSED_FIELDS)], ADMITTED);
+    await dedicate(k8s, namespace);
+
+    for (const name of ["release", "cache-redis-ha-key"]) await expectAll(waysTo(name), `cannot use the Secret ${name}.`);
+    for (const [field, spec] of Object.entries(REFUSED_FIELDS)) await expectAll([spec], `cannot use ${field},`);
+    await expectAll([{ serviceAccountName: "deployer" }, { serviceAccount: "deployer" }], "the ServiceAccount deployer.");
+    const code = "$(id)-redis-ha";
+    await expectAll([volume({ secret: { secretName: code } }), { imagePullSecrets: [{ name: code }] }], "secrets=NAME");
+
+    const env = Array.from({ length: 250 }, () => variable("cache-redis-ha"));
+    const large = { containers: Array.from({ length: 10 }, (_, at) => container({ env }, `c${at}`)) };
+    const storage = [{ emptyDir: {} }, { configMap: { name: "a" } }, { persistentVolumeClaim: { claimName: "a" } }].map(volume);
+    await expectAll([...waysTo("cache-redis-ha"), ...waysTo("cache-redis-ha-system"), ...storage, large], ADMITTED);
+
+    await allow({ serviceAccountName: "deployer" });
+    await allow({ imagePullSecrets: [{ name: "registry" }] });
+    await expectAll(waysTo("registry"), "cannot use the Secret registry.");
+    for (const secretName of ["own", "tls"]) await allow(volume({ secret: { secretName } }));
+    await expectAll(waysTo("own"), ADMITTED);
+    await allow(REFUSED_FIELDS.csi);
+  });
+});
+
+test("a master Service of a dedicated namespace gets no externalIPs and no external name", async ({ k8s }) => {
+  await inOtherNamespace(k8s, async (namespace) => {
+    const change = (spec: object): Promise<string> =>
+      k8s
+        .kubectl(["-n", namespace, "patch", "service", "probe", "--dry-run=server", "-p", JSON.stringify({ spec })])
+        .then(() => ADMITTED, messageOf);
+    const attacks = [{ externalIPs: ["10.96.0.10"] }, { type: "ExternalName", externalName: "example.org", clusterIP: "" }];
+    await createProbes(k8s, namespace);
+    for (const spec of attacks) expect(await change(spec)).toBe(ADMITTED);
+    await dedicate(k8s, namespace);
+    for (const spec of attacks) expect(await change(spec)).toContain("cannot get externalIPs or an external name");
+    expect(await change({ publishNotReadyAddresses: true })).toBe(ADMITTED);
+  });
+});
