@@ -19,11 +19,13 @@ const variable = (name: string) => ({ name: "A", valueFrom: { secretKeyRef: { na
 
 /** The parts of a pod spec that give a container this Secret. */
 const waysTo = (name: string): object[] => [
-  ...[{ env: [{ name: "B", value: "b" }, variable(name)] }, { envFrom: [{ prefix: "A", secretRef: { name } }] }].flatMap((use) => [
-    { containers: [container({}, "first"), container(use)] },
-    { initContainers: [container(use)] },
-    { initContainers: [container({ ...use, restartPolicy: "Always" })] },
-  ]),
+  ...[{ env: [{ name: "B", value: "b" }, variable(name)] }, { envFrom: [{ prefix: "A", secretRef: { name } }] }].flatMap(
+    (use) => [
+      { containers: [container({}, "first"), container(use)] },
+      { initContainers: [container(use)] },
+      { initContainers: [container({ ...use, restartPolicy: "Always" })] },
+    ],
+  ),
   volume({ secret: { secretName: name } }),
   projected({ secret: { name } }),
 ];
