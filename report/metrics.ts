@@ -5,7 +5,7 @@
 
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { GroupId } from "../model/facts.ts";
-import { MASTER_CHANGED } from "../model/reasons.ts";
+import { MASTER_CHANGED, REASON } from "../model/reasons.ts";
 
 export type Metrics = ReturnType<typeof createMetrics>;
 
@@ -19,7 +19,10 @@ const REQUEST_BUCKETS = [0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5,
 export function createMetrics(options: { processMetrics?: boolean } = {}) {
   const registry = new Registry();
   if (options.processMetrics) collectDefaultMetrics({ register: registry });
-  return { registry, ...groupMetrics(registry), ...programMetrics(registry) };
+  const metrics = { registry, ...groupMetrics(registry), ...programMetrics(registry) };
+  // Prometheus sees no increase in the first sample of a counter, so the alert would miss the first failure.
+  metrics.events.inc({ reason: REASON.TlsProcessFailed }, 0);
+  return metrics;
 }
 
 /** Removes the counters of a deleted group. Otherwise an alert on these counters would keep firing. */

@@ -39,6 +39,7 @@ tests:
       - { eval_time: 10m, alertname: RedisHaCertificateExpiry, exp_alerts: [] }
       - { eval_time: 10m, alertname: RedisHaGroupCertificateExpiry, exp_alerts: [] }
       - { eval_time: 10m, alertname: RedisHaAdmissionFailures, exp_alerts: [] }
+      - { eval_time: 10m, alertname: RedisHaTlsProcessFailed, exp_alerts: [] }
       - { eval_time: 10m, alertname: RedisHaUnhandledErrors, exp_alerts: [] }
 
   - name: a halted group, told by one replica only
@@ -256,6 +257,20 @@ tests:
         exp_alerts: []
       - eval_time: 15m
         alertname: RedisHaAdmissionSlow
+        exp_alerts:
+          - exp_labels: { severity: warning }
+
+  - name: the TLS process failed once
+    interval: 15s
+    input_series:
+      - { series: 'redis_ha_events_total{pod="one",reason="TlsProcessFailed"}', values: "0x10 1x20" }
+      - { series: 'redis_ha_events_total{pod="one",reason="FailedOver"}', values: "0+1x30" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RedisHaTlsProcessFailed
+        exp_alerts: []
+      - eval_time: 4m
+        alertname: RedisHaTlsProcessFailed
         exp_alerts:
           - exp_labels: { severity: warning }
 

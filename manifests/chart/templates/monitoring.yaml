@@ -148,6 +148,13 @@ spec:
             summary: "admissions take {{ "{{" }} $value | humanizeDuration {{ "}}" }} (99th percentile)"
             description: "Each new pod of a group waits this long. After 5 s the API server refuses it."
             runbook_url: {{ .Values.monitoring.docs }}docs/runbooks.md#redishaadmissionslow
+        - alert: RedisHaTlsProcessFailed
+          expr: sum(increase(redis_ha_events_total{reason="TlsProcessFailed"}[15m])) > 0
+          labels: { severity: warning }
+          annotations:
+            summary: "the TLS process of the handlers failed and was replaced"
+            description: "Each failure delays the failovers of all groups with TLS by a few seconds. The log has the cause."
+            runbook_url: {{ .Values.monitoring.docs }}docs/runbooks.md#redishatlsprocessfailed
         - alert: RedisHaUnhandledErrors
           expr: sum(increase(redis_ha_unhandled_errors_total[15m])) > 0
           labels: { severity: warning }

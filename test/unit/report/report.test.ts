@@ -42,6 +42,10 @@ describe("createReporter", () => {
     );
   });
 
+  test("the counter of TlsProcessFailed starts at 0, so that its alert notices the first failure", async () => {
+    expect(await setup().metrics.registry.metrics()).toContain('redis_ha_events_total{reason="TlsProcessFailed"} 0');
+  });
+
   test("a message of a megabyte is shortened before anything keeps it", () => {
     const { lines, events, reporter } = setup();
     const involved = [{ apiVersion: "v1", kind: "Pod", namespace: "ns", name: "a" }];
