@@ -8,7 +8,7 @@ import fastify, { type FastifyInstance } from "fastify";
 import { groupStatus } from "../handlers/status/group-status.ts";
 import { STATUS_VERSION, type StatusAnswer } from "../model/status.ts";
 import { servePage } from "../page/server/routes.ts";
-import { type PageSource, REUSE_FACTOR } from "../page/server/stream.ts";
+import { type PageSource, REUSE_FACTOR } from "../page/server/server-sent-events.ts";
 import type { Metrics } from "../report/metrics.ts";
 import { connectionLimit, limitConnections } from "../webhook/connections.ts";
 import { gateRequests } from "../webhook/gate.ts";

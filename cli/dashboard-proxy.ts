@@ -13,10 +13,10 @@ type Target = Pick<AnyTarget, "kube" | "system">;
 
 export interface PodProxy {
   /**
-   * Requests one of the page's paths (with its query). With `anew`, chooses the handlers pod again and prefers the
-   * leader, which holds the Lease. Rejects with a sentence for the user if no pod can be reached.
+   * Requests one of the page's paths (with its query). With `chooseAgain`, chooses the handlers pod again and prefers
+   * the leader, which holds the Lease. Rejects with a sentence for the user if no pod can be reached.
    */
-  open(path: string, headers: Record<string, string>, signal: AbortSignal, anew: boolean): Promise<IncomingMessage>;
+  open(path: string, headers: Record<string, string>, signal: AbortSignal, chooseAgain: boolean): Promise<IncomingMessage>;
 }
 
 /** Status codes of the API server if the pod does not answer or no longer exists. */
@@ -25,8 +25,8 @@ const GONE: ReadonlySet<number> = new Set([404, 502, 503, 504]);
 export function createPodProxy(target: Target): PodProxy {
   let chosen: string | undefined;
   return {
-    open: async (path, headers, signal, anew) => {
-      const pods = chosen === undefined || anew ? await handlerNames(target) : [chosen];
+    open: async (path, headers, signal, chooseAgain) => {
+      const pods = chosen === undefined || chooseAgain ? await handlerNames(target) : [chosen];
       let problem = `no pod of redis-ha-handlers runs in namespace ${target.system}`;
       for (const pod of pods) {
         const answer = await ask(target, pod, path, headers, signal);

@@ -3,7 +3,7 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
-import { PAGE_PATH } from "../page/server/paths.ts";
+import { PAGE_PATH } from "../page/server/page-paths.ts";
 import { SECURITY_HEADERS } from "../page/server/routes.ts";
 import type { PodProxy } from "./dashboard-proxy.ts";
 import { portOf } from "./listen.ts";

@@ -47,7 +47,7 @@ struct peer {
   int bits;          /* the last heartbeat from the peer */
   int queued;        /* how many heartbeats the peer has not acknowledged */
   int waited;        /* 1 + the ticks since the last acknowledgement. Stays low on a slow but working network */
-  int ports;         /* the result of port_bits */
+  int port_hash;     /* the result of port_bits */
   long heard_at;     /* the tick of the last heartbeat, or of the last attempt to connect */
 };
 
@@ -99,14 +99,14 @@ static struct peer *find_peer(const char *ip) {
  * Updates `needed` and `peers` from the output `NEEDED IP…` of the task `peers`. Runs the task often after a change,
  * and seldom once the guard is armed.
  */
-static void refresh_peers(int server, bool is_armed) {
+static void refresh_peers(int own_state, bool is_armed) {
   struct task *task = &tasks[PEERS];
   /*
    * Disarm if this task fails TRIES times in a row, because the task `pause` would fail too (ADR 0098). Do not count a
    * failure while Redis is stopped or busy: such a server answers no command, and so acknowledges no write.
    */
   static int failures;
-  if (task->has_ended) failures = task->status != 0 && server == 0 ? failures + 1 : 0;
+  if (task->has_ended) failures = task->status != 0 && own_state == 0 ? failures + 1 : 0;
   if (task->has_ended && task->status != 0 && needed > 0) {
     if (failures >= TRIES) needed = 0;
     changed_at = tick;
@@ -159,10 +159,10 @@ static void accept_peers(int listener, bool is_armed) {
 static void exchange(struct peer *peer, int bits) {
   if (!peer->is_connected && tick - peer->heard_at >= CONNECT) replace_socket(peer, open_socket(peer->ip, false));
   if (peer->socket < 0) return;
-  unsigned char received[TEXT], heartbeat = bits | peer->ports;
+  unsigned char received[TEXT], heartbeat = bits | peer->port_hash;
   ssize_t length = recv(peer->socket, received, sizeof received, 0);
   if (length > 0) {
-    if (!peer->is_connected) peer->ports = port_bits(peer->socket);
+    if (!peer->is_connected) peer->port_hash = port_bits(peer->socket);
     peer->is_connected = true;
     peer->bits = received[length - 1];
     peer->heard_at = tick;
@@ -193,7 +193,7 @@ static int check_server(int stat_file) {
 }
 
 /* Starts the task `pause` while too few peers are reachable, or the server is stopped. Returns IS_ARMED or 0. */
-static int pause_if_isolated(int server) {
+static int pause_if_isolated(int own_state) {
   struct task *task = &tasks[PAUSE];
   /*
    * After a network failure, the peers expect this guard to pause writes, because its last heartbeat had IS_ARMED. So
@@ -206,7 +206,7 @@ static int pause_if_isolated(int server) {
   for (int i = 0; i < peer_count; i++) {
     connected += peers[i].is_connected;
     /* Count only direct connections: a proxy in this pod would acknowledge heartbeats even if the pod is cut off. */
-    direct += peers[i].is_connected && (peers[i].bits & PORT_BITS) == peers[i].ports;
+    direct += peers[i].is_connected && (peers[i].bits & PORT_BITS) == peers[i].port_hash;
     reachable += peers[i].is_connected && peers[i].waited < ISOLATED;
   }
   bool is_armed = needed > 0 && direct == peer_count;
@@ -217,7 +217,7 @@ static int pause_if_isolated(int server) {
   finish(task);
   /* Pause only if a connected peer is silent. A peer that closed its connection has ended, as in a scale-down. */
   bool is_isolated = reachable < promised && reachable < connected;
-  if (tick < promised_until && (is_isolated || server == IS_STOPPED)) start(task, REPEAT, NULL);
+  if (tick < promised_until && (is_isolated || own_state == IS_STOPPED)) start(task, REPEAT, NULL);
   if (is_armed != was_armed)
     fprintf(stderr, "redis-ha: the guard is %s, and is connected to %d of %d peers\n", is_armed ? "armed" : "not armed",
             direct, peer_count);
@@ -242,14 +242,14 @@ static const char *state_of(const struct peer *peer) {
 }
 
 /* Passes `IP=STATE…` to the task `report`. Repeats after a change, after a failure, and while any state is listed. */
-static void report_states(int server) {
+static void report_states(int own_state) {
   struct task *task = &tasks[REPORT];
   static char reported[TEXT];
   static bool has_succeeded;
   static long reported_since;
   char text[TEXT] = "";
   /* Report this pod's own server too if it is busy. Otherwise the sentinel would end a long script with SCRIPT KILL. */
-  int length = server == IS_BUSY ? snprintf(text, TEXT, "%s=busy ", own_ip) : 0;
+  int length = own_state == IS_BUSY ? snprintf(text, TEXT, "%s=busy ", own_ip) : 0;
   for (int i = 0; i < peer_count; i++) {
     const char *state = state_of(&peers[i]);
     if (state != NULL) length += snprintf(text + length, TEXT - length, "%s=%s ", peers[i].ip, state);
@@ -287,12 +287,12 @@ int main(int count, char **words) {
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   for (int armed = 0;; tick++) {
     collect_children();
-    int server = check_server(stat_file);
+    int own_state = check_server(stat_file);
     accept_peers(listener, armed);
-    for (int i = 0; i < peer_count; i++) exchange(&peers[i], server | armed);
-    armed = pause_if_isolated(server);
-    report_states(server);
-    refresh_peers(server, armed);
+    for (int i = 0; i < peer_count; i++) exchange(&peers[i], own_state | armed);
+    armed = pause_if_isolated(own_state);
+    report_states(own_state);
+    refresh_peers(own_state, armed);
     usleep(TICK_MS * 1000);
   }
 }

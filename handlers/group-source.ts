@@ -44,10 +44,10 @@ export interface Watches {
   readonly services: ObjectWatch<Service>;
   readonly slices: ObjectWatch<EndpointSlice>;
   readonly proxies: ProxyWatch;
-  readonly budgets: ObjectWatch<PodDisruptionBudget>;
+  readonly disruptionBudgets: ObjectWatch<PodDisruptionBudget>;
   readonly policies: ObjectWatch<NetworkPolicy>;
   /** Reports whether all PodDisruptionBudgets and NetworkPolicies of a namespace fit within the memory limit. */
-  readonly others: MemoryBudget;
+  readonly secondaryMemory: MemoryBudget;
   /** undefined: only one namespace is watched */
   readonly nodes: ObjectWatch<Node> | undefined;
   readonly workloads: WorkloadRefs;
@@ -74,8 +74,22 @@ function nodeGoing(nodes: ObjectWatch<Node> | undefined, name: string): boolean 
 
 /** Returns the data that one group reads from the watches. Most results are cached until a watch has changed. */
 export function groupSource(watches: Watches, group: GroupId): GroupSource & { readonly endpoints: EndpointsView } {
-  const { kube, log, leading, term, pods, services, slices, proxies, budgets, policies, nodes, workloads, indexes, readPod } =
-    watches;
+  const {
+    kube,
+    log,
+    leading,
+    term,
+    pods,
+    services,
+    slices,
+    proxies,
+    disruptionBudgets,
+    policies,
+    nodes,
+    workloads,
+    indexes,
+    readPod,
+  } = watches;
   const { namespace, cluster } = group;
   // A number that rises with each change of a pod or node. Each round uses the pod facts and the settings many times,
   // so they are computed again only when this number has changed.
@@ -118,9 +132,9 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
     term,
     endpoints,
     budgets: () => {
-      if (budgets.lastEventAt === 0 || !watches.others.isComplete(namespace)) return [];
+      if (disruptionBudgets.lastEventAt === 0 || !watches.secondaryMemory.isComplete(namespace)) return [];
       const named = [budgetName(cluster), sentinelBudgetName(cluster)].flatMap(
-        (name) => budgets.items().get(`${namespace}/${name}`) ?? [],
+        (name) => disruptionBudgets.items().get(`${namespace}/${name}`) ?? [],
       );
       const near = [...new Set([...named, ...indexes.budgetsFor(group)])];
       if (
@@ -133,7 +147,8 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
       return (["redis", "sentinels"] as const).map((part) => budgetFacts(part, cluster, own(), near));
     },
     networkPolicies: () => {
-      if (policies.lastEventAt === 0 || !watches.others.isComplete(namespace)) return networkPolicyFacts(group, own(), undefined);
+      if (policies.lastEventAt === 0 || !watches.secondaryMemory.isComplete(namespace))
+        return networkPolicyFacts(group, own(), undefined);
       const named = policies.items().get(`${namespace}/${networkPolicyName(cluster)}`);
       const near = [...(named === undefined ? [] : [named]), ...indexes.policiesFor(group)];
       if (

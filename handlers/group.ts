@@ -26,7 +26,7 @@ export type { GroupOptions, GroupSource, GroupView } from "./group/source.ts";
 /**
  * The pause between rounds while Sentinel promotes a replica. Sentinel reports the new role late, so redis-ha polls.
  */
-const BUSY_MS = 20;
+const PROMOTION_POLL_MS = 20;
 /** Limits of the pause between rounds while a planned hand-over waits for kube-proxy. */
 const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
 /** The pause after a round that decided nothing because of the TLS process. The event that began it does not come again. */
@@ -136,15 +136,15 @@ export class Group {
   /** How long to wait for the next round if no event comes. */
   #pauseMs(): number {
     const now = steadyNow();
-    if (this.#hints.hint(now) !== undefined) return BUSY_MS;
+    if (this.#hints.hint(now) !== undefined) return PROMOTION_POLL_MS;
     if (this.#waitsForTls && this.#objects.tls.halted === undefined) return TLS_WAIT_ROUND_MS;
     if (this.#plan?.state === "handover") {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
-    const { promoteNotBefore, handoverNotBefore, majority } = this.#memory;
+    const { promoteNotBefore, handoverNotBefore, ableToChoose } = this.#memory;
     // No event occurs at these deadlines, so a timer starts the round. They are the next try of a promotion, the next
     // try of a hand-over, and the end of the wait for a silent replica (policy `failover`).
-    const retries = [promoteNotBefore, handoverNotBefore, (majority?.since ?? 0) + FAILOVER.silentReplicaMs]
+    const retries = [promoteNotBefore, handoverNotBefore, (ableToChoose?.since ?? 0) + FAILOVER.silentReplicaMs]
       .map((at) => at - now)
       .filter((wait) => wait > 0);
     return Math.min(ROUTINE.roundMs, ...retries);

@@ -105,7 +105,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     forgetGroup(metrics, id);
     memory.stopped(id.namespace, id.cluster);
   };
-  const limits: NamespaceBudgets = new NamespaceBudgets({
+  const namespaceBudgets: NamespaceBudgets = new NamespaceBudgets({
     reporter,
     pods: () => pods.items().values(),
     fairLimit,
@@ -116,7 +116,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     },
     onRoom: () => pods.items().forEach(onPod),
   });
-  const { memory, others, pace } = limits;
+  const { memory, secondaryMemory, pace } = namespaceBudgets;
 
   const restarted = (kind: string) => (cause: string) => metrics.watchRestarts.inc({ kind, cause });
   const common = { kube, log, memory, pace, labelSelector: LABEL.cluster };
@@ -149,17 +149,17 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     kube,
     log,
     pace,
-    memory: others,
+    memory: secondaryMemory,
     ...(inNamespace === undefined ? {} : { namespace: inNamespace }),
     onRestart: restarted("ProxyEndpointSlice"),
   });
   // Watch all PodDisruptionBudgets, not only those of redis-ha. Kubernetes evicts no pod that two budgets select, so
   // redis-ha must not add a second budget. The start of the handlers does not wait for this watch.
-  const budgets = watchObjects<PodDisruptionBudget>({
+  const disruptionBudgets = watchObjects<PodDisruptionBudget>({
     kube,
     log,
     pace,
-    memory: others,
+    memory: secondaryMemory,
     path: PATH.podDisruptionBudgets(inNamespace),
     used: usedOfBudget,
     onRestart: restarted("PodDisruptionBudget"),
@@ -170,7 +170,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     kube,
     log,
     pace,
-    memory: others,
+    memory: secondaryMemory,
     path: PATH.networkPolicies(inNamespace),
     used: usedOfPolicy,
     onRestart: restarted("NetworkPolicy"),
@@ -183,18 +183,18 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     kube,
     log,
     pace,
-    memory: limits.secrets,
+    memory: namespaceBudgets.secrets,
     path: PATH.secrets(inNamespace),
     identityOnly: true,
     onRestart: restarted("Secret"),
   };
   const secrets = options.watchSecrets === true ? watchObjects(ofSecrets) : undefined;
-  const cached = secrets && withSecretCache(kube, secrets, term, (namespace) => limits.secrets.isComplete(namespace));
+  const cached = secrets && withSecretCache(kube, secrets, term, (namespace) => namespaceBudgets.secrets.isComplete(namespace));
   const forGroups = { kube: cached ?? kube, schedule, reporter, metrics, log };
   const workloads = new WorkloadRefs(kube);
   const readPod = podReader(options.forbidden);
-  const watched = { pods, services, slices, proxies, budgets, policies, nodes, secrets };
-  const watches = { kube, log, leading, term, ...watched, others, indexes: indexes(watched), workloads, readPod };
+  const watched = { pods, services, slices, proxies, disruptionBudgets, policies, nodes, secrets };
+  const watches = { kube, log, leading, term, ...watched, secondaryMemory, indexes: indexes(watched), workloads, readPod };
 
   function wakeOnNode(name: string): void {
     for (const pod of pods.items().values()) if (pod.spec?.nodeName === name) wakeOwner(pod);
@@ -210,7 +210,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     if (entry !== undefined) return;
     const group = { namespace, cluster };
     const source = groupSource(watches, group);
-    const shared = limits.forGroupIn(namespace);
+    const shared = namespaceBudgets.forGroupIn(namespace);
     entries.set(key, {
       group: new Group({ ...forGroups, group, source, ...shared, handlersNamespace: options.namespace }),
       endpoints: source.endpoints,
@@ -218,7 +218,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   }
 
   await Promise.all([pods.synced, services.synced, slices.synced, nodes?.synced]);
-  const limit = limits.finishFirstLists();
+  const limit = namespaceBudgets.finishFirstLists();
   if (limit !== undefined) {
     for (const watch of Object.values(watched)) watch?.stop();
     for (const [key, entry] of entries) forget(key, entry);
@@ -256,7 +256,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
         memory.isComplete(metadata?.namespace ?? "", metadata?.labels?.[LABEL.cluster]),
       ),
     pods: () => pods.items().values(),
-    budgetsOf: (namespace) => limits.forGroupIn(namespace),
+    budgetsOf: (namespace) => namespaceBudgets.forGroupIn(namespace),
   });
   options.onReady?.();
 
@@ -275,7 +275,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
       const { state } = groupSummary(view);
       if (state !== "unknown") states.set(state, (states.get(state) ?? 0) + 1);
     }
-    limits.review(withGroups);
+    namespaceBudgets.review(withGroups);
     metrics.groups.reset();
     for (const [state, count] of states) metrics.groups.set({ state }, count);
   }, 5000);

@@ -20,7 +20,7 @@ import { podRef } from "./watch/workloads.ts";
 const AGAIN_MS = 60_000;
 
 /** Fractions of the heap: for watched objects that a failover does not need, for Secrets, and for large replies. */
-const OF_HEAP = { others: 0.08, secrets: 0.04, replies: 0.08 } as const;
+const OF_HEAP = { secondary: 0.08, secrets: 0.04, replies: 0.08 } as const;
 /**
  * The bytes of the heap that are kept for the program itself and for parsing one page of a list. In a small heap the
  * groups get half of the heap instead.
@@ -51,7 +51,7 @@ const MESSAGE = {
   tls:
     "redis-ha has no memory for some TLS connections of this namespace, so it cannot see these servers. " +
     "Use fewer pods with TLS or shorter certificate chains, or give redis-ha more memory",
-  others:
+  secondaryMemory:
     "redis-ha has no memory for the NetworkPolicies and PodDisruptionBudgets of this namespace, and does not update those " +
     "of its groups. Delete large objects, or give redis-ha more memory. redis-ha tries again every 5 minutes",
 } as const;
@@ -76,7 +76,7 @@ export class NamespaceBudgets {
   /** for pods, Services and EndpointSlices of groups */
   readonly memory: MemoryBudget;
   /** for the watched objects that a failover does not need */
-  readonly others: MemoryBudget;
+  readonly secondaryMemory: MemoryBudget;
   /** for the names of Secrets, with `--watch-secrets`. A cluster can have far more of them than of other objects. */
   readonly secrets: MemoryBudget;
   /** for the events of all watches */
@@ -100,7 +100,7 @@ export class NamespaceBudgets {
       costOf: (object, size) => this.#costOf(object, size),
     });
     this.memory.room.limit = options.fairLimit;
-    this.others = new MemoryBudget({ bytes: OF_HEAP.others * heap });
+    this.secondaryMemory = new MemoryBudget({ bytes: OF_HEAP.secondary * heap });
     this.secrets = new MemoryBudget({ bytes: OF_HEAP.secrets * heap });
     this.#replies = new MemoryRoom(OF_HEAP.replies * heap);
     this.#tls = new TlsSupervisor({
@@ -159,7 +159,8 @@ export class NamespaceBudgets {
       for (const [namespace, cpu] of budgets)
         if (!withGroups.has(namespace) && cpu.connections === 0 && cpu.isFull()) budgets.delete(namespace);
     for (const [namespace, at] of this.#reportedAt) if (now - at > AGAIN_MS) this.#reportedAt.delete(namespace);
-    for (const namespace of this.others.incomplete()) if (withGroups.has(namespace)) this.#exceeded.set(namespace, "others");
+    for (const namespace of this.secondaryMemory.incomplete())
+      if (withGroups.has(namespace)) this.#exceeded.set(namespace, "secondaryMemory");
     for (const namespace of this.memory.incomplete()) this.#exceeded.set(namespace, "memory");
     for (const [namespace, what] of this.#exceeded) {
       this.#exceeded.delete(namespace);

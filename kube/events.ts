@@ -52,7 +52,7 @@ const MESSAGE_BYTES = 1024;
 /** The pauses before each new try. */
 const AGAIN_MS = [250, 500, 1000, 2000, 4000, 8000];
 /** Do not wait longer than this, even if the server asks for more. */
-const PATIENCE_MS = 8000;
+const MAX_RETRY_AFTER_MS = 8000;
 
 interface Written {
   name: string;
@@ -133,7 +133,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     const times = waiting.times + (newer?.times ?? 0);
     queue.set(key, { ...waiting, times, lastAt: newer?.lastAt ?? waiting.lastAt, tries: waiting.tries + 1 });
     const asked = error instanceof KubeError ? error.retryAfterMs : undefined;
-    await pause(Math.min(Math.max(asked ?? 0, again), PATIENCE_MS));
+    await pause(Math.min(Math.max(asked ?? 0, again), MAX_RETRY_AFTER_MS));
   }
 
   function put(key: string, waiting: Waiting): void {

@@ -53,7 +53,7 @@ export interface Leadership {
 }
 
 /** The Lease as this process last saw it, and when (monotonic). */
-export interface Sighting {
+export interface ObservedLease {
   lease: Lease | undefined;
   seenAt: number;
 }
@@ -67,18 +67,18 @@ const TOO_MANY_TRANSITIONS = 2 ** 31;
 
 /** The next step of the election. Pure. */
 export function nextStep(
-  sighting: Sighting,
+  observed: ObservedLease,
   identity: string,
   nowMs: number,
   defaultLeaseMs: number,
   isEarlierProcess: (holder: string) => boolean = () => false,
 ): LeaseStep {
-  if (!sighting.lease) return { kind: "create" };
-  const { holderIdentity, leaseDurationSeconds } = sighting.lease.spec ?? {};
+  if (!observed.lease) return { kind: "create" };
+  const { holderIdentity, leaseDurationSeconds } = observed.lease.spec ?? {};
   if (holderIdentity === identity) return { kind: "renew" };
   if (!holderIdentity || isEarlierProcess(holderIdentity)) return { kind: "take" };
   const durationMs = leaseDurationSeconds ? Math.min(leaseDurationSeconds * 1000, LONGEST_LEASE_MS) : defaultLeaseMs;
-  const leftMs = sighting.seenAt + durationMs - nowMs;
+  const leftMs = observed.seenAt + durationMs - nowMs;
   return leftMs <= 0 ? { kind: "take" } : { kind: "wait", ms: leftMs };
 }
 
@@ -89,7 +89,7 @@ export function electLeader(options: LeaderOptions): Leadership {
   const durationSeconds = Math.ceil(leaseMs / 1000);
   const path = PATH.leases(options.namespace, options.name);
   const stopping = new AbortController();
-  let sighting: Sighting = { lease: undefined, seenAt: performance.now() };
+  let observed: ObservedLease = { lease: undefined, seenAt: performance.now() };
   let everSeen = false;
   let held = false;
   let term = 0;
@@ -107,9 +107,9 @@ export function electLeader(options: LeaderOptions): Leadership {
    */
   function notice(lease: Lease | undefined, fresh = false): void {
     // A late event may be older than the answer to our own write.
-    if (!fresh && everSeen && lease && sighting.lease && versionOf(lease) <= versionOf(sighting.lease)) return;
+    if (!fresh && everSeen && lease && observed.lease && versionOf(lease) <= versionOf(observed.lease)) return;
     everSeen = true;
-    sighting = { lease, seenAt: performance.now() };
+    observed = { lease, seenAt: performance.now() };
     if (held && lease && lease.spec?.holderIdentity !== identity) lose("another holder");
     wake.resolve();
   }
@@ -143,7 +143,7 @@ export function electLeader(options: LeaderOptions): Leadership {
 
   async function write(step: "create" | "take" | "renew"): Promise<void> {
     const sentAt = performance.now();
-    const before = sighting.lease;
+    const before = observed.lease;
     const now = new Date().toISOString().replace("Z", "000Z");
     const transitions = ((before?.spec?.leaseTransitions ?? 0) + (step === "take" ? 1 : 0)) % TOO_MANY_TRANSITIONS;
     const acquireTime = step === "renew" ? (before?.spec?.acquireTime ?? now) : now;
@@ -189,7 +189,7 @@ export function electLeader(options: LeaderOptions): Leadership {
     stopping.signal.addEventListener("abort", () => watch.stop());
     await watch.synced;
     while (!stopping.signal.aborted) {
-      const step = nextStep(sighting, identity, performance.now(), leaseMs, options.isEarlierProcess);
+      const step = nextStep(observed, identity, performance.now(), leaseMs, options.isEarlierProcess);
       if (step.kind === "wait") {
         await pause(step.ms + Math.random() * 100);
         continue;
@@ -225,13 +225,13 @@ export function electLeader(options: LeaderOptions): Leadership {
       return term;
     },
     get holder() {
-      return sighting.lease?.spec?.holderIdentity || undefined;
+      return observed.lease?.spec?.holderIdentity || undefined;
     },
     stop: async () => {
       stopping.abort();
       lose("stopped");
       await running;
-      const latest = sighting.lease;
+      const latest = observed.lease;
       if (latest?.spec?.holderIdentity !== identity) return;
       const released: Lease = { ...latest, spec: { ...latest.spec, holderIdentity: "", leaseDurationSeconds: 1 } };
       await kube.replace(path, released, { timeoutMs: 2000 }).catch((error: unknown) => {

@@ -261,10 +261,10 @@ export interface GroupFacts {
   readonly outsiders: readonly OutsiderFact[];
   /**
    * If true, `outsiders` may be incomplete: the list was not read in this round, the API server did not answer, or a
-   * plain pod is still starting.
+   * outsider is still starting.
    */
   readonly outsidersUnread?: boolean;
-  /** the labels by which the workload selects its pods, for a Service that must select plain pods again */
+  /** the labels by which the workload selects its pods, for a Service that must select outsiders again */
   readonly outsiderSelector: Readonly<Record<string, string>> | undefined;
   /** undefined: it does not exist, or is not known yet */
   readonly masterService: ServiceFact | undefined;

@@ -218,10 +218,12 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * The time in ms since enough servers began to answer to choose a new master (`Memory.majority`). A gap in the answers
- * does not stop this time. Returns 0 if the group has a master, or if too few servers have answered since its loss.
+ * The time in ms since enough servers began to answer to choose a new master (`Memory.ableToChoose`). A gap in the
+ * answers does not stop this time. Returns 0 if the group has a master, or if too few servers have answered since its
+ * loss.
  */
-export const couldChooseForMs = (facts: GroupFacts, { majority: seen }: Memory): number => facts.at - (seen?.since ?? facts.at);
+export const couldChooseForMs = (facts: GroupFacts, { ableToChoose }: Memory): number =>
+  facts.at - (ableToChoose?.since ?? facts.at);
 
 /** How long the group has had no confirmed master; 0 in the first round without one. */
 export const lostForMs = (facts: GroupFacts, lostAt: number | undefined): number => facts.at - (lostAt ?? facts.at);

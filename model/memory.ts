@@ -21,7 +21,7 @@ export interface Memory {
    * answer. Waits for missing data count from `since`. `missingSince`: when these answers stopped.
    * Set only while there is no confirmed master.
    */
-  readonly majority: { readonly since: number; readonly missingSince: number | undefined } | undefined;
+  readonly ableToChoose: { readonly since: number; readonly missingSince: number | undefined } | undefined;
   /** when the group was first seen */
   readonly firstSeenAt: number;
   /** since when this process leads; undefined while it does not */
@@ -29,7 +29,7 @@ export interface Memory {
   /** since when a sentinel has listed a peer or replica that is gone; by the key from `deadEntries` (sentinels.ts) */
   readonly deadSince: ReadonlyMap<string, number>;
   /** when a sentinel was last reset; only one is reset at a time */
-  readonly forgotAt: number;
+  readonly sentinelResetAt: number;
   /** the loss of the quorum was reported, and the quorum has not come back yet */
   readonly quorumLost: boolean;
   /** since when the master's min-replicas-to-write has been too high for the size of the group; otherwise undefined */
@@ -72,7 +72,7 @@ export interface Memory {
    * Detects replicas whose full synchronization fails repeatedly. `master` is the run ID of the master. `firstAt` maps
    * the pod UID of a replica to the master's `fullSyncs` count in the first round in which the replica's link was down.
    */
-  readonly copies: { readonly master: string; readonly firstAt: ReadonlyMap<string, number> } | undefined;
+  readonly fullSyncCounts: { readonly master: string; readonly firstAt: ReadonlyMap<string, number> } | undefined;
 }
 
 /** The memory of a process that sees this group for the first time. */
@@ -80,11 +80,11 @@ export function freshMemory(at: number): Memory {
   return {
     master: undefined,
     lostAt: undefined,
-    majority: undefined,
+    ableToChoose: undefined,
     firstSeenAt: at,
     leadingSince: undefined,
     deadSince: new Map(),
-    forgotAt: 0,
+    sentinelResetAt: 0,
     sentinelRestartedAt: 0,
     quorumLost: false,
     smallerSince: undefined,
@@ -98,6 +98,6 @@ export function freshMemory(at: number): Memory {
     promotionsTried: 0,
     endpointsLate: undefined,
     moved: undefined,
-    copies: undefined,
+    fullSyncCounts: undefined,
   };
 }

@@ -135,7 +135,7 @@ export interface AttachAction {
  * Turns an unused master into a replica of a dummy address (PLACEHOLDER in names.ts). It keeps its data and refuses
  * writes.
  */
-export interface DemoteAction {
+export interface DemoteUnusedAction {
   readonly kind: "demote";
   readonly member: MemberFact;
 }
@@ -265,7 +265,7 @@ export type Action =
   | AdoptAction
   | ReleaseAction
   | AttachAction
-  | DemoteAction
+  | DemoteUnusedAction
   | ConfigureRedisAction
   | CopySettingsAction
   | MonitorAction

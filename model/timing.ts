@@ -255,7 +255,7 @@ export const SENTINELS = {
    */
   infoMs: 1000,
   /** How long the sentinels may take to tell each other of a new master. They send a hello about every 2 s. */
-  gossipMs: 10_000,
+  helloSpreadMs: 10_000,
   /** A sentinel does not reach the master if its PING has had no answer for this long (ADR 0099). */
   unansweredMs: 1000,
   /** A sentinel that lost contact longer ago is no sign that the master is cut off (`mayBeCutOff`, ADR 0099). */

@@ -4,9 +4,9 @@ import { ANNOTATION, IN_SYNC_GATE, LABEL, MARK, PREFIX, REQUEST } from "./names.
 import { nearestName } from "./nearest.ts";
 
 const PLANNED: readonly string[] = [`${PREFIX}preferred-node`];
-const WRITTEN_BY_PEOPLE: readonly string[] = Object.values(ANNOTATION);
+const WRITTEN_BY_USERS: readonly string[] = Object.values(ANNOTATION);
 const ON_THE_SERVICE: readonly string[] = Object.values(REQUEST);
-const WRITTEN_BY_US: readonly string[] = [...Object.values(MARK), ...Object.values(LABEL), IN_SYNC_GATE];
+const WRITTEN_BY_REDIS_HA: readonly string[] = [...Object.values(MARK), ...Object.values(LABEL), IN_SYNC_GATE];
 /** the only settings that also work as labels */
 const LABELS_TOO: readonly string[] = [ANNOTATION.cluster, ANNOTATION.role];
 
@@ -33,14 +33,14 @@ export function unknownKeys(annotations: StringMap, labels: StringMap): string[]
     return searches <= MOST_SEARCHES ? didYouMean(key) : `${shown(key)} is not an annotation of redis-ha`;
   };
   for (const key of ownKeys(annotations)) {
-    if (WRITTEN_BY_PEOPLE.includes(key) || WRITTEN_BY_US.includes(key)) continue;
+    if (WRITTEN_BY_USERS.includes(key) || WRITTEN_BY_REDIS_HA.includes(key)) continue;
     if (PLANNED.includes(key)) warnings.push(`${key} is not yet supported: it has no effect`);
     else if (ON_THE_SERVICE.includes(key)) warnings.push(`${key} belongs on the master Service: it has no effect here`);
     else warnings.push(unknown(key));
   }
   for (const key of ownKeys(labels)) {
-    if (WRITTEN_BY_US.includes(key) || LABELS_TOO.includes(key)) continue;
-    if (WRITTEN_BY_PEOPLE.includes(key)) warnings.push(`${key} has no effect as a label: make it an annotation`);
+    if (WRITTEN_BY_REDIS_HA.includes(key) || LABELS_TOO.includes(key)) continue;
+    if (WRITTEN_BY_USERS.includes(key)) warnings.push(`${key} has no effect as a label: make it an annotation`);
     else warnings.push(unknown(key));
   }
   return warnings;
@@ -53,7 +53,7 @@ function ownKeys(map: StringMap): string[] {
 }
 
 function didYouMean(key: string): string {
-  const names = WRITTEN_BY_PEOPLE.map((name) => name.slice(PREFIX.length));
+  const names = WRITTEN_BY_USERS.map((name) => name.slice(PREFIX.length));
   const near = key.length > LONGEST ? undefined : nearestName(key.slice(PREFIX.length), names);
   return near === undefined
     ? `${shown(key)} is not an annotation of redis-ha`

@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { build, type Plugin, transform } from "esbuild";
-import { PAGE_PATH } from "./server/paths.ts";
+import { PAGE_PATH } from "./server/page-paths.ts";
 
 export interface Asset {
   /** the path on the admin port */

@@ -43,7 +43,7 @@ function groupMetrics(registry: Registry) {
     }),
     /**
      * step: detected, paused, equal, asked, voted, promoted, agreed, demoted, patched, endpoint, routed, cut, attached
-     * (page/model/steps.ts explains them). cause: failover, handover, recovery, bootstrap, sentinel.
+     * (page/model/timeline-steps.ts explains them). cause: failover, handover, recovery, bootstrap, sentinel.
      */
     failoverSeconds: new Histogram({
       name: "redis_ha_failover_seconds",

@@ -77,12 +77,12 @@ export function installText(images?: Images): string {
 
 /**
  * An esbuild plugin that embeds the text of manifests/install.yaml in the bundle. The plugin replaces the module
- * cli/install/text.ts, which would read that file at run time.
+ * cli/install/install-yaml.ts, which would read that file at run time.
  */
 export const manifestsInBundle = (images?: Images): Plugin => ({
   name: "manifests",
   setup: ({ onLoad }) => {
-    onLoad({ filter: /cli[\\/]install[\\/]text\.ts$/ }, () => ({
+    onLoad({ filter: /cli[\\/]install[\\/]install-yaml\.ts$/ }, () => ({
       contents: `const text = ${JSON.stringify(installText(images))};\nexport const installYaml = () => text;\n`,
       loader: "js",
     }));

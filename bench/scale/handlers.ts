@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ADMIN_PORT } from "../../model/names.ts";
-import { PAGE_PATH } from "../../page/server/paths.ts";
+import { PAGE_PATH } from "../../page/server/page-paths.ts";
 import { MESSAGE, type Overview } from "../../page/wire.ts";
 import { bundle } from "../../scripts/bundle.ts";
 import { waitFor } from "../../test/cluster/cluster.ts";

@@ -10,7 +10,7 @@ import { asObject, at, type JsonObject, stringMap } from "../../webhook/json.ts"
 import type { Colors } from "../terminal.ts";
 import { diffLines } from "./diff.ts";
 import type { Shape } from "./documents.ts";
-import { byPart, described, WHY } from "./parts.ts";
+import { byPart, described, WHY } from "./patch-parts.ts";
 import { uninject } from "./uninject.ts";
 
 export interface Explanation {

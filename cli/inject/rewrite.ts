@@ -20,7 +20,7 @@ export interface Rewritten {
   readonly errors: readonly string[];
 }
 
-export interface InjectWish {
+export interface InjectOptions {
   /** annotations to write, with full keys */
   readonly annotations: Readonly<Record<string, string>>;
   /** also write what the webhook would inject */
@@ -45,8 +45,8 @@ export function annotationsOf(cluster: string | undefined, settings: readonly st
   return { ...(cluster === undefined ? {} : { [ANNOTATION.cluster]: cluster }), ...Object.fromEntries(pairs) };
 }
 
-export function injectText(source: Source, wish: InjectWish, context: InjectContext): Rewritten {
-  return rewrite(source, (item) => injectItem(item, wish, context));
+export function injectText(source: Source, options: InjectOptions, context: InjectContext): Rewritten {
+  return rewrite(source, (item) => injectItem(item, options, context));
 }
 
 export function uninjectText(source: Source): Rewritten {
@@ -82,11 +82,11 @@ const prefixedWith =
   (text: string): string =>
     `${what}: ${text}`;
 
-function injectItem(item: Item, { annotations, full }: InjectWish, context: InjectContext): Outcome {
+function injectItem(item: Item, { annotations, full }: InjectOptions, context: InjectContext): Outcome {
   const { shape, what, document } = item;
   if (shape === undefined) return NOTHING;
-  const wished = Object.entries(annotations);
-  for (const [key, value] of wished) {
+  const requested = Object.entries(annotations);
+  for (const [key, value] of requested) {
     const path = [...shape.podPath, "metadata", "annotations"];
     if (document.getIn([...path, key]) !== value) document.setIn([...path, key], value);
   }
@@ -100,7 +100,7 @@ function injectItem(item: Item, { annotations, full }: InjectWish, context: Inje
   if (shape.kind === "Workload") patchDocument(document, own.operations);
   const parts = full ? fullOperations(asObject(document.toJS()) ?? {}, shape.podPath, context) : [];
   patchDocument(document, parts, shape.podPath);
-  const changed = wished.length > 0 || parts.length > 0 || (shape.kind === "Workload" && own.operations.length > 0);
+  const changed = requested.length > 0 || parts.length > 0 || (shape.kind === "Workload" && own.operations.length > 0);
   const note = full ? "injected as the webhook would" : "annotated; the webhook injects the rest when the pods are created";
   return { changed, notes: [prefixedWith(what)(note)], warnings: own.warnings.map(prefixedWith(what)), errors: [] };
 }

@@ -24,7 +24,7 @@ import {
   stringMap,
   strings,
 } from "../../webhook/json.ts";
-import { isOurVariable } from "./parts.ts";
+import { isOurVariable } from "./patch-parts.ts";
 
 export interface UninjectOptions {
   /**
@@ -42,7 +42,7 @@ export interface Uninjected {
 const VOLUMES: readonly unknown[] = [INJECTED.volume, INJECTED.podInfoVolume, INJECTED.tlsVolume, INJECTED.usersVolume];
 const CONTAINERS: readonly unknown[] = [INJECTED.bootContainer, INJECTED.sentinelContainer];
 /** The labels that a user may write instead of an annotation, and that the webhook does not write. */
-const PERSONS_LABELS: readonly string[] = [LABEL.role];
+const USER_LABELS: readonly string[] = [LABEL.role];
 
 /** @param pod a pod, or the template of a workload */
 export function uninject(pod: JsonObject, options: UninjectOptions = {}): Uninjected {
@@ -56,7 +56,7 @@ export function uninject(pod: JsonObject, options: UninjectOptions = {}): Uninje
   work.keys(
     pod,
     ["metadata", "labels"],
-    (key) => key.startsWith(PREFIX) && !(options.keepSettings === true && PERSONS_LABELS.includes(key)),
+    (key) => key.startsWith(PREFIX) && !(options.keepSettings === true && USER_LABELS.includes(key)),
   );
   work.items(pod, ["spec", "volumes"], (item) => VOLUMES.includes(field(item, "name")));
   work.items(pod, ["spec", "initContainers"], (item) => CONTAINERS.includes(field(item, "name")));

@@ -13,8 +13,8 @@ import { VERSION } from "../version.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { asYaml, CLUSTER_WIDE_BINDING, manifests, objectsOf, pathOf } from "./manifests.ts";
 import { hasOnlyNamedSecrets } from "./named-secrets.ts";
-import { untilNotTerminating } from "./namespace.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "./namespace-rules.ts";
+import { untilNotTerminating } from "./terminating-namespace.ts";
 
 interface Flags extends TargetFlags {
   image?: string;

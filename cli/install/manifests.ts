@@ -1,10 +1,10 @@
 /** The manifests of this version: manifests/install.yaml, which is part of the bundle. */
 import { parseAllDocuments, stringify } from "yaml";
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
+import { installYaml } from "./install-yaml.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE, refusalOf, withRule } from "./namespace-rules.ts";
-import { installYaml } from "./text.ts";
 
-export interface InstallWish {
+export interface InstallOptions {
   /** image of the webhook and the handlers; default: the name in the manifests */
   readonly image?: string | undefined;
   /** image of the injected init container */
@@ -44,25 +44,25 @@ interface Container {
 export const BOOT_IMAGE_VARIABLE = "REDIS_HA_BOOT_IMAGE";
 
 /** The objects in the order in which they are applied. */
-export function manifests(wish: InstallWish = {}): KubeObject[] {
+export function manifests(options: InstallOptions = {}): KubeObject[] {
   const objects = parseAllDocuments(installYaml()).map((document) => document.toJS() as KubeObject);
   for (const object of objects) {
     if (object.kind !== "Deployment") continue;
     const [container] = (object as { spec: { template: { spec: { containers: Container[] } } } }).spec.template.spec.containers;
     if (container === undefined) continue;
-    container.image = wish.image ?? container.image;
+    container.image = options.image ?? container.image;
     const boot = container.env?.find(({ name }) => name === BOOT_IMAGE_VARIABLE);
-    if (boot !== undefined && wish.bootImage !== undefined) boot.value = wish.bootImage;
+    if (boot !== undefined && options.bootImage !== undefined) boot.value = options.bootImage;
   }
-  const [configuration, rules] = [webhookConfiguration(objects), rulesOf(wish)];
+  const [configuration, rules] = [webhookConfiguration(objects), rulesOf(options)];
   return objects.flatMap((object) => {
     // Apply the ValidatingAdmissionPolicies before the webhook configuration. Otherwise, for a moment, pods in excluded
     // namespaces would be neither injected nor refused.
     if (object === configuration)
       return [...rules.flatMap((rule) => refusalOf(configuration, rule)), rules.reduce(withRule, configuration)];
-    if (wish.onlyNamedSecrets === true && pathOf(object) === pathOf(SECRETS_ROLE)) return [{ ...object, rules: [] }];
-    if (wish.onlyNamespaces === undefined || pathOf(object) !== pathOf(CLUSTER_WIDE_BINDING)) return [object];
-    return wish.onlyNamespaces.map((namespace) => ({
+    if (options.onlyNamedSecrets === true && pathOf(object) === pathOf(SECRETS_ROLE)) return [{ ...object, rules: [] }];
+    if (options.onlyNamespaces === undefined || pathOf(object) !== pathOf(CLUSTER_WIDE_BINDING)) return [object];
+    return options.onlyNamespaces.map((namespace) => ({
       ...object,
       kind: "RoleBinding",
       metadata: { ...object.metadata, name: "redis-ha", namespace },
@@ -70,7 +70,7 @@ export function manifests(wish: InstallWish = {}): KubeObject[] {
   });
 }
 
-const rulesOf = ({ onlyNamespaces, requirePodSecurity }: InstallWish): NamespaceRule[] => [
+const rulesOf = ({ onlyNamespaces, requirePodSecurity }: InstallOptions): NamespaceRule[] => [
   ...(onlyNamespaces === undefined ? [] : [CHOSEN_RULE]),
   ...(requirePodSecurity === true ? [POD_SECURITY_RULE] : []),
 ];

@@ -12,8 +12,8 @@ import { readStatus } from "../status/read.ts";
 import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, confirm, print, progress } from "../terminal.ts";
 import { manifests, objectsOf, pathOf } from "./manifests.ts";
-import { untilNotTerminating } from "./namespace.ts";
 import { NAMESPACE_RULES } from "./namespace-rules.ts";
+import { untilNotTerminating } from "./terminating-namespace.ts";
 
 interface Flags extends TargetFlags {
   yes?: boolean;

@@ -63,12 +63,12 @@ async function watch(target: Target, group: string | undefined, flags: Flags): P
   for (;;) {
     const groups = await read(target, group).catch((error: unknown) => (error instanceof Error ? error.message : String(error)));
     const text = typeof groups === "string" ? groups : render(groups, group, flags, target);
-    const essence = typeof groups === "string" ? groups : essential(groups);
+    const compared = typeof groups === "string" ? groups : essential(groups);
     if (process.stdout.isTTY === true) {
       process.stdout.write(CLEAR);
       print(`${text}\n\n${new Date().toISOString()}, ^C ends`);
-    } else if (essence !== before) print(text);
-    before = essence;
+    } else if (compared !== before) print(text);
+    before = compared;
     await sleep(WATCH_MS);
   }
 }

@@ -78,8 +78,8 @@ check_default_user() {
     tries=$((tries + 1))
     blink
   done
-  # The words LOGIN and STRANGER mark places in the output. The reply to the group's password follows LOGIN, and the
-  # reply to a wrong password follows STRANGER. The server accepts a wrong password only if the user `default` needs
+  # The words LOGIN and ANONYMOUS mark places in the output. The reply to the group's password follows LOGIN, and the
+  # reply to a wrong password follows ANONYMOUS. The server accepts a wrong password only if the user `default` needs
   # none.
   answer=$(
     {
@@ -87,7 +87,7 @@ check_default_user() {
       needed_commands | sed 's/^/acl dryrun default /'
       echo 'echo LOGIN'
       line "auth default $(quote "${REDIS_HA_PASSWORD:-}")"
-      echo 'echo STRANGER'
+      echo 'echo ANONYMOUS'
       echo 'auth default redis-ha-not-the-password'
       echo 'echo END'
     } | (unset REDISCLI_AUTH VALKEYCLI_AUTH && timeout 20 "$HA_CLI" -s "$socket" 2>&1)
@@ -97,22 +97,22 @@ check_default_user() {
   # Extract the server's error message. Remove the ACL rules that it quotes, because they may contain a password.
   reason=$(grep -iE 'acl|error' "$folder/.check.log" | grep -v '>>>' | sed -E "s/^[0-9]+:[A-Z] .{24} [*#] //; s/'[<>#!][^']*'/'…'/g" | tail -n 1 | cut -c 1-400)
   rm -f "$folder/.check.conf" "$rules" "$folder/.check.log" "$socket"
-  judge_default_user
+  check_replies
 }
 
-# judge_default_user: reads the replies in `answer`. If something is wrong, refuses to start and names the most harmful
+# check_replies: reads the replies in `answer`. If something is wrong, refuses to start and names the most harmful
 # problem.
-judge_default_user() {
+check_replies() {
   case $answer in
-  *STRANGER*END*) ;;
+  *ANONYMOUS*END*) ;;
   *) die "refused: the server does not accept the users of $where${reason:+: $reason}" ;;
   esac
-  stranger=${answer##*STRANGER}
+  anonymous=${answer##*ANONYMOUS}
   login=${answer##*LOGIN}
-  login=${login%%STRANGER*}
+  login=${login%%ANONYMOUS*}
   advice="user default on #SHA256 ~* &* +@all"
   hash="SHA256 is the output of: kubectl -n ${HA_GROUP%%.*} get secret ${REDIS_HA_CLUSTER:-${HA_GROUP#*.}}-redis-ha -o jsonpath='{.data.password}' | base64 -d | sha256sum (if the annotation redis-ha.io/auth names another Secret and key, use those)"
-  case ${REDIS_HA_PASSWORD:+password}:$stranger in
+  case ${REDIS_HA_PASSWORD:+password}:$anonymous in
   password:*OK*)
     die "refused: $where leaves the user 'default' without a password, so this server would be open to everybody. Add or change this line: $advice -- $hash"
     ;;

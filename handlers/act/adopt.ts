@@ -16,13 +16,13 @@ export async function adopt(context: ActContext, { member, outsider, epoch }: Ad
   const link = context.links.outsiderLinkAt(outsider.address)?.link;
   if (copy.link === undefined || link === undefined)
     return refused(`redis-ha is not connected to both ${copy.name} and ${outsider.pod}`);
-  const watch = new Stopwatch("handover", "adoption", outsider.pod);
+  const stopwatch = new Stopwatch("handover", "adoption", outsider.pod);
   // The plain server becomes a replica of the copy, so it needs the group's password.
   const setMasterauth = ["CONFIG", "SET", "masterauth", context.links.password ?? ""];
   await link.call(setMasterauth).catch(() => undefined);
   const end = await transfer(context, {
     old: { name: outsider.pod, address: outsider.address, link },
-    watch,
+    stopwatch,
     // No sentinel watches the group yet.
     sentinels: [],
     majority: 1,
@@ -45,6 +45,6 @@ export async function adopt(context: ActContext, { member, outsider, epoch }: Ad
       `${copy.name} has the data of ${outsider.pod}, but the selector of the Service could not be changed yet: ${end.routed.why}`,
     );
   }
-  context.say(REASON.Adopted, `${copy.name} has copied the data of ${outsider.pod} and is the master now; ${watch.text()}`);
+  context.say(REASON.Adopted, `${copy.name} has copied the data of ${outsider.pod} and is the master now; ${stopwatch.text()}`);
   return DONE;
 }

@@ -57,11 +57,11 @@ export async function announceRecoveredMaster(
   master: Address,
   epoch: number,
 ): Promise<void> {
-  const tookNoHello = ({ sentinel }: MemberFact): boolean => {
+  const needsMonitor = ({ sentinel }: MemberFact): boolean => {
     const watched = sentinel?.state === "up" ? sentinel.master : undefined;
     if (watched === undefined || watched.sentinels.length === 0 || watched.configEpoch >= epoch) return true;
     return watched.flags.includes("s_down") && sameAddress(watched.address, master);
   };
-  await remonitor(context, action.sentinels.filter(tookNoHello), master);
+  await remonitor(context, action.sentinels.filter(needsMonitor), master);
   context.log.debug({ reason: REASON.SentinelConfigured }, "the recovered master was announced to the sentinels");
 }

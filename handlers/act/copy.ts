@@ -48,16 +48,16 @@ const memberAt = ({ facts }: ActContext, { ip, port }: Address): MemberFact | un
  * Promotes the copy when it has every byte of the paused server. Needs no votes: before an adoption no sentinel watches
  * the group, and after a release no sentinel is left.
  */
-export async function promoteCopy(copy: Server, { old, watch, objection }: Paused): Promise<Promoted | NotPromoted> {
+export async function promoteCopy(copy: Server, { old, stopwatch, objection }: Paused): Promise<Promoted | NotPromoted> {
   if (copy.link === undefined || !(await untilEqual(old, copy.link)))
     return { done: false, why: `redis-ha could not confirm within ${TRANSFER.equalMs} ms that ${copy.name} has every write` };
-  watch.mark("equal");
+  stopwatch.mark("equal");
   // Do not put an `await` between this check and the promotion: the pause could end during the wait.
   const why = objection();
   if (why !== undefined) return { done: false, why };
   const problem = await makeMaster(copy);
   // After an error the copy may still be a master: perhaps only its answer was late.
   if (problem !== undefined) return { done: false, why: problem, changed: [copy] };
-  watch.mark("promoted");
+  stopwatch.mark("promoted");
   return { done: true, master: copy, isFinal: false };
 }

@@ -15,7 +15,7 @@ import { newestLoop } from "./newest-loop.ts";
 import { isMaster } from "./redis.ts";
 
 /** Limits of the wait for routing. */
-interface Patience {
+interface WaitLimits {
   readonly withinMs?: number;
   readonly askMs?: number;
   /** the wait ends without success when this returns false */
@@ -27,15 +27,15 @@ interface Patience {
  * that kube-proxy usually needs, and returns true. Returns false after `withinMs`. Every `askMs` it also asks the API
  * server, in case the watch is late.
  */
-export async function untilRouted(context: ActContext, to: string, from: string, patience: Patience = {}): Promise<boolean> {
+export async function untilRouted(context: ActContext, to: string, from: string, limits: WaitLimits = {}): Promise<boolean> {
   const leads = (addresses: ReadonlySet<string>): boolean => addresses.has(to) && (from === to || !addresses.has(from));
-  return await untilAddresses(context, leads, patience);
+  return await untilAddresses(context, leads, limits);
 }
 
 async function untilAddresses(
   context: ActContext,
   leads: (addresses: ReadonlySet<string>) => boolean,
-  { withinMs = ROUTING.waitMs, askMs = ROUTING.askMs, goesOn = () => true }: Patience,
+  { withinMs = ROUTING.waitMs, askMs = ROUTING.askMs, goesOn = () => true }: WaitLimits,
 ): Promise<boolean> {
   const deadline = performance.now() + withinMs;
   for (;;) {

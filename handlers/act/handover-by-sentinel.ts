@@ -21,7 +21,7 @@ const POLL_MS = 5;
 export async function bySentinel(
   context: ActContext,
   action: HandoverAction,
-  { old, watch, extend }: Paused,
+  { old, stopwatch, extend }: Paused,
 ): Promise<Promoted | NotPromoted> {
   const [sentinel] = action.sentinels;
   const link = sentinel === undefined ? undefined : sentinelLink(context, sentinel);
@@ -31,7 +31,7 @@ export async function bySentinel(
       done: false,
       why: `redis-ha could not confirm within ${TRANSFER.equalMs} ms that every replica that Sentinel may choose has every write`,
     };
-  watch.mark("equal");
+  stopwatch.mark("equal");
   const why = await extend(action.candidates);
   if (why !== undefined) return { done: false, why };
 
@@ -44,7 +44,7 @@ export async function bySentinel(
     unanswered = messageOf(error);
     if (!(error instanceof LinkError)) return { done: false, why: unanswered };
   }
-  watch.mark("asked");
+  stopwatch.mark("asked");
   let successor = await untilMaster(context, action.candidates, TRANSFER.bySentinelMs.promotion);
   if (successor === undefined) {
     // The next steps take seconds. Renew the pause, so that it holds until the old master is demoted or the hand-over
@@ -56,7 +56,7 @@ export async function bySentinel(
   }
   if (successor === undefined)
     return { done: false, why: unanswered ?? `Sentinel promoted no replica within ${TRANSFER.bySentinelMs.promotion} ms` };
-  watch.mark("promoted");
+  stopwatch.mark("promoted");
   const master = serverOf(context, successor);
   const following = pointTo(serversOf(context, othersThan(successor, action)), master.address);
   const epoch = Math.max(action.epoch, context.facts.epochHeard);

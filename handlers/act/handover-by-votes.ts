@@ -17,12 +17,12 @@ import { winVotes } from "./votes.ts";
 export async function byVotes(
   context: ActContext,
   action: HandoverAction,
-  { old, watch, objection, extend }: Paused,
+  { old, stopwatch, objection, extend }: Paused,
 ): Promise<Promoted | NotPromoted> {
   const successor = await firstEqual(context, old, action.candidates);
   if (successor === undefined)
     return { done: false, why: `redis-ha could not confirm within ${TRANSFER.equalMs} ms that a replica has every write` };
-  watch.mark("equal");
+  stopwatch.mark("equal");
 
   const election = await winVotes(context, action.sentinels, action.votes, action.epoch);
   if (!election.won) {
@@ -33,7 +33,7 @@ export async function byVotes(
         : `redis-ha got ${election.granted} of the ${action.votes} votes that a promotion needs`,
     };
   }
-  watch.mark("voted");
+  stopwatch.mark("voted");
   // The pause must still hold. A delay in this process, or a new leader that lifted the pause, would let writes through
   // that the successor does not get.
   const why = await extend([successor]);
@@ -43,7 +43,7 @@ export async function byVotes(
   // master is safe: neither the Service nor a sentinel names the successor, so it has no new writes.
   const problem = await makeMaster(master);
   if (problem !== undefined) return { done: false, why: problem, changed: [master] };
-  watch.mark("promoted");
+  stopwatch.mark("promoted");
   const tooLate = objection();
   if (tooLate !== undefined) return { done: false, why: tooLate, changed: [master] };
 
@@ -52,7 +52,7 @@ export async function byVotes(
   const others = serversOf(context, othersThan(successor, action));
   const following = pointTo(others, address);
   const agreed = await announceMaster(context, action.sentinels, address, epoch, action.votes);
-  watch.mark("agreed");
+  stopwatch.mark("agreed");
   if (agreed === 0 && (await allDisagree(context, action.sentinels, address, epoch))) {
     // Going back is safe: the old master is paused, and the other process of redis-ha moves the Service only to a
     // master that a sentinel names.

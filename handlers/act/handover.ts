@@ -28,12 +28,12 @@ export async function handover(context: ActContext, action: HandoverAction): Pro
   const { link, ...from } = serverOf(context, action.from);
   if (link === undefined) return refused(`redis-ha is not connected to the master ${from.name}`);
   if (!context.leading()) return refused(NOT_LEADING);
-  const watch = new Stopwatch("handover", cause, from.name);
+  const stopwatch = new Stopwatch("handover", cause, from.name);
   const names = listed(action.candidates.map(({ pod }) => pod.name));
   context.say(REASON.HandoverStarted, `${cause}; handing over from ${from.name} to the best of ${names}`);
   const end = await transfer(context, {
     old: { ...from, link },
-    watch,
+    stopwatch,
     sentinels,
     majority: votes,
     promote: async (paused) =>
@@ -47,9 +47,9 @@ export async function handover(context: ActContext, action: HandoverAction): Pro
     return result;
   }
   const { master, routed, disconnected } = end;
-  watch.timeline.to = master.name;
-  watch.timeline.outcome = routed.outcome;
-  context.background(settle(context, watch, disconnected, master, serversOf(context, action.others)));
+  stopwatch.timeline.to = master.name;
+  stopwatch.timeline.outcome = routed.outcome;
+  context.background(settle(context, stopwatch, disconnected, master, serversOf(context, action.others)));
   return routed.outcome === "failed"
     ? failed(`handed over to ${master.name}, but the selector of the Service could not be changed yet: ${routed.why}`)
     : DONE;
@@ -61,18 +61,18 @@ export async function handover(context: ActContext, action: HandoverAction): Pro
  */
 async function settle(
   context: ActContext,
-  watch: Stopwatch,
+  stopwatch: Stopwatch,
   disconnected: Promise<number>,
   master: Server,
   replicas: readonly Server[],
 ): Promise<void> {
   const count = await disconnected;
-  const { timeline } = watch;
+  const { timeline } = stopwatch;
   context.say(
     REASON.HandedOver,
-    `${master.name} took over from ${timeline.from} (${timeline.cause}); ${count} connections cut; ${watch.text()}`,
+    `${master.name} took over from ${timeline.from} (${timeline.cause}); ${count} connections cut; ${stopwatch.text()}`,
     { timeline },
   );
-  if (await untilAttached(context, replicas, master.address)) watch.mark("attached");
+  if (await untilAttached(context, replicas, master.address)) stopwatch.mark("attached");
   context.recordTimeline(timeline);
 }

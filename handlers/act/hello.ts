@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact, Monitored, PeerSeen } from "../../model/facts.ts";
 import { flatFields } from "../observe/replies.ts";
 import { type ActContext, sentinelLink } from "./context.ts";
-import { gather } from "./gather.ts";
+import { firstAnswers } from "./first-answers.ts";
 
 const HELLO = "__sentinel__:hello";
 const ANSWER_MS = 500;
@@ -107,7 +107,7 @@ export async function makeAgree(
       return await agreesAfter(context, member, master, epoch, hello === undefined ? [] : [hello]);
     });
     const countAgreeing = (answers: readonly (boolean | undefined)[]): number => answers.filter(Boolean).length;
-    const count = countAgreeing(await gather(asking, (received) => countAgreeing(received) >= needed));
+    const count = countAgreeing(await firstAnswers(asking, (received) => countAgreeing(received) >= needed));
     agreed = Math.max(agreed, count);
     if (count >= needed || performance.now() > deadline) return agreed;
     await sleep(15);

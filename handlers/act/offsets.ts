@@ -16,10 +16,10 @@ export async function firstEqual(
   candidates: readonly MemberFact[],
 ): Promise<MemberFact | undefined> {
   // The first candidate is preferred (newest revision, likely to stay). Wait a little for it before taking another.
-  const patience = performance.now() + TRANSFER.equalMs / 3;
+  const preferFirstUntil = performance.now() + TRANSFER.equalMs / 3;
   const at = await askUntil(old, linksOf(context, candidates), (equal) => {
     const first = equal.indexOf(true);
-    return first === 0 || (first > 0 && performance.now() > patience) ? first : undefined;
+    return first === 0 || (first > 0 && performance.now() > preferFirstUntil) ? first : undefined;
   });
   return at === undefined ? undefined : candidates[at];
 }

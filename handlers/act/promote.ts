@@ -26,9 +26,9 @@ import {
   serversOf,
 } from "./context.ts";
 import { cutAfterRouting } from "./cut.ts";
+import { sentinelWasElected } from "./elected-sentinel.ts";
 import { Stopwatch } from "./keep-timeline.ts";
 import { isMaster, replicationIdOf, untilAttached } from "./redis.ts";
-import { rivalElected } from "./rival.ts";
 import { writeRoute } from "./route-service.ts";
 import { winVotes } from "./votes.ts";
 
@@ -38,13 +38,13 @@ const ASK_AGAIN_MS = 10;
 
 export async function promote(context: ActContext, action: PromoteAction): Promise<ActResult> {
   const kind = action.cause === "failover" || action.cause === "person" ? "failover" : action.cause;
-  const watch = new Stopwatch(
+  const stopwatch = new Stopwatch(
     kind,
     action.message,
     action.old === undefined ? "" : nameAt(context.facts, action.old),
     action.since,
   );
-  if (action.since !== undefined) watch.mark("detected");
+  if (action.since !== undefined) stopwatch.mark("detected");
   const startedAt = performance.now();
   let epoch = action.epoch;
   if (action.votes > 0) {
@@ -54,11 +54,11 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
       return failed(`redis-ha got ${election.granted} of the ${action.votes} votes that a promotion needs`);
     }
     epoch = election.epoch;
-    watch.mark("voted");
+    stopwatch.mark("voted");
   }
 
   const askedAt = performance.now();
-  const rivals = async (): Promise<boolean> => action.votes > 0 && (await rivalElected(context, action.sentinels));
+  const rivals = async (): Promise<boolean> => action.votes > 0 && (await sentinelWasElected(context, action.sentinels));
   const [chosen, rival] = await Promise.all([freshest(context, action.candidates), rivals()]);
   // If the candidates took long to answer, check again for another election.
   if (rival || (performance.now() - askedAt > CONNECTION.answerMs && (await rivals())))
@@ -73,7 +73,7 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
   const master = server.address;
   const problem = await makeMaster(server);
   if (problem !== undefined) return failed(problem);
-  watch.mark("promoted");
+  stopwatch.mark("promoted");
   // Without the Lease, leave the rest to the next leader. The other replicas may have another master by now.
   if (!context.leading()) return refused(NOT_LEADING);
 
@@ -85,17 +85,17 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
     // master record already names this pod. `route` reports the new master.
     return DONE;
   }
-  const history = replicationIdOf(server);
+  const replid = replicationIdOf(server);
   const monitoring = action.sentinels.filter(({ sentinel }) => sentinel?.state === "up" && sentinel.master !== undefined);
   const needed = Math.min(Math.max(action.votes, Math.floor(monitoring.length / 2) + 1), monitoring.length);
   const agreed = byMonitor(context, action)
     ? await remonitor(context, action.sentinels, master)
     : await announceMaster(context, monitoring, master, epoch, needed);
-  watch.mark("agreed");
+  stopwatch.mark("agreed");
   if (action.votes > 0 && agreed < needed)
     return failed(`only ${agreed} of ${monitoring.length} sentinels accepted the new master ${chosen.pod.name}`);
   if (action.votes === 0 && !byMonitor(context, action)) await announceRecoveredMaster(context, action, master, epoch);
-  return finish(context, action, { member: chosen, history: await history, master, epoch, watch, following, others });
+  return finish(context, action, { member: chosen, replid: await replid, master, epoch, stopwatch, following, others });
 }
 
 /**
@@ -120,27 +120,27 @@ const byMonitor = (context: ActContext, action: PromoteAction): boolean =>
 interface Promoted {
   readonly member: MemberFact;
   /** its replication ID since the promotion */
-  readonly history: string;
+  readonly replid: string;
   readonly master: Address;
   readonly epoch: number;
-  readonly watch: Stopwatch;
+  readonly stopwatch: Stopwatch;
   readonly following: Promise<unknown>;
   /** the replicas that were pointed to the new master */
   readonly others: readonly MemberFact[];
 }
 
 async function finish(context: ActContext, action: PromoteAction, promoted: Promoted): Promise<ActResult> {
-  const { member, history, epoch, watch } = promoted;
-  const routed = await writeRoute(context, member.pod, epoch, action.reason, history);
+  const { member, replid, epoch, stopwatch } = promoted;
+  const routed = await writeRoute(context, member.pod, epoch, action.reason, replid);
   // The Service records a later epoch, usually because a newer leader has promoted another server.
   if (routed.outcome === "refused") return routed;
-  watch.mark("patched");
+  stopwatch.mark("patched");
   await promoted.following;
-  watch.timeline.to = member.pod.name;
-  watch.timeline.outcome = routed.outcome;
+  stopwatch.timeline.to = member.pod.name;
+  stopwatch.timeline.outcome = routed.outcome;
   const { reason, message, old } = action;
   const [master, replicas] = [serverOf(context, member), serversOf(context, promoted.others)];
-  context.background(settle(context, { reason, message, old, master, replicas, watch }));
+  context.background(settle(context, { reason, message, old, master, replicas, stopwatch }));
   // If the patch failed, the policy `route` moves the Service in the next round: the sentinels name the new master.
   return routed.outcome === "failed"
     ? failed(`promoted ${member.pod.name}, but the selector of the Service could not be changed yet: ${routed.why}`)
@@ -152,20 +152,20 @@ interface Settling extends Pick<PromoteAction, "reason" | "message"> {
   readonly old: Address | undefined;
   readonly master: Server;
   readonly replicas: readonly Server[];
-  readonly watch: Stopwatch;
+  readonly stopwatch: Stopwatch;
 }
 
 /**
  * Waits for the EndpointSlice, disconnects clients from the old master (it may be reachable after all), and stores the
  * timeline.
  */
-async function settle(context: ActContext, { reason, message, old, master, replicas, watch }: Settling): Promise<void> {
+async function settle(context: ActContext, { reason, message, old, master, replicas, stopwatch }: Settling): Promise<void> {
   await context.endpoints.until((addresses) => addresses.has(master.address.ip), ROUTED_MS);
-  watch.mark("endpoint");
-  context.say(reason, `${message}; ${master.name} is master now (${watch.text()})`, { timeline: watch.timeline });
-  if (old !== undefined && (await cutAfterRouting(context, master.address.ip, old))) watch.mark("cut");
-  if (await untilAttached(context, replicas, master.address)) watch.mark("attached");
-  context.recordTimeline(watch.timeline);
+  stopwatch.mark("endpoint");
+  context.say(reason, `${message}; ${master.name} is master now (${stopwatch.text()})`, { timeline: stopwatch.timeline });
+  if (old !== undefined && (await cutAfterRouting(context, master.address.ip, old))) stopwatch.mark("cut");
+  if (await untilAttached(context, replicas, master.address)) stopwatch.mark("attached");
+  context.recordTimeline(stopwatch.timeline);
 }
 
 /**

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../model/facts.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
-import type { AttachAction, ConfigureRedisAction, DemoteAction, PauseAction, UnpauseAction } from "../../model/plan.ts";
+import type { AttachAction, ConfigureRedisAction, DemoteUnusedAction, PauseAction, UnpauseAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CONNECTION, FAILOVER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
@@ -31,7 +31,7 @@ export async function attach(context: ActContext, action: AttachAction): Promise
 }
 
 /** Makes an unused master a replica of the placeholder address. It then waits for a master, as after its start. */
-export async function demoteUnused(context: ActContext, { member }: DemoteAction): Promise<ActResult> {
+export async function demoteUnused(context: ActContext, { member }: DemoteUnusedAction): Promise<ActResult> {
   const result = await send(context, member, ["REPLICAOF", PLACEHOLDER.host, String(PLACEHOLDER.port)]);
   if (result.outcome === "done")
     context.say(REASON.Adopting, `${member.pod.name} refuses writes until a user has chosen the data to keep`);

@@ -18,7 +18,7 @@ export async function release(context: ActContext, { member, outsider }: Release
   if (link === undefined || oldLink === undefined)
     return refused(`redis-ha is not connected to both ${old.name} and ${outsider.pod}`);
   const copy = { name: outsider.pod, address: outsider.address, link };
-  const watch = new Stopwatch("handover", "release", old.name);
+  const stopwatch = new Stopwatch("handover", "release", old.name);
   /**
    * Promotes the plain server, and gives the Service back before the old master is demoted. After the demotion the old
    * master's pod ends, and nothing can be undone.
@@ -31,14 +31,14 @@ export async function release(context: ActContext, { member, outsider }: Release
     if (!promoted.done) return promoted;
     const problem = await giveBack(context, paused.since + TRANSFER.giveBackMs.sincePause);
     if (problem !== undefined) return { done: false, why: `the Service could not be given back: ${problem}`, changed: [copy] };
-    watch.mark("patched");
+    stopwatch.mark("patched");
     // The plain server is a master now, so it needs no password for replication.
     context.background(callWithRetry(link, ["CONFIG", "SET", "masterauth", ""]));
     return { ...promoted, isFinal: true };
   };
   const end = await transfer(context, {
     old: { ...old, link: oldLink },
-    watch,
+    stopwatch,
     // The sentinels need no update: the group's last pod is leaving (ADR 0066), and its sentinel ends with it.
     sentinels: [],
     majority: 1,
@@ -52,7 +52,7 @@ export async function release(context: ActContext, { member, outsider }: Release
     outside !== undefined && originalSelector === undefined ? `. The Service is no longer exposed at ${outside}` : "";
   context.say(
     REASON.ServiceGivenBack,
-    `${copy.name} has the data, and redis-ha no longer manages the Service${closed}; ${watch.text()}`,
+    `${copy.name} has the data, and redis-ha no longer manages the Service${closed}; ${stopwatch.text()}`,
   );
   return DONE;
 }

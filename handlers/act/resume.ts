@@ -4,8 +4,8 @@ import type { Address, MemberFact } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
 import type { ActContext } from "./context.ts";
+import { sentinelWasElected } from "./elected-sentinel.ts";
 import { agrees } from "./hello.ts";
-import { rivalElected } from "./rival.ts";
 
 /** How often to check a running election, and how old the answer of a sentinel may be, in ms. */
 const LOOK_MS = 100;
@@ -42,7 +42,7 @@ async function stateOf(
   old: Address,
   sentinels: readonly MemberFact[],
 ): Promise<"stays" | "undecided" | "replaced"> {
-  if (await rivalElected(context, sentinels)) return "undecided";
+  if (await sentinelWasElected(context, sentinels)) return "undecided";
   const askedAt = performance.now();
   const ask = (members: readonly MemberFact[]) => Promise.all(members.map((member) => agrees(context, member, old, 0)));
   const answers = await ask(sentinels);

@@ -141,11 +141,11 @@ async function patchUntilTaken(
 }
 
 /** The longest wait in ms before the next try, even if the API server asks for more (Retry-After). */
-const BUSY_MS = 1000;
+const MAX_RETRY_AFTER_MS = 1000;
 
 function waitAfter(error: unknown, failures: number): number {
   const asked = error instanceof KubeError ? error.retryAfterMs : undefined;
-  return asked === undefined ? 50 * failures : Math.min(asked, BUSY_MS);
+  return asked === undefined ? 50 * failures : Math.min(asked, MAX_RETRY_AFTER_MS);
 }
 
 /** Whether the Service leads to this pod already, and its record says so. */
@@ -158,13 +158,13 @@ function isRouted(service: ServiceFact, group: GroupId, pod: PodFact, epoch: num
 /** Moves the Service, then disconnects the clients of the old master. */
 export async function route(context: ActContext, action: RouteAction): Promise<ActResult> {
   const { pod, epoch, reason, replid, previous, since } = action;
-  const watch = new Stopwatch("sentinel", reason, previous === undefined ? "" : nameAt(context.facts, previous), since);
+  const stopwatch = new Stopwatch("sentinel", reason, previous === undefined ? "" : nameAt(context.facts, previous), since);
   const result = await writeRoute(context, pod, epoch, reason, replid);
   if (result.outcome === "done" && previous !== undefined) {
-    watch.mark("patched");
-    watch.timeline.to = pod.name;
-    watch.timeline.outcome = result.outcome;
-    context.background(follow(context, pod.ip ?? "", previous, watch));
+    stopwatch.mark("patched");
+    stopwatch.timeline.to = pod.name;
+    stopwatch.timeline.outcome = result.outcome;
+    context.background(follow(context, pod.ip ?? "", previous, stopwatch));
   }
   return result;
 }
@@ -173,8 +173,8 @@ export async function route(context: ActContext, action: RouteAction): Promise<A
  * Disconnects the clients of the old master, in every process of redis-ha. Only the leader stores the timeline. A
  * repaired selector is no change of master, so it gets no timeline.
  */
-async function follow(context: ActContext, to: string, previous: Address, watch: Stopwatch): Promise<void> {
-  if (await cutAfterRouting(context, to, previous)) watch.mark("cut");
-  const repaired = watch.timeline.cause === REASON.SelectorRepaired;
-  if (context.leading() && !repaired) context.recordTimeline(watch.timeline);
+async function follow(context: ActContext, to: string, previous: Address, stopwatch: Stopwatch): Promise<void> {
+  if (await cutAfterRouting(context, to, previous)) stopwatch.mark("cut");
+  const repaired = stopwatch.timeline.cause === REASON.SelectorRepaired;
+  if (context.leading() && !repaired) context.recordTimeline(stopwatch.timeline);
 }

@@ -28,7 +28,7 @@ const UNWATCHED = { withinMs: 2000, askMs: 50 } as const;
 /** What differs between a hand-over, an adoption and a release. */
 export interface Transfer {
   readonly old: Server & { readonly link: Link };
-  readonly watch: Stopwatch;
+  readonly stopwatch: Stopwatch;
   /** the sentinels that watch the group, and how many are a majority */
   readonly sentinels: readonly MemberFact[];
   readonly majority: number;
@@ -41,7 +41,7 @@ export interface Transfer {
 /** What a promotion may use while the writes of the old master are paused. */
 export interface Paused {
   readonly old: Link;
-  readonly watch: Stopwatch;
+  readonly stopwatch: Stopwatch;
   /** when the pause began, by performance.now() */
   readonly since: number;
   /**
@@ -95,7 +95,7 @@ interface NotTransferred {
 }
 
 export async function transfer(context: ActContext, plan: Transfer): Promise<Transferred | NotTransferred> {
-  const { old, watch, sentinels } = plan;
+  const { old, stopwatch, sentinels } = plan;
   if (!context.leading()) return { done: false, result: refused(NOT_LEADING) };
 
   // 1. Pause writes.
@@ -105,7 +105,7 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   } catch (error) {
     return await goBack(context, plan, since, { why: `CLIENT PAUSE on ${old.name}: ${messageOf(error)}` });
   }
-  watch.mark("paused");
+  stopwatch.mark("paused");
 
   // 2. Wait for equal offsets, and promote.
   const objection = (): string | undefined => objectionTo(context, since);
@@ -120,38 +120,42 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
       ? objection()
       : `redis-ha could not confirm again within ${TRANSFER.equalMs} ms that the successor has every write`;
   };
-  const promoted = await plan.promote({ old: old.link, watch, since, objection, extend });
+  const promoted = await plan.promote({ old: old.link, stopwatch, since, objection, extend });
   if (!promoted.done) return await goBack(context, plan, since, promoted);
   if (!context.leading() && !(await isKept(context, plan, promoted))) return { done: false, result: refused(NOT_LEADING) };
 
   // 3. Demote the old master. Read the new replication ID at the same time, because each round trip prolongs the
   // outage.
   const { master, record } = promoted;
-  const [history, demotion] = await Promise.all([
+  const [replid, demotion] = await Promise.all([
     replicationIdOf(master),
     demote(context, old.link, master.address, plan.demoteMs),
   ]);
   // A promotion that can still be undone (an adoption) needs the old master as a replica. The result `ended` is not
   // enough, because a plain server (without redis-ha) may restart as a master.
   if (!promoted.isFinal && demotion.end !== "replica")
-    return await goBack(context, plan, since, { why: `${old.name} could not be demoted`, changed: [master], toldToFollow: true });
+    return await goBack(context, plan, since, {
+      why: `${old.name} could not be demoted`,
+      changed: [master],
+      wasSentReplicaof: true,
+    });
   const demoted = isDemoted(demotion);
   // If the old master is not demoted and no majority has confirmed the new master, do not move the Service. The
   // sentinels may still name the old master. The policies would then demote the new master, and its writes would be
   // lost.
   if (!demoted && promoted.isUnconfirmed === true) return { done: false, result: refused(undecided(old, master)) };
-  if (demoted) watch.mark("demoted");
+  if (demoted) stopwatch.mark("demoted");
   // The patch of the Service may take half a minute, so repeat the demotion meanwhile.
   const late = demoted ? undefined : demote(context, old.link, master.address, TRANSFER.demoteMs.late);
 
   // 4. Move the Service.
-  const routed = record === undefined ? DONE : await writeRoute(context, record.pod, record.epoch, record.reason, history);
-  if (record !== undefined) watch.mark("patched");
+  const routed = record === undefined ? DONE : await writeRoute(context, record.pod, record.epoch, record.reason, replid);
+  if (record !== undefined) stopwatch.mark("patched");
   const addresses = { to: master.address.ip, from: old.address.ip };
   const moved =
     routed.outcome === "done" &&
     (await untilRouted(context, addresses.to, addresses.from, record === undefined ? UNWATCHED : {}));
-  if (moved) watch.mark("routed");
+  if (moved) stopwatch.mark("routed");
 
   // 5. Disconnect the clients, and lift the pause. Never disconnect before the Service has moved (law 4 in
   // docs/principles.md). If the patch failed, the policy `route` tries again and then disconnects.
@@ -162,7 +166,7 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
       : callWithRetry(old.link, ["CLIENT", "UNPAUSE"]).then(() => 0);
   if (late !== undefined) context.background(late.then((end) => (isDemoted(end) ? disconnect(true) : 0)));
   const disconnected = demoted ? disconnect(false) : Promise.resolve(0);
-  if (moved && demoted) watch.mark("cut");
+  if (moved && demoted) stopwatch.mark("cut");
   await promoted.following;
   return { done: true, master, routed, disconnected };
 }
@@ -202,7 +206,7 @@ async function isKept(context: ActContext, plan: Transfer, { master, record }: P
 
 interface Failure extends Omit<NotPromoted, "done"> {
   /** the old master may have received REPLICAOF */
-  readonly toldToFollow?: boolean;
+  readonly wasSentReplicaof?: boolean;
 }
 
 /**
@@ -213,7 +217,7 @@ async function goBack(
   context: ActContext,
   { old, sentinels }: Transfer,
   since: number,
-  { why, changed = [], toldToFollow = false }: Failure,
+  { why, changed = [], wasSentReplicaof = false }: Failure,
 ): Promise<NotTransferred> {
   // The next leader may have paused the old master for its own transfer. That pause must last.
   const anotherMayLead = !context.leading() && performance.now() - since > LEADERSHIP.marginMs;
@@ -221,7 +225,7 @@ async function goBack(
   // Extend the short first pause: writes must not resume before the sentinels have confirmed the old master.
   if (sentinels.length > 0 && context.leading()) old.link.call(PAUSE).catch(() => undefined);
   await pointTo(changed, old.address);
-  if (toldToFollow) await callWithRetry(old.link, ["REPLICAOF", "NO", "ONE"]);
+  if (wasSentReplicaof) await callWithRetry(old.link, ["REPLICAOF", "NO", "ONE"]);
   if (await resume(context, old, sentinels)) return { done: false, result: failed(why) };
   return { done: false, result: refused(`${why}; a sentinel promotes or names another master, so writes stay paused`) };
 }

@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import type { MemberFact } from "../../model/facts.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { type ActContext, sentinelLink } from "./context.ts";
-import { gather } from "./gather.ts";
+import { firstAnswers } from "./first-answers.ts";
 
 export type Election =
   | { readonly won: true; readonly epoch: number }
@@ -31,7 +31,7 @@ export async function winVotes(
     const votes = (ballots: readonly (Ballot | undefined)[]): number =>
       ballots.filter((ballot) => ballot?.leader === candidate && ballot.epoch === thisEpoch).length;
     const asking = sentinels.map((member) => askVote(context, member, thisEpoch, candidate));
-    const ballots = await gather(asking, (received) => votes(received) >= needed);
+    const ballots = await firstAnswers(asking, (received) => votes(received) >= needed);
     granted = votes(ballots);
     if (granted >= needed) return { won: true, epoch: thisEpoch };
     const answered = ballots.filter((ballot) => ballot !== undefined);

@@ -4,7 +4,7 @@ import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { messageOf } from "../act/context.ts";
-import type { UserCredential } from "../observe/client.ts";
+import type { UserCredential } from "../observe/redis-client.ts";
 import { budgetChanges } from "../owned/disruption-budget.ts";
 import { exposureChanges } from "../owned/exposure.ts";
 import { networkPolicyChanges } from "../owned/network-policy.ts";
@@ -22,10 +22,10 @@ import { GroupTls } from "./tls.ts";
 import { GroupUsers } from "./users.ts";
 
 /**
- * During a release, plain pods (without redis-ha) copy the data of the group's last pod. They have no client label, so
- * the NetworkPolicy must admit the whole namespace.
+ * During a release, outsiders (pods without redis-ha) copy the data of the group's last pod. They have no client label,
+ * so the NetworkPolicy must admit the whole namespace.
  */
-function openForPlainPods(settings: GroupSettings): GroupSettings {
+function openForOutsiders(settings: GroupSettings): GroupSettings {
   return settings.networkPolicy === "labelled" ? { ...settings, networkPolicy: "namespace" } : settings;
 }
 
@@ -114,7 +114,7 @@ export class GroupObjects {
       }
       this.#services.tellTakenOver();
       // Create nothing for a group whose pods are all being deleted. A release may just have returned the master
-      // Service to the plain pods.
+      // Service to the outsiders.
       const allTerminating = pods.every(({ terminating }) => terminating);
       if (source.leading() && !allTerminating) {
         await this.#services.ensure(pods, settings);
@@ -123,7 +123,7 @@ export class GroupObjects {
       }
       const released = allTerminating && (before?.outsiders.length ?? 0) > 0;
       if (source.leading() && (released || !allTerminating)) {
-        const wanted = released ? openForPlainPods(settings) : settings;
+        const wanted = released ? openForOutsiders(settings) : settings;
         this.#networkPolicy.keep(networkPolicyChanges(source.networkPolicies(), wanted, handlersNamespace, this.#masterService));
       }
       this.#problem = undefined;

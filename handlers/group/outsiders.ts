@@ -1,5 +1,5 @@
 /**
- * Finds plain pods: pods of the group's workloads that run without redis-ha. Looks for them only before the group's
+ * Finds outsiders: pods of the group's workloads that run without redis-ha. Looks for them only before the group's
  * first master (adoption), when every injected pod is being deleted (release), and before a group starts without data.
  */
 import type { GroupFacts, MasterRecord, PodFact } from "../../model/facts.ts";
@@ -33,7 +33,7 @@ export class Outsiders {
   }
 
   /**
-   * Returns the plain pods. undefined: they could not be listed and the group has no master record, so the round must
+   * Returns the outsiders. undefined: they could not be listed and the group has no master record, so the round must
    * end.
    * @param before the facts of the previous round, if the group had no master there
    */
@@ -54,7 +54,7 @@ export class Outsiders {
       if (this.#lastProblem !== why)
         this.#notifier.logFailure("un-injected pods of the workload could not be listed", { err: why });
       this.#lastProblem = why;
-      // Without a master record, an unlisted plain pod may have the data. End the round, so that no empty pod is
+      // Without a master record, an unlisted outsider may have the data. End the round, so that no empty pod is
       // promoted.
       return record === undefined ? undefined : { outsiders: [], outsiderSelector: undefined, outsidersUnread: true };
     }
@@ -63,7 +63,7 @@ export class Outsiders {
 
 /**
  * Whether a recovery would start without data: the master's data is gone, and no server that answered has any. Only
- * then does a recovery look for data in plain pods. A failover never looks, because it must not wait for the API
+ * then does a recovery look for data in outsiders. A failover never looks, because it must not wait for the API
  * server.
  */
 function wouldStartEmpty(record: MasterRecord, before: GroupFacts | undefined): boolean {

@@ -62,7 +62,7 @@ export class GroupPasswords {
   #changing = false;
   /** why the password in the Secret is not used */
   #problem: Notice | undefined;
-  #standing: readonly Notice[] = [];
+  #lastingNotices: readonly Notice[] = [];
   /**
    * for each connection to a sentinel: the hash of the auth-pass that this process has set. A sentinel does not report
    * its auth-pass
@@ -90,7 +90,7 @@ export class GroupPasswords {
 
   /** The notices about a change that is not complete. */
   get notices(): readonly Notice[] {
-    return this.#problem === undefined ? this.#standing : [this.#problem];
+    return this.#problem === undefined ? this.#lastingNotices : [this.#problem];
   }
 
   /** The last known password of the Secret; undefined: none was stored. Rejects with the API server's errors. */
@@ -166,10 +166,10 @@ export class GroupPasswords {
     this.#changing ||= this.#unfinished || next.waitingFor.length > 0;
     if (next.over.length > 0) this.#all = this.#all.filter((one) => !next.over.includes(hashOf(one)));
     // While there are steps to take, the earlier notices stay, unless ACL rules prevent the change.
-    if (next.steps.length === 0 || next.blockedBy.length > 0) this.#standing = noticesOf(next, this.#options);
+    if (next.steps.length === 0 || next.blockedBy.length > 0) this.#lastingNotices = noticesOf(next, this.#options);
     if (!this.#changing || this.#all.length > 1) return;
     this.#changing = false;
-    this.#standing = [];
+    this.#lastingNotices = [];
     this.#notifier.report(REASON.PasswordChanged, changedTo(this.#options));
   }
 
@@ -184,7 +184,7 @@ export class GroupPasswords {
       .catch((error: unknown) => {
         this.#keepNotBefore = steadyNow() + KEEP_AGAIN_MS;
         this.#notifier.logFailure("the group's passwords could not be stored", { err: messageOf(error) });
-        if (this.#all.length > 1) this.#standing = [notKept(messageOf(error), this.#options)];
+        if (this.#all.length > 1) this.#lastingNotices = [notKept(messageOf(error), this.#options)];
       })
       .finally(() => {
         this.#keeping = false;

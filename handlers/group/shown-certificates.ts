@@ -81,14 +81,14 @@ export class ShownCertificates {
     const others = checks.filter(
       ({ secret }, index) => shown[index] !== undefined && shown[index] !== secret.certificate.fingerprint,
     );
-    this.#judge(
+    this.#compare(
       others.map(({ server }) => server.name),
       checks.map(({ secret }) => secret.certificate),
       shown,
     );
   }
 
-  #judge(others: readonly string[], certificates: readonly GroupCertificate[], shown: readonly (string | undefined)[]): void {
+  #compare(others: readonly string[], certificates: readonly GroupCertificate[], shown: readonly (string | undefined)[]): void {
     if (others.length > 0) {
       this.#pendingSince ??= steadyNow();
       if (this.#stale || steadyNow() - this.#pendingSince < CERTIFICATES.reportMs) return;

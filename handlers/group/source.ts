@@ -16,7 +16,7 @@ import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
 import type { NamespaceTls } from "../tls/namespace-tls.ts";
 import type { Endpoints } from "../watch/endpoints-view.ts";
 import type { Rival } from "../watch/rivals.ts";
-import type { PlainPods } from "../watch/workloads.ts";
+import type { OutsiderPods } from "../watch/workloads.ts";
 import type { CertificateMemory } from "./certificate-memory.ts";
 import type { Schedule } from "./schedule.ts";
 
@@ -39,7 +39,7 @@ export interface GroupSource {
   /** stores a master Service that the API server returned; `masterService` returns no older version after that */
   learnService(service: Service): void;
   /** pods of the same workloads that run without redis-ha, and the labels by which the workloads select their pods */
-  outsiders(signal: AbortSignal): Promise<PlainPods>;
+  outsiders(signal: AbortSignal): Promise<OutsiderPods>;
   settings(): GroupSettings;
   leading(): boolean;
   /** how many times this process has become the leader */

@@ -10,7 +10,7 @@ import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { USER } from "../../model/users.ts";
 import { messageOf } from "../act/context.ts";
-import type { UserCredential } from "../observe/client.ts";
+import type { UserCredential } from "../observe/redis-client.ts";
 import { createSecret, newPassword, readPassword, type SecretPlace } from "../owned/password-secret.ts";
 import { BackgroundRead } from "./background-read.ts";
 import type { GroupNotifier } from "./notifier.ts";

@@ -5,15 +5,15 @@ import type { Address, MemberFact, OutsiderFact, PodFact } from "../../model/fac
 import { sameAddress } from "../../model/members.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
 import type { TlsConnector } from "./charged-socket.ts";
-import type { Credential, UserCredential } from "./client.ts";
 import { parseCharged } from "./cpu-budget.ts";
 import { Link, type LinkOptions } from "./link.ts";
 import { downFact, type Member, mayAnswer, readRedis, readSentinel } from "./read-member.ts";
+import type { Credential, UserCredential } from "./redis-client.ts";
 import { flatFields, redisFact } from "./replies.ts";
 import { listen, type SentinelEvent } from "./sentinel-events.ts";
 import { SettingsReader } from "./settings-reader.ts";
 
-/** A plain pod: a pod of the same workload that runs without redis-ha, as the API server describes it. */
+/** An outsider: a pod of the same workload that runs without redis-ha, as the API server describes it. */
 export type OutsiderPod = Omit<OutsiderFact, "redis" | "open">;
 
 interface Outsider {
@@ -122,7 +122,7 @@ export class GroupLinks {
     return [...linked, ...withoutLinks];
   }
 
-  /** Reads the plain pods, and opens and closes their links. Rejects if the namespace has no memory for a link. */
+  /** Reads the outsiders, and opens and closes their links. Rejects if the namespace has no memory for a link. */
   async readOutsiders(pods: readonly OutsiderPod[]): Promise<OutsiderFact[]> {
     if (this.#closed) return [];
     // A pod gets another address when its node restarts.
@@ -138,7 +138,7 @@ export class GroupLinks {
         if (outsider === undefined) {
           const { ip, port } = pod.address;
           const { cpu, replies, wake } = this.#options;
-          const budgets = { cpu, memory: replies?.().ofPlainPod() };
+          const budgets = { cpu, memory: replies?.().ofOutsider() };
           const link = new Link({
             host: ip,
             port,
@@ -218,7 +218,7 @@ export class GroupLinks {
   }
 
   /**
-   * The passwords for plain pods. A group with TLS sends none: a plain pod has no TLS, so others on the network could
+   * The passwords for outsiders. A group with TLS sends none: an outsider has no TLS, so others on the network could
    * read the passwords.
    */
   readonly #passwordsWithoutTls = (): readonly string[] =>

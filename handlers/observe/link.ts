@@ -8,8 +8,8 @@ import { steadyNow } from "../../model/clock.ts";
 import { CONNECTION } from "../../model/timing.ts";
 import { callAll, LinkError } from "./calls.ts";
 import type { TlsConnector } from "./charged-socket.ts";
-import { type Credential, type Endpoint, newClient, patience } from "./client.ts";
 import { type ConnectionFault, faultOf, replyMeansUp, TLS_ERROR } from "./connection-error.ts";
+import { type Credential, type Endpoint, newClient, timeLimitMs } from "./redis-client.ts";
 import type { ReplyMemory } from "./reply-memory.ts";
 import { RetryPause } from "./retry-pause.ts";
 import { SilenceWatch } from "./silence-watch.ts";
@@ -167,7 +167,7 @@ export class Link {
       return;
     }
     this.#use(redis);
-    const handshake = setTimeout(() => this.#giveUp(redis, "timeout"), patience(this.options, CONNECTION.handshakeMs));
+    const handshake = setTimeout(() => this.#giveUp(redis, "timeout"), timeLimitMs(this.options, CONNECTION.handshakeMs));
     this.#watch(redis, handshake);
     redis.on("connect", () => {
       this.#handshake = tls !== undefined;

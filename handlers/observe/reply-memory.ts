@@ -30,10 +30,10 @@ export class ReplyMemory {
   }
 
   /**
-   * Sets this counter up for a plain pod (a pod without redis-ha): the first `REPLY_BYTES.usual` bytes count too.
+   * Sets this counter up for an outsider (a pod without redis-ha): the first `REPLY_BYTES.usual` bytes count too.
    * Reserves these bytes now, and throws if they do not fit.
    */
-  ofPlainPod(): this {
+  ofOutsider(): this {
     this.#free = 0;
     if (this.#room.resize(this.#holding, REPLY_BYTES.usual, true)) return this;
     throw new Error("redis-ha has no memory for more connections to plain pods of this namespace");

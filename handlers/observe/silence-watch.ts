@@ -2,8 +2,8 @@
 import type { Redis } from "ioredis";
 import { steadyNow } from "../../model/clock.ts";
 import { CONNECTION } from "../../model/timing.ts";
-import { type Credential, type Endpoint, newClient, patience } from "./client.ts";
 import { replyMeansUp } from "./connection-error.ts";
+import { type Credential, type Endpoint, newClient, timeLimitMs } from "./redis-client.ts";
 
 export interface SilenceOptions {
   readonly endpoint: Endpoint;
@@ -82,7 +82,7 @@ export class SilenceWatch {
       this.#endSecond();
       this.#timer = setTimeout(() => this.#trySecond(), CONNECTION.besidePauseMs);
     };
-    this.#timer = setTimeout(again, patience(endpoint, CONNECTION.handshakeMs));
+    this.#timer = setTimeout(again, timeLimitMs(endpoint, CONNECTION.handshakeMs));
     second.on("error", () => undefined);
     second.on("end", again);
     second.on("ready", () => {

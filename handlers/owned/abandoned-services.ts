@@ -1,7 +1,7 @@
 /**
  * Restores the selector of a master Service after an unfinished release: a user removed `redis-ha.io/cluster` from the
  * workload, but the last injected pod was killed, or ended while no handlers ran. The Service then leads to no pod,
- * although the workload's plain pods (without redis-ha) run.
+ * although the workload's outsiders (pods without redis-ha) run.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
@@ -34,25 +34,25 @@ export interface AbandonedOptions {
   /** default 5 s */
   readonly everyMs?: number;
   /** how long a group must have been without pods; default 10 s */
-  readonly patienceMs?: number;
+  readonly withoutPodsMs?: number;
 }
 
 const EVERY_MS = 5000;
-const PATIENCE_MS = 10_000;
+const WITHOUT_PODS_MS = 10_000;
 /**
- * PAGE: how many pods one request lists. MOST_PLAIN: listing stops after this many plain pods. Both are small, because
- * a tenant can make each pod a megabyte large.
+ * PAGE: how many pods one request lists. MOST_OUTSIDERS: listing stops after this many outsiders. Both are small,
+ * because a tenant can make each pod a megabyte large.
  */
 const PAGE = 10;
-const MOST_PLAIN = 50;
+const MOST_OUTSIDERS = 50;
 
 /** Cached, because each check reads all Services, and a tenant can create thousands. */
 const recordOf = readOnce(masterRecord);
 
 type Labels = Readonly<Record<string, string>>;
 
-/** The part of a plain pod that is kept while the other pods are listed. */
-interface PlainPod {
+/** The part of an outsider that is kept while the other pods are listed. */
+interface ListedOutsider {
   readonly name: string | undefined;
   readonly address: Address | undefined;
 }
@@ -95,7 +95,7 @@ export function selectorBack(service: Service, deployment: Deployment): Labels |
 }
 
 /** Whether this pod runs, is not being deleted, and has no label or annotation of redis-ha. */
-export function isPlain({ metadata, status }: Pod): boolean {
+export function isOutsider({ metadata, status }: Pod): boolean {
   const keys = [...Object.keys(metadata?.annotations ?? {}), ...Object.keys(metadata?.labels ?? {})];
   return status?.phase === "Running" && metadata?.deletionTimestamp === undefined && !keys.some((key) => key.startsWith(PREFIX));
 }
@@ -137,7 +137,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   async function look(service: Service, now: number): Promise<void> {
     const since = aloneSince.get(uidOf(service)) ?? now;
     aloneSince.set(uidOf(service), since);
-    if (now - since < (options.patienceMs ?? PATIENCE_MS) || stopping.signal.aborted || !leading()) return;
+    if (now - since < (options.withoutPodsMs ?? WITHOUT_PODS_MS) || stopping.signal.aborted || !leading()) return;
     await giveBack(service).catch((error: unknown) => {
       if (!isConflict(error) && !isNotFound(error))
         log.warn({ err: error, service: service.metadata?.name }, "a Service without a group could not be given back");
@@ -155,17 +155,17 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     const labelSelector = Object.entries(selector)
       .map(([key, value]) => `${key}=${value}`)
       .join(",");
-    const plain: PlainPod[] = [];
+    const outsiders: ListedOutsider[] = [];
     for await (const { items } of pagesOf<Pod>(kube, PATH.pods(namespace), PAGE, { query: { labelSelector } })) {
-      plain.push(...items.filter(isPlain).map((pod) => ({ name: pod.metadata?.name, address: outsiderOf(pod)?.address })));
-      if (plain.length >= MOST_PLAIN) break;
+      outsiders.push(...items.filter(isOutsider).map((pod) => ({ name: pod.metadata?.name, address: outsiderOf(pod)?.address })));
+      if (outsiders.length >= MOST_OUTSIDERS) break;
     }
-    if (plain.length === 0) return;
-    await promotePlainReplicas(service, record.ip, plain);
+    if (outsiders.length === 0) return;
+    await promotePlainReplicas(service, record.ip, outsiders);
     // Conditional on the version that was read: refused if the Service has changed since, for example because the group
     // has pods and a master again.
     await kube.mergePatch(PATH.services(namespace, name), givenBack(service, originalOf(service), selector));
-    const pods = listed(plain.map(({ name = "" }) => name));
+    const pods = listed(outsiders.map(({ name = "" }) => name));
     options.reporter.report({
       reason: REASON.ServiceGivenBack,
       message:
@@ -178,12 +178,12 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   }
 
   /** After an interrupted release a plain Redis with the data may still be a replica, which refuses all writes. */
-  async function promotePlainReplicas(service: Service, lastMaster: string, plain: readonly PlainPod[]): Promise<void> {
+  async function promotePlainReplicas(service: Service, lastMaster: string, outsiders: readonly ListedOutsider[]): Promise<void> {
     const { namespace = "", labels = {} } = service.metadata ?? {};
     const passwords = await passwordsOn(kube, { namespace, cluster: labels[LABEL.cluster] ?? "" }, service);
     const budgets = options.budgetsOf(namespace);
     await Promise.all(
-      plain.map(async ({ name, address }) => {
+      outsiders.map(async ({ name, address }) => {
         if (address === undefined) return;
         await promotePlainReplica(address, lastMaster, passwords, leading, budgets).catch((error: unknown) => {
           log.warn({ err: error, pod: name }, "a Redis without redis-ha could not be promoted");

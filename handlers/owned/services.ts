@@ -115,10 +115,10 @@ export class GroupServices {
       this.#refused.set(name, { why: result.refused, at: steadyNow(), waits: result.waits === true });
     }
     const [wanted] = names;
-    const whys = [...this.#refused].map(([name, { why }]) => `Service ${name}: ${why}`);
+    const reasons = [...this.#refused].map(([name, { why }]) => `Service ${name}: ${why}`);
     this.#halted = {
       reason: REASON.HaltedServiceMissing,
-      message: `no Service can lead clients to the master, so the group gets no master. ${whys.join(". ")}`,
+      message: `no Service can lead clients to the master, so the group gets no master. ${reasons.join(". ")}`,
     };
     this.#notifier.raise(this.#halted, wanted);
     return undefined;

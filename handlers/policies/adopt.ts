@@ -22,9 +22,8 @@ import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import { pendingHandover, proxiesAreReady } from "./proxies.ts";
 
-/** The message of `bootstrap` and `recover` while they wait for the list of plain pods, which may have data. */
-export const CHECKS_PLAIN_PODS =
-  "no pod of the group has data. redis-ha checks whether a pod that runs without redis-ha has data";
+/** The message of `bootstrap` and `recover` while they wait for the list of outsiders, which may have data. */
+export const CHECKS_OUTSIDERS = "no pod of the group has data. redis-ha checks whether a pod that runs without redis-ha has data";
 
 const copied = ({ redis }: Pick<RedisMember, "redis">, source: { ip: string; port: number }): boolean =>
   redis.role === "replica" && sameAddress(redis.master, source) && redis.linkUp && !redis.syncing && !redis.loading;
@@ -51,8 +50,8 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
       `${subject} refuses the group's password. Set ${ANNOTATION.auth} to secret:NAME/KEY with the password of that pod, or to none`,
     );
   }
-  // After the Service and its record were deleted, pods of the group can have data that does not come from the plain
-  // pod. Never overwrite that data.
+  // After the Service and its record were deleted, pods of the group can have data that does not come from the
+  // outsider. Never overwrite that data.
   const plain = source.redis;
   const own = redisUp(facts).filter(
     ({ member, redis }) => !member.pod.orphan && hasOwnData(facts, redis) && !hasHistoryOf(redis, plain),
@@ -60,7 +59,7 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
   if (own.length > 0 && plain.keys === 0) return NOTHING;
   if (own.length > 0) return waitForChoice(facts, source, own);
   // The successor is the oldest pod of the group that answers. If it is already a master, an earlier adoption was
-  // interrupted. In that case the plain pod still serves the clients, so the successor copies the data again.
+  // interrupted. In that case the outsider still serves the clients, so the successor copies the data again.
   const successor = redisUp(facts)
     .filter(({ member, redis }) => !redis.loading && !member.pod.terminating && !member.pod.orphan)
     .sort((a, b) => a.member.pod.createdAt - b.member.pod.createdAt || (a.member.pod.name < b.member.pod.name ? -1 : 1))[0];
@@ -89,7 +88,7 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
 };
 
 /**
- * Whether only a plain pod can still have the data: the recorded master had no volume, and no server of the group has
+ * Whether only an outsider can still have the data: the recorded master had no volume, and no server of the group has
  * keys. This happens after an interrupted release, and if a new master crashes just after the adoption.
  */
 function abandoned(facts: GroupFacts, record: MasterRecord): boolean {
@@ -99,8 +98,8 @@ function abandoned(facts: GroupFacts, record: MasterRecord): boolean {
 }
 
 /**
- * Whether a plain pod can have newer data than the recorded master. True if that master's pod is gone. Also true if the
- * group has only one Redis pod, because a roll-out may not have deleted the plain pod yet.
+ * Whether an outsider can have newer data than the recorded master. True if that master's pod is gone. Also true if the
+ * group has only one Redis pod, because a roll-out may not have deleted the outsider yet.
  */
 export function mayBeOutside(redisPods: readonly Pick<MemberFact, "pod">[], record: MasterRecord): boolean {
   return redisPods.length === 1 || !redisPods.some(({ pod }) => pod.uid === record.uid);
@@ -112,13 +111,13 @@ export function mayBeOutside(redisPods: readonly Pick<MemberFact, "pod">[], reco
 const hasHistoryOf = (redis: RedisUp, source: RedisUp): boolean =>
   source.replid !== "" && (redis.replid === source.replid || redis.replid2 === source.replid);
 
-/** Whether this server has keys that it is not copying from a plain pod. */
+/** Whether this server has keys that it is not copying from an outsider. */
 export function hasOwnData({ outsiders }: Pick<GroupFacts, "outsiders">, redis: RedisUp): boolean {
   return redis.keys > 0 && !outsiders.some(({ address }) => redis.role === "replica" && sameAddress(redis.master, address));
 }
 
 /**
- * The plain pod that served clients until now: the oldest plain pod that is a master or does not answer. After an
+ * The outsider that served clients until now: the oldest outsider that is a master or does not answer. After an
  * interrupted adoption or release there may be no such pod. The result is then the oldest plain replica that has data
  * and has lost its master.
  */
@@ -134,7 +133,7 @@ function predecessor({ outsiders, members, masterService }: GroupFacts): Outside
 }
 
 /**
- * Gives the data back after the annotation was removed: the last injected pod is being deleted, and a plain pod of the
+ * Gives the data back after the annotation was removed: the last injected pod is being deleted, and an outsider of the
  * same workload runs.
  */
 export const release: Policy = ({ facts, found, memory }): Step => {
@@ -171,14 +170,14 @@ export const release: Policy = ({ facts, found, memory }): Step => {
 };
 
 /**
- * Whether an interrupted release has given the Service to the plain pod already, so that the Service has no record.
- * Clients may have written to the plain pod since, so it must not copy the old master's data.
+ * Whether an interrupted release has given the Service to the outsider already, so that the Service has no record.
+ * Clients may have written to the outsider since, so it must not copy the old master's data.
  */
 const hasTakenOver = ({ masterService }: GroupFacts, plain: RedisUp, old: RedisUp): boolean =>
   masterService?.record === undefined && plain.role === "master" && hasHistoryOf(plain, old) && plain.offset >= old.offset;
 
 /**
- * The plain pod and pods of the group have different data, so a user must choose. After an interrupted adoption, a pod
+ * The outsider and pods of the group have different data, so a user must choose. After an interrupted adoption, a pod
  * of the group can be a second master. redis-ha demotes that pod if all sentinels answer and none watches a master.
  */
 function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly RedisMember[]): Step {

@@ -3,13 +3,13 @@ import type { MemberFact } from "../../model/facts.ts";
 import { firstMaster, highestEpoch, nameOf, type RedisMember, redisMembers, redisUp, sentinelsUp } from "../../model/members.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
-import { CHECKS_PLAIN_PODS } from "./adopt.ts";
+import { CHECKS_OUTSIDERS } from "./adopt.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { isLateWithKeys, missesItsFiles, missingFiles, rankForRecovery } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./recover.ts";
 
 /** How long to wait for the preferred first master before another pod is chosen. */
-const PATIENCE_MS = 8000;
+const PREFERRED_WAIT_MS = 8000;
 /** A StatefulSet that starts its pods one by one creates the next pod well within this time after the previous one. */
 const NEXT_POD_MS = 15_000;
 
@@ -36,13 +36,13 @@ export const bootstrap: Policy = (context): Step => {
   const dataSomewhere = up.some(({ redis }) => redis.keys > 0);
   const unread = dataSomewhere ? undefined : up.find(missesItsFiles);
   if (unread !== undefined) return waiting(missingFiles(unread.member.pod.name));
-  if (!dataSomewhere && facts.outsidersUnread === true) return waiting(CHECKS_PLAIN_PODS);
+  if (!dataSomewhere && facts.outsidersUnread === true) return waiting(CHECKS_OUTSIDERS);
   // The claimed pod is empty, and a pod with data came up since: choose again.
   const isClaimedEmpty = claimed?.redis.keys === 0 && dataSomewhere;
   if (claimed !== undefined && !isClaimedEmpty) return promoteFirst(context, claimed);
   const stillThere =
     claim !== undefined && facts.members.some(({ pod }) => pod.uid === claim.uid && !pod.terminating && !pod.ended);
-  if (stillThere && !isClaimedEmpty && facts.wallTime - Date.parse(claim.since) < PATIENCE_MS) {
+  if (stillThere && !isClaimedEmpty && facts.wallTime - Date.parse(claim.since) < PREFERRED_WAIT_MS) {
     return waiting(`the chosen first master ${claim.pod} does not answer yet`);
   }
 
@@ -61,7 +61,7 @@ export const bootstrap: Policy = (context): Step => {
 /**
  * Chooses the pod with the best data, whatever its role. If no pod has data, prefers role master to role auto, then the
  * older pod, then the lower name. An empty pod with role replica is never chosen. Returns undefined while it waits: up
- * to `recovery-wait` for pods that may have newer data, and PATIENCE_MS for the preferred empty pod.
+ * to `recovery-wait` for pods that may have newer data, and PREFERRED_WAIT_MS for the preferred empty pod.
  */
 function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: number): RedisMember | undefined {
   const members = redisMembers(facts);
@@ -79,8 +79,8 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
   const ready = wanted.flatMap((member) => up.filter((one) => one.member === member));
   const first = ready[0];
   if (first === undefined) return undefined;
-  const patient = waitedMs < PATIENCE_MS && first.member !== wanted[0];
-  return patient ? undefined : first;
+  const waitsForPreferred = waitedMs < PREFERRED_WAIT_MS && first.member !== wanted[0];
+  return waitsForPreferred ? undefined : first;
 }
 
 /**

@@ -6,7 +6,7 @@ import type { Action, Notice, Plan } from "../../model/plan.ts";
 import { short } from "../../model/short.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { type FoundMaster, findMaster } from "./find-master.ts";
-import { UPKEEP, WHO_IS_MASTER } from "./order.ts";
+import { MASTER_POLICIES, UPKEEP_POLICIES } from "./order.ts";
 import type { Context, Policy, Step } from "./policy.ts";
 
 /** Notes what the facts say about the master, before any policy runs. */
@@ -18,14 +18,14 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
       leadingSince,
       confirmedSince: undefined,
       lostAt: memory.lostAt ?? facts.at,
-      majority: majorityNow(facts, memory),
+      ableToChoose: ableToChooseNow(facts, memory),
     };
   return {
     ...memory,
     leadingSince,
     confirmedSince: memory.confirmedSince ?? facts.at,
     lostAt: undefined,
-    majority: undefined,
+    ableToChoose: undefined,
     promotionsTried: 0,
     previous: sameAddress(memory.master?.address, found.address) ? memory.previous : (memory.master?.address ?? memory.previous),
     master: {
@@ -42,11 +42,11 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
  * Returns since when a majority of the sentinels and at least one Redis have answered (ADR 0073). A short gap does not
  * reset that time, because a server may only have answered late.
  */
-function majorityNow(facts: GroupFacts, { majority }: Memory): Memory["majority"] {
+function ableToChooseNow(facts: GroupFacts, { ableToChoose }: Memory): Memory["ableToChoose"] {
   if (!majorityAnswers(facts) || redisUp(facts).length === 0)
-    return majority && { ...majority, missingSince: majority.missingSince ?? facts.at };
-  const missingMs = facts.at - (majority?.missingSince ?? facts.at);
-  const since = majority !== undefined && missingMs < FAILOVER.majorityGapMs ? majority.since : facts.at;
+    return ableToChoose && { ...ableToChoose, missingSince: ableToChoose.missingSince ?? facts.at };
+  const missingMs = facts.at - (ableToChoose?.missingSince ?? facts.at);
+  const since = ableToChoose !== undefined && missingMs < FAILOVER.majorityGapMs ? ableToChoose.since : facts.at;
   return { since, missingSince: undefined };
 }
 
@@ -75,7 +75,7 @@ export function decide(observed: GroupFacts, before: Memory): Plan {
     if (step.memory !== undefined) memory = { ...memory, ...step.memory };
     return step;
   };
-  const stopped = WHO_IS_MASTER.some(({ policy }) => take(policy).stop === true);
-  for (const { policy, everyRound } of UPKEEP) if (everyRound || !stopped) take(policy);
+  const stopped = MASTER_POLICIES.some(({ policy }) => take(policy).stop === true);
+  for (const { policy, everyRound } of UPKEEP_POLICIES) if (everyRound || !stopped) take(policy);
   return { actions, notices, state: state ?? "ok", memory };
 }

@@ -18,7 +18,7 @@ export const failedCopies: Policy = ({ facts, found, memory }) => {
   const waiting = redisUp(facts).filter(
     ({ redis }) => redis.role === "replica" && sameAddress(redis.master, found.address) && !redis.linkUp,
   );
-  const before = memory.copies?.master === runId ? memory.copies.firstAt : undefined;
+  const before = memory.fullSyncCounts?.master === runId ? memory.fullSyncCounts.firstAt : undefined;
   // For each waiting replica: the master's count of full copies in the first round that saw the replica's link down.
   const firstAt = new Map(waiting.map(({ member: { pod } }) => [pod.uid, before?.get(pod.uid) ?? fullSyncs]));
   // sync_full of the master counts the copies of all replicas together, so multiply the limit.
@@ -30,7 +30,7 @@ export const failedCopies: Policy = ({ facts, found, memory }) => {
     reason: REASON.CopyFailed,
     message: `pod ${member.pod.name} copies the data of the master ${found.member.pod.name} again and again, and cannot load it. ${cause(redis, version)}`,
   }));
-  return { actions: [], notices, memory: { copies: waiting.length === 0 ? undefined : { master: runId, firstAt } } };
+  return { actions: [], notices, memory: { fullSyncCounts: waiting.length === 0 ? undefined : { master: runId, firstAt } } };
 };
 
 function cause({ version }: RedisUp, ofMaster: string): string {

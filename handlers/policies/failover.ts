@@ -24,7 +24,7 @@ import { listed } from "../../model/short.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { wayOf } from "./attempts.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
-import { begunPromotions, proof } from "./proof.ts";
+import { begunPromotions, reasonToReplace } from "./proof.ts";
 import { fitForFailover, rank, silentCandidates } from "./successor.ts";
 
 export const failover: Policy = (context): Step => {
@@ -37,7 +37,7 @@ export const failover: Policy = (context): Step => {
 
   const replid = memory.master?.replid ?? record.replid ?? "";
   const begun = begunPromotions(facts, replid);
-  const why = proof(facts, found.member, found.address, begun);
+  const why = reasonToReplace(facts, found.member, found.address, begun);
   const candidates = rank(facts, begun.length > 0 ? begun : fitForFailover(facts, replid, memory.lostAt), true);
   const elected = electedBySentinel(context);
   if (elected !== undefined) return elected;
@@ -58,8 +58,8 @@ export const failover: Policy = (context): Step => {
   const way = canLead ? wayOf(memory.promotionsTried, facts.settings) : "votes";
   // If a replica is already promoted, do not ask Sentinel: SENTINEL FAILOVER could pick another replica.
   if (way === "ask" && begun.length === 0) return askSentinel(context, message);
-  const everybody = sentinelMembers(facts).every((one) => watching.some(({ member }) => member === one));
-  if (byAnnotation && !everybody)
+  const allSentinelsWatch = sentinelMembers(facts).every((one) => watching.some(({ member }) => member === one));
+  if (byAnnotation && !allSentinelsWatch)
     return waitForSentinel(
       `${message}; ${listed(begun.map(({ member }) => nameOf(member)))} was promoted, but redis-ha cannot configure every sentinel now. redis-ha waits until Sentinel names the new master`,
     );
@@ -80,7 +80,7 @@ export const failover: Policy = (context): Step => {
         // If `way` is `ask`, do not announce the master with a Sentinel hello message: `promotion: sentinel` forbids
         // it, or earlier tries with a hello failed. Use SENTINEL MONITOR, but only if every sentinel can get the
         // command. A sentinel that is left out would restore the old master.
-        ...(everybody && way === "ask" ? { byMonitor: true } : {}),
+        ...(allSentinelsWatch && way === "ask" ? { byMonitor: true } : {}),
         ...since(memory),
         reason: REASON.FailedOver,
         message,

@@ -40,7 +40,7 @@ export interface UpkeepPolicy extends Entry {
 }
 
 /** The policies that decide which server is master. They run in this order, until one returns `stop`. */
-export const WHO_IS_MASTER: readonly MasterPolicy[] = [
+export const MASTER_POLICIES: readonly MasterPolicy[] = [
   {
     policy: route,
     does: "moves the Service to the confirmed master",
@@ -88,7 +88,7 @@ export const WHO_IS_MASTER: readonly MasterPolicy[] = [
   },
   {
     policy: release,
-    does: "after the annotation was removed: gives data and Service back to a plain pod",
+    does: "after the annotation was removed: gives data and Service back to an outsider",
     why: "a hand-over would find no replica: the last pod of the group is being deleted",
   },
   {
@@ -99,7 +99,7 @@ export const WHO_IS_MASTER: readonly MasterPolicy[] = [
 ];
 
 /** The policies that maintain the group. They never return `stop`, and their order does not matter. */
-export const UPKEEP: readonly UpkeepPolicy[] = [
+export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   {
     policy: slots,
     does: "gives each sentinel a stable identity, so that its peers do not count a dead sentinel",

@@ -20,7 +20,7 @@ import {
  * @param member the pod at that address, if there is one
  * @param begun servers whose promotion has begun but is not finished, see begunPromotions
  */
-export function proof(
+export function reasonToReplace(
   facts: GroupFacts,
   member: MemberFact | undefined,
   address: Address,

@@ -26,7 +26,7 @@ import type { Action } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
-import { CHECKS_PLAIN_PODS, mayBeOutside } from "./adopt.ts";
+import { CHECKS_OUTSIDERS, mayBeOutside } from "./adopt.ts";
 import { awaitVolumes, volumesBetweenPods } from "./awaited-volumes.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
@@ -53,7 +53,7 @@ const REPORT_AFTER_MS = 5000;
  * How long to wait for a pod that has no volume and whose Redis is not up, in ms. The longer `recovery-wait` applies if
  * that Redis times out, or if the pod may hold data files that the group needs, such as in an emptyDir (see `choose`).
  */
-const PENDING_PATIENCE_MS = 5000;
+const PENDING_WAIT_MS = 5000;
 
 /**
  * Whether the server of a missing pod ran before. Its files may still exist: an emptyDir lasts as long as the pod. The
@@ -146,7 +146,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
     // Wait for a missing pod's files if the best server is empty, or if servers save their data. But do not wait if the
     // best server has keys and is terminating: its pod may end during the wait, and its data would be lost.
     const filesMatter = best.redis.keys === 0 || (best.redis.saves && !best.member.pod.terminating);
-    const pending = missing.filter((one) => waitedMs < PENDING_PATIENCE_MS || (filesMatter && mayHaveFiles(one)));
+    const pending = missing.filter((one) => waitedMs < PENDING_WAIT_MS || (filesMatter && mayHaveFiles(one)));
     if (pending.length > 0) return waitFor(`not up yet: ${listed(pending.map(({ pod }) => pod.name))}`);
   }
   if (lacking !== undefined) {
@@ -158,7 +158,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
     return { ...halted, actions: [...halted.actions, ...up.flatMap(readyWhileWaiting)] };
   }
   if (best.redis.keys === 0 && facts.outsidersUnread === true && mayBeOutside(redisMembers(facts), record))
-    return waitFor(CHECKS_PLAIN_PODS);
+    return waitFor(CHECKS_OUTSIDERS);
   const message = `${nameOf(best.member)} becomes master after a total outage: ${whyChosen(best, newest)}`;
   return {
     actions: [

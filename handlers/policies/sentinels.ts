@@ -84,11 +84,11 @@ export const identity: Policy = (context): Step => {
       slotOfIdentity.set(sentinel.myId, member.pod.slot);
       return false;
     });
-  const twin = withDuplicateId[0];
-  if (twin === undefined) return NOTHING;
-  const message = `sentinel ${twin.member.pod.name} has the same identity as another sentinel. redis-ha restarts it with the identity of slot ${twin.member.pod.slot}`;
+  const duplicate = withDuplicateId[0];
+  if (duplicate === undefined) return NOTHING;
+  const message = `sentinel ${duplicate.member.pod.name} has the same identity as another sentinel. redis-ha restarts it with the identity of slot ${duplicate.member.pod.slot}`;
   return {
-    actions: [{ kind: "restart-sentinel", member: twin.member }],
+    actions: [{ kind: "restart-sentinel", member: duplicate.member }],
     notices: [{ reason: REASON.SentinelConfigured, message }],
     memory: { sentinelRestartedAt: facts.at },
   };
@@ -196,7 +196,7 @@ const differs = (has: number | undefined, wanted: number): boolean => has !== un
 /** Whether the change of master is so recent that the sentinels may still be announcing it to each other. */
 function masterChangedRecently(facts: GroupFacts): boolean {
   const since = facts.masterService?.record?.since;
-  return since !== undefined && facts.wallTime - Date.parse(since) < SENTINELS.gossipMs;
+  return since !== undefined && facts.wallTime - Date.parse(since) < SENTINELS.helloSpreadMs;
 }
 
 function differing(has: Monitored, wanted: SentinelSettings): Partial<SentinelSettings> {
@@ -245,7 +245,7 @@ export const forget: Policy = (context): Step => {
   const deadSince = new Map(dead.map(({ key }) => [key, memory.deadSince.get(key) ?? facts.at]));
   const remember = { memory: { deadSince } };
   if (found.kind !== "confirmed" || !facts.leading || !sentinelsAgree(context)) return { actions: [], ...remember };
-  if (facts.at - memory.forgotAt < SENTINELS.resetMs) return { actions: [], ...remember };
+  if (facts.at - memory.sentinelResetAt < SENTINELS.resetMs) return { actions: [], ...remember };
   const old = dead.filter(({ key }) => facts.at - (deadSince.get(key) ?? facts.at) >= SENTINELS.deadPeerMs);
   const first = old[0];
   if (first === undefined) return { actions: [], ...remember };
@@ -261,7 +261,7 @@ export const forget: Policy = (context): Step => {
         message: `redis-ha resets sentinel ${first.member.pod.name}, which lists sentinels or replicas that no longer exist: ${listed(ips)}`,
       },
     ],
-    memory: { deadSince, forgotAt: facts.at },
+    memory: { deadSince, sentinelResetAt: facts.at },
   };
 };
 

@@ -9,7 +9,7 @@ export interface UsersFacts {
   /** every pod that runs or is being created */
   readonly pods: readonly Pick<PodFact, "settings">[];
   /**
-   * whether plain pods of the workload exchange data with the group (adoption, release): they can log in only as
+   * whether outsiders of the workload exchange data with the group (adoption, release): they can log in only as
    * `default`
    */
   readonly outsiders: boolean;

@@ -41,7 +41,7 @@ export function indexes(watches: {
   readonly pods: Watched<Pod>;
   readonly slices: Watched<EndpointSlice>;
   readonly services: Watched<Service>;
-  readonly budgets: Watched<PodDisruptionBudget>;
+  readonly disruptionBudgets: Watched<PodDisruptionBudget>;
   readonly policies: Watched<NetworkPolicy>;
 }): Indexes {
   return {
@@ -50,7 +50,7 @@ export function indexes(watches: {
       (slice) => `${namespaceOf(slice)}/${slice.metadata?.labels?.["kubernetes.io/service-name"]}`,
     ),
     servicesOf: watches.services.indexBy((service) => `${namespaceOf(service)}/${service.metadata?.labels?.[LABEL.cluster]}`),
-    budgetsFor: indexBySelector(watches.budgets, ({ spec }) => spec?.selector),
+    budgetsFor: indexBySelector(watches.disruptionBudgets, ({ spec }) => spec?.selector),
     policiesFor: indexBySelector(watches.policies, ({ spec }) => spec?.podSelector),
   };
 }

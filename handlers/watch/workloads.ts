@@ -1,5 +1,5 @@
 /**
- * Finds the Deployments and StatefulSets of a group's pods. These workloads get the group's Events. Their plain pods,
+ * Finds the Deployments and StatefulSets of a group's pods. These workloads get the group's Events. Their outsiders,
  * which run without redis-ha, may have data.
  */
 import { setTimeout as sleep } from "node:timers/promises";
@@ -27,15 +27,15 @@ const MOST_SELECTORS = 32;
 /** Pods are listed in small pages, because each can be a megabyte large. The pause leaves time for other groups. */
 const PAGE = { size: 10, pauseMs: 100 } as const;
 
-/** A Pending plain pod counts as starting for this long after its creation. It may never get a node or an image. */
+/** A Pending outsider counts as starting for this long after its creation. It may never get a node or an image. */
 const STARTS_WITHIN_MS = 30_000;
 
 /** The pods of a group's workloads that run without redis-ha. */
-export interface PlainPods {
+export interface OutsiderPods {
   readonly pods: readonly OutsiderPod[];
   /** the labels by which the Deployment selects its pods */
   readonly selector: Labels | undefined;
-  /** true: another plain pod is starting, and the Service may send clients to it at any moment */
+  /** true: another outsider is starting, and the Service may send clients to it at any moment */
   readonly isOneStarting?: boolean;
 }
 
@@ -85,11 +85,11 @@ export class WorkloadRefs {
   }
 
   /**
-   * Returns the running plain pods of the same Deployments, and those that match the original selector of `service`.
-   * Rejects if the API server does not answer, because the caller would take an empty list for "no plain pods".
+   * Returns the running outsiders of the same Deployments, and those that match the original selector of `service`.
+   * Rejects if the API server does not answer, because the caller would take an empty list for "no outsiders".
    * @param signal ends the search, also while it waits for the lists of other groups
    */
-  outsiders(pods: readonly Pod[], service: Service | undefined, signal?: AbortSignal): Promise<PlainPods> {
+  outsiders(pods: readonly Pod[], service: Service | undefined, signal?: AbortSignal): Promise<OutsiderPods> {
     const namespace = pods[0]?.metadata?.namespace;
     if (namespace === undefined) return Promise.resolve({ pods: [], selector: undefined });
     const original = service === undefined ? undefined : serviceFact(service)?.originalSelector;
@@ -102,7 +102,7 @@ export class WorkloadRefs {
     replicaSets: readonly { uid: string; name: string }[],
     original: string,
     signal: AbortSignal | undefined,
-  ): Promise<PlainPods> {
+  ): Promise<OutsiderPods> {
     const selectors = new Set<string>();
     let own: Labels | undefined;
     for (const { uid, name } of replicaSets) {
@@ -216,7 +216,7 @@ function isStartingPlain({ metadata = {}, status }: Pod): boolean {
   return Date.now() - new Date(creationTimestamp).getTime() < STARTS_WITHIN_MS;
 }
 
-/** A running plain pod, with the address where its Redis is expected; undefined: the pod is not a running plain pod. */
+/** A running outsider, with the address where its Redis is expected; undefined: the pod is not a running outsider. */
 export function outsiderOf(pod: Pod): OutsiderPod | undefined {
   const { name, uid, labels = {}, deletionTimestamp, creationTimestamp } = pod.metadata ?? {};
   const ip = pod.status?.podIP;
@@ -232,7 +232,7 @@ export function outsiderOf(pod: Pod): OutsiderPod | undefined {
 }
 
 /**
- * Returns the Redis port of a plain pod: 6379 if the Redis container declares that port or none, else its first port.
+ * Returns the Redis port of an outsider: 6379 if the Redis container declares that port or none, else its first port.
  * The Redis container is the first one with a name like redis or valkey, else the first that declares 6379, else the
  * first with a port. The pod's first container is not always Redis: it may be a metrics exporter.
  */

@@ -1,11 +1,11 @@
 /** Shows the latest changes of master and the former masters. Only the steps of the newest change are expanded. */
 import type { Timeline } from "../../model/timeline.ts";
-import { chartOf, meaningOf, type StepChart } from "../model/steps.ts";
-import { absolute, stepTime } from "../model/text.ts";
+import { absolute, stepTime } from "../model/format.ts";
+import { chartOf, meaningOf, type StepChart } from "../model/timeline-steps.ts";
 import { kindOf, spaced } from "../model/words.ts";
 import type { GroupDetail } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";
-import { podName, when } from "./parts.ts";
+import { podName, when } from "./elements.ts";
 
 export function changesView({ changes }: GroupDetail, now: number): Piece {
   return h(

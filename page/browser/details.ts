@@ -1,11 +1,11 @@
 /** The table of all pods: the same facts as the picture, in words and numbers. */
 import type { MemberStatus } from "../../model/status.ts";
+import { duration, grouped } from "../model/format.ts";
 import { lagText } from "../model/picture.ts";
-import { duration, grouped } from "../model/text.ts";
 import { downWord } from "../model/words.ts";
 import type { GroupDetail } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";
-import { podName } from "./parts.ts";
+import { podName } from "./elements.ts";
 
 const COLUMNS = ["Pod", "Node", "Redis", "Behind", "Keys", "Offset", "Sentinel", "Age"] as const;
 

@@ -9,7 +9,7 @@ import { verdictOf } from "../model/verdict.ts";
 import type { GroupDetail, NewsItem, Overview } from "../wire.ts";
 import { changesView, historyView } from "./changes.ts";
 import { Stream } from "./connection.ts";
-import { copyOnClick } from "./copy.ts";
+import { copyOnClick } from "./copy-button.ts";
 import { detailsView } from "./details.ts";
 import { h, type Piece, render } from "./dom.ts";
 import { newsOf, newsView } from "./news.ts";

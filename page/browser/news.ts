@@ -1,6 +1,6 @@
 /** The latest Events, newest first. */
 import type { Level } from "../../model/reasons.ts";
-import { absolute, clock } from "../model/text.ts";
+import { absolute, clock } from "../model/format.ts";
 import { spaced } from "../model/words.ts";
 import type { GroupDetail, NewsItem, Replica } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";

@@ -1,10 +1,10 @@
 /** The list of all groups, the worst state first. */
-import { bytes, plural } from "../model/text.ts";
+import { bytes, plural } from "../model/format.ts";
 import { type StateWord, wordOf } from "../model/words.ts";
 import type { GroupRow, Overview } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";
+import { lasting, podName } from "./elements.ts";
 import { dots, glyph } from "./glyphs.ts";
-import { lasting, podName } from "./parts.ts";
 
 export const hrefOf = ({ namespace, cluster }: GroupRow): string =>
   `#/${encodeURIComponent(namespace)}/${encodeURIComponent(cluster)}`;

@@ -5,8 +5,8 @@
 import type { Card, Link, Picture } from "../model/picture.ts";
 import type { GroupDetail } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";
+import { podName } from "./elements.ts";
 import { glyph } from "./glyphs.ts";
-import { podName } from "./parts.ts";
 
 /**
  * Widths in px, the same as in the style sheet: the column of the arrow (LEFT) and that of the replication links

@@ -1,10 +1,10 @@
 /** The summary of a group: state, master, since when, why, lost data, and what to do. */
-import { absolute } from "../model/text.ts";
+import { absolute } from "../model/format.ts";
 import type { Verdict } from "../model/verdict.ts";
 import { spaced } from "../model/words.ts";
 import { h, type Piece } from "./dom.ts";
+import { badge, command, when } from "./elements.ts";
 import { glyph } from "./glyphs.ts";
-import { badge, command, when } from "./parts.ts";
 
 export function verdictView(verdict: Verdict, now: number): Piece {
   const { state, headline, master, lastMaster, since, why, loss } = verdict;

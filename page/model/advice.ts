@@ -3,7 +3,7 @@ import { LABEL, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import type { GroupDetail } from "../wire.ts";
-import { grouped } from "./text.ts";
+import { grouped } from "./format.ts";
 
 export interface Command {
   /** what it does */
@@ -52,7 +52,7 @@ export function adviceFor(group: GroupDetail): Advice[] {
   if (group.state === "waiting" && advice.length === 0)
     advice.push({ text: "redis-ha waits, and continues by itself.", commands: [pods(group)] });
   if (group.state === "masterless" && advice.length === 0) advice.push(masterless(group));
-  if (group.state === "degraded") advice.push(...unwell(group));
+  if (group.state === "degraded") advice.push(...adviceForPods(group));
   if (group.state === "unknown") advice.push({ text: "redis-ha has not read this group yet.", commands: [pods(group)] });
   return advice;
 }
@@ -147,7 +147,7 @@ function byReason(group: GroupDetail, reason: string): Advice[] {
 }
 
 /** For a degraded group: one advice for each pod with a problem. */
-function unwell(group: GroupDetail): Advice[] {
+function adviceForPods(group: GroupDetail): Advice[] {
   return group.members.flatMap((member): Advice[] => {
     const { pod, redis, sentinel } = member;
     if (redis?.state === "denied" || sentinel?.state === "denied") {

@@ -3,7 +3,7 @@ import { changeOf } from "../../model/change-reason.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { MasterPeriod } from "../../model/status.ts";
 import type { GroupDetail, NewsItem } from "../wire.ts";
-import { bytes } from "./text.ts";
+import { bytes } from "./format.ts";
 
 export interface Loss {
   /**

@@ -1,7 +1,7 @@
 /** The picture of a group, in px: the pods with their texts, the Service's arrow and the replication links. Pure. */
 import type { MemberStatus, RedisStatus } from "../../model/status.ts";
 import type { GroupDetail } from "../wire.ts";
-import { bytes, duration, grouped } from "./text.ts";
+import { bytes, duration, grouped } from "./format.ts";
 import { downWord, type Tone } from "./words.ts";
 
 export interface Card {

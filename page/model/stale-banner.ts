@@ -4,7 +4,7 @@
  */
 import type { GroupRow, Replica } from "../wire.ts";
 import { TICK_MS } from "../wire.ts";
-import { clock } from "./text.ts";
+import { clock } from "./format.ts";
 
 /** The state of the event stream in the browser. Times are in ms by the browser's clock. */
 export interface Connection {

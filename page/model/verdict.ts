@@ -5,8 +5,8 @@ import { REASON } from "../../model/reasons.ts";
 import type { Note } from "../../model/status.ts";
 import type { GroupDetail, NewsItem } from "../wire.ts";
 import { type Advice, adviceFor } from "./advice.ts";
+import { clock } from "./format.ts";
 import { type Loss, lossOf } from "./loss.ts";
-import { clock } from "./text.ts";
 import { because, downWord, STATE, type StateWord, wordOf } from "./words.ts";
 
 export interface Verdict {

@@ -9,8 +9,8 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { Asset } from "../build.ts";
 import { MESSAGE } from "../wire.ts";
 import { pageAssets } from "./assets.ts";
-import { PAGE_FILES, PAGE_PATH } from "./paths.ts";
-import { createStreams, type PageSource } from "./stream.ts";
+import { PAGE_FILES, PAGE_PATH } from "./page-paths.ts";
+import { createStreams, type PageSource } from "./server-sent-events.ts";
 
 /** Forbids inline scripts and styles, other hosts, and the execution of text as code. */
 export const CONTENT_SECURITY_POLICY = [

@@ -8,7 +8,7 @@ import type { GroupView } from "../../handlers/group.ts";
 import { REASON } from "../../model/reasons.ts";
 import { createNews } from "../../page/server/news.ts";
 import { servePage } from "../../page/server/routes.ts";
-import type { PageSource } from "../../page/server/stream.ts";
+import type { PageSource } from "../../page/server/server-sent-events.ts";
 import type { Situation } from "../scenarios/expand.ts";
 import { failover, handover, recordOf, viewOf } from "./group-view.ts";
 

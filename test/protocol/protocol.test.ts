@@ -3,8 +3,8 @@
  * If a new version changes one of these rules, this test fails before a promotion fails in production.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { sentinelWasElected } from "../../handlers/act/elected-sentinel.ts";
 import { agrees, makeAgree, sayHello } from "../../handlers/act/hello.ts";
-import { rivalElected } from "../../handlers/act/rival.ts";
 import { sentinelFailover, setSentinel } from "../../handlers/act/sentinel-commands.ts";
 import { winVotes } from "../../handlers/act/votes.ts";
 import { hasMastersData } from "../../handlers/policies/successor.ts";
@@ -169,7 +169,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const [, leader] = members;
       if (leader === undefined) throw new Error("no member");
       const [before] = masters(members);
-      expect(await rivalElected(group.context, members)).toBe(false);
+      expect(await sentinelWasElected(group.context, members)).toBe(false);
       // Sentinel answers NOGOODSLAVE until it has read INFO of both replicas after the last change.
       const command = ["SENTINEL", "FAILOVER", NAME];
       await until(
@@ -179,12 +179,12 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       );
       const election = await winVotes(group.context, members, MAJORITY, Math.max(...epochs(members)) + 1);
       expect(election.won || election.electing).toBe(true);
-      expect(await rivalElected(group.context, members)).toBe(true);
+      expect(await sentinelWasElected(group.context, members)).toBe(true);
       await until(
         "the end of it",
         async () => {
           const after = masters(await group.read());
-          return new Set(after).size === 1 && after[0] !== before && !(await rivalElected(group.context, members));
+          return new Set(after).size === 1 && after[0] !== before && !(await sentinelWasElected(group.context, members));
         },
         15_000,
       );
@@ -241,7 +241,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const after = await until("all to agree, and nothing under way", async () => {
         const now = await group.read();
         const up = now.every((member) => member.sentinel?.state === "up" && member.sentinel.master !== undefined);
-        return up && new Set(masters(now)).size === 1 && !(await rivalElected(group.context, now)) ? now : undefined;
+        return up && new Set(masters(now)).size === 1 && !(await sentinelWasElected(group.context, now)) ? now : undefined;
       });
       expect(masters(after)).toEqual(members.map(() => master.ip));
       expect(epochs(after)).toEqual(members.map(() => epoch));

@@ -81,8 +81,8 @@ an adoption that stopped after the old server was demoted is completed:
       service: { record: a epoch 0 claimed }
       plan: [route a epoch 0 MasterRouted, "monitor at a: a quorum 1"]
 
-without the annotation a plain pod gets the data:
-  about: the last injected pod is being deleted, and a plain pod of the same workload copies the data and takes over; then the Service is given back
+without the annotation an outsider gets the data:
+  about: the last injected pod is being deleted, and an outsider of the same workload copies the data and takes over; then the Service is given back
   rounds:
     - redis: { a: master 1000 }
       pods: { a: terminating }
@@ -100,7 +100,7 @@ without the annotation a plain pod gets the data:
       plan: [release a to f]
 
 while an injected pod stays, the group does not give its data back:
-  about: the roll-out to plain pods deletes the replicas first
+  about: the roll-out to outsiders deletes the replicas first
   rounds:
     - redis: { a: master 1000, b: replica a 1000 }
       pods: { b: terminating }
@@ -109,7 +109,7 @@ while an injected pod stays, the group does not give its data back:
       outside: { f: master 0 keys=0 no-report }
       plan: []
 
-a plain pod with its own data is never overwritten:
+an outsider with its own data is never overwritten:
   about: an application uses it, or it belongs to another workload behind the same Service
   rounds:
     - redis: { a: master 1000 keys=100 }
@@ -121,11 +121,11 @@ a plain pod with its own data is never overwritten:
       says: [Adopting, HandoverImpossible]
       because: [f, which runs without redis-ha, has 5 keys that are not from a]
     - at: 1s
-      when: a user has emptied the plain pod
+      when: a user has emptied the outsider
       outside: { f: master 50 keys=0 no-report replid=history-f }
       plan: [copy from a to f]
 
-a plain pod with data of the group continues to copy:
+an outsider with data of the group continues to copy:
   about: it was promoted for a moment by a failed release, or has loaded an older snapshot of the same history
   rounds:
     - redis: { a: master 1000 keys=100 replid=history-a }
@@ -136,7 +136,7 @@ a plain pod with data of the group continues to copy:
       plan: [copy from a to f]
 
 an interrupted release is completed, and nothing is copied back:
-  about: the handler ended after it had given the Service back, so clients write to the plain pod already
+  about: the handler ended after it had given the Service back, so clients write to the outsider already
   rounds:
     - redis: { a: master 1000 keys=100 replid=history-a }
       pods: { a: terminating }
@@ -156,7 +156,7 @@ a Service that was given back stays unchanged:
       plan: []
 
 after an interrupted release, a new annotation starts an adoption:
-  about: the plain pod has the data, but the handler died with the record still on the Service; the new, empty pod must not become the master
+  about: the outsider has the data, but the handler died with the record still on the Service; the new, empty pod must not become the master
   rounds:
     - redis: { a: replica none 0 keys=0 }
       sentinels: { a: idle }
@@ -169,8 +169,8 @@ after an interrupted release, a new annotation starts an adoption:
       redis: { a: replica f 900 }
       plan: [adopt f by a epoch 0]
 
-an empty group starts empty only after a search for plain pods:
-  about: the API server did not answer, so a plain pod of the workload may have the data
+an empty group starts empty only after a search for outsiders:
+  about: the API server did not answer, so an outsider of the workload may have the data
   rounds:
     - redis: { a: replica none 0 keys=0, b: replica none 0 keys=0 }
       sentinels: { a: idle, b: idle }
@@ -185,7 +185,7 @@ an empty group starts empty only after a search for plain pods:
       plan: ["promote a for recovery after none: votes 0 epoch 1 others b told a b"]
 
 members with data are recovered, whatever other pods run:
-  about: the recorded pod is gone, but a replica has the data; the plain pod belongs to another application
+  about: the recorded pod is gone, but a replica has the data; the outsider belongs to another application
   rounds:
     - redis: { a: replica none 900 keys=90 rdb=-60s, b: replica none 0 keys=0 }
       sentinels: { a: idle, b: idle }
@@ -193,7 +193,7 @@ members with data are recovered, whatever other pods run:
       outside: { f: master 5000 keys=500 no-report }
       plan: ["promote a for recovery after none: votes 0 epoch 1 others b told a b"]
 
-an empty plain pod is never copied over members with data:
+an empty outsider is never copied over members with data:
   about: the Service was deleted with its record; an empty pod of the workload that was not injected runs beside the group
   rounds:
     - redis: { a: replica none 900 keys=90 rdb=-60s replid=history-5 }
@@ -218,7 +218,7 @@ if both have their own data, a user must choose:
       plan: ["promote a for person after none: votes 0 epoch 1 others none told a", mark service not halted clear promote]
 
 an interrupted adoption leaves no second master while a user must choose:
-  about: the plain pod restarted empty directly after the promotion of its copy, and has new keys (found by simulation, seed 6104424)
+  about: the outsider restarted empty directly after the promotion of its copy, and has new keys (found by simulation, seed 6104424)
   rounds:
     - redis: { a: master 900 keys=90 replid=history-5 }
       sentinels: { a: idle }
@@ -229,7 +229,7 @@ an interrupted adoption leaves no second master while a user must choose:
       state: waiting
 
 a master stays while a user must choose, if a silent sentinel may lead clients to it:
-  about: the Service was deleted with its record, and a plain pod with other keys runs beside the group
+  about: the Service was deleted with its record, and an outsider with other keys runs beside the group
   rounds:
     - redis: { a: master 900 keys=90 replid=history-5 }
       sentinels: { a: timeout }
@@ -259,8 +259,8 @@ the old pod begins to copy from the new master, which restarted empty:
       plan: [copy from f promoted to a]
       says: [Adopting]
 
-a plain pod that was left as a replica has the data:
-  about: the last pod of the group was killed while the plain pod took over; the Deployment gets the annotation again (found by simulation, seed 2756)
+an outsider that was left as a replica has the data:
+  about: the last pod of the group was killed while the outsider took over; the Deployment gets the annotation again (found by simulation, seed 2756)
   rounds:
     - redis: { a: replica none 0 keys=0 }
       sentinels: { a: idle }

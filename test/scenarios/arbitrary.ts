@@ -163,7 +163,7 @@ function memberOf(name: string): fc.Arbitrary<MemberFact> {
   );
 }
 
-/** A plain pod outside the group. A member may replicate from its address. */
+/** An outsider outside the group. A member may replicate from its address. */
 const outsider: fc.Arbitrary<OutsiderFact> = fc.record({
   pod: fc.constant("plain"),
   uid: fc.constant("uid-plain"),
@@ -261,7 +261,7 @@ const outage: fc.Arbitrary<GroupFacts> = anything.map((given) => ({
 export const facts: fc.Arbitrary<GroupFacts> = fc.oneof({ weight: 2, arbitrary: anything }, { weight: 1, arbitrary: outage });
 
 export const memory: fc.Arbitrary<Memory> = fc.record({
-  copies: fc.constant(undefined),
+  fullSyncCounts: fc.constant(undefined),
   awaitedVolumes: fc.constant([]),
   slotsGiven: fc.constant(new Map()),
   handoverWanted: fc.constantFrom(undefined, { cause: "adoption", since: START - 5000 }),
@@ -278,7 +278,7 @@ export const memory: fc.Arbitrary<Memory> = fc.record({
     { nil: undefined },
   ),
   lostAt: fc.constantFrom(undefined, START, START - 10_000, START - 200_000),
-  majority: fc.constantFrom(
+  ableToChoose: fc.constantFrom(
     undefined,
     { since: START - 10_000, missingSince: undefined },
     { since: START - 200_000, missingSince: START - 5000 },
@@ -289,7 +289,7 @@ export const memory: fc.Arbitrary<Memory> = fc.record({
   quorumLost: fc.boolean(),
   smallerSince: fc.constantFrom(undefined, START, START - 100_000),
   sentinelRestartedAt: fc.constant(0),
-  forgotAt: fc.constantFrom(0, START - 1000),
+  sentinelResetAt: fc.constantFrom(0, START - 1000),
   handoverNotBefore: fc.constantFrom(0, START + 100),
   promotionsTried: fc.nat(12),
   promoteNotBefore: fc.constantFrom(0, 0, START + 100),

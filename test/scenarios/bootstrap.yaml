@@ -229,7 +229,7 @@ an empty master without a record is not claimed if another pod has data:
       service: {}
       plan: [claim b]
 
-a new group does not start empty while a plain pod of its workload is starting:
+a new group does not start empty while an outsider of its workload is starting:
   about: the Service sent clients to that pod a moment later, and their writes were lost (found by simulation, seed 3600645)
   rounds:
     - redis: { a: replica none 0 keys=0 }
@@ -239,7 +239,7 @@ a new group does not start empty while a plain pod of its workload is starting:
       plan: []
       says: [WaitingForPods]
     - at: 2s
-      when: the plain pod was deleted
+      when: the outsider was deleted
       outsideUnread: false
       plan: ["claim a"]
 

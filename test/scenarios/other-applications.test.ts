@@ -102,7 +102,7 @@ const same = (a: Address, b: Address): boolean => a.ip === b.ip && a.port === b.
 const gone = ({ pod }: MemberFact): boolean => pod.ended || pod.orphan;
 
 describe("no facts lead to an action", () => {
-  test("on an address of another application; only members, and plain pods of an adoption or a release, are allowed", () => {
+  test("on an address of another application; only members, and outsiders of an adoption or a release, are allowed", () => {
     always(({ actions }, given) => {
       const found = findMaster(given);
       const own = given.members.map(({ pod }): Address => ({ ip: pod.ip ?? "", port: pod.port }));

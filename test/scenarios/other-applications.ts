@@ -1,6 +1,6 @@
 /**
  * Arbitrary facts of a group among other applications. x and y are former pods of the group, and their addresses now
- * belong to other applications. Sentinels, replicas and the master record may still name them. p is a plain pod of the
+ * belong to other applications. Sentinels, replicas and the master record may still name them. p is an outsider of the
  * same workload.
  */
 import fc from "fast-check";
@@ -100,7 +100,7 @@ export const memoryOfOthers: fc.Arbitrary<Memory> = fc
     master: mostly("a", "x", "b"),
     previous: fc.constantFrom(undefined, "b", "x"),
     lostAt: fc.constantFrom(undefined, START - 10_000, START - 200_000),
-    majority: fc.constantFrom(
+    ableToChoose: fc.constantFrom(
       undefined,
       { since: START - 10_000, missingSince: undefined },
       { since: START - 200_000, missingSince: START - 5000 },

@@ -143,7 +143,7 @@ describe("no facts lead to a plan that", () => {
     });
   });
 
-  test("copies a plain pod's data over a member's own, or takes over from a pod that the member does not replicate", () => {
+  test("copies an outsider's data over a member's own, or takes over from a pod that the member does not replicate", () => {
     always((plan, given) => {
       for (const action of plan.actions) {
         const source = given.outsiders.map(({ address, redis }) => ({ address, redis }));
@@ -168,7 +168,7 @@ describe("no facts lead to a plan that", () => {
     always((plan, given) => {
       const record = given.masterService?.record;
       const isLast = ({ pod }: MemberFact): boolean => pod.uid === record?.uid || (pod.volume ?? "") === record?.volume;
-      const waitedMs = given.at - (plan.memory.majority?.since ?? given.at);
+      const waitedMs = given.at - (plan.memory.ableToChoose?.since ?? given.at);
       if (waitedMs >= given.settings.recoveryWaitMs || given.members.some((one) => isLast(one) && up(one) !== undefined)) return;
       const staying = given.members.filter(({ pod }) => pod.hasRedis && !pod.terminating && !pod.ended && !pod.orphan);
       const crashed = staying.filter(({ pod }) => pod.containerEnded);
@@ -179,7 +179,7 @@ describe("no facts lead to a plan that", () => {
     });
   });
 
-  test("bootstraps with an empty server while a plain pod may be unknown", () => {
+  test("bootstraps with an empty server while an outsider may be unknown", () => {
     always((plan, given) => {
       if (given.outsidersUnread !== true) return;
       for (const action of plan.actions)
@@ -350,7 +350,7 @@ test("a group with the state ok has a confirmed master, and a halted group promo
 
 test("a wait for missing data does not begin while no Redis answers", () => {
   always((plan, given, before) => {
-    if (before.majority === undefined && given.members.every((member) => up(member) === undefined))
-      expect(plan.memory.majority).toBeUndefined();
+    if (before.ableToChoose === undefined && given.members.every((member) => up(member) === undefined))
+      expect(plan.memory.ableToChoose).toBeUndefined();
   });
 });

@@ -1,11 +1,11 @@
 /**
- * The upkeep policies maintain a group (`UPKEEP` in handlers/policies/order.ts). They never stop a round, and their
- * order does not change the result.
+ * The upkeep policies maintain a group (`UPKEEP_POLICIES` in handlers/policies/order.ts). They never stop a round, and
+ * their order does not change the result.
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { findMaster } from "../../handlers/policies/find-master.ts";
-import { UPKEEP, type UpkeepPolicy } from "../../handlers/policies/order.ts";
+import { UPKEEP_POLICIES, type UpkeepPolicy } from "../../handlers/policies/order.ts";
 import type { Step } from "../../handlers/policies/policy.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
@@ -27,8 +27,8 @@ function run(policies: readonly UpkeepPolicy[], given: GroupFacts, before: Memor
 test("the order of the upkeep does not matter", () => {
   fc.assert(
     fc.property(facts, memory, (given, before) => {
-      const result = run(UPKEEP, given, before);
-      expect(run([...UPKEEP].reverse(), given, before)).toEqual(result);
+      const result = run(UPKEEP_POLICIES, given, before);
+      expect(run([...UPKEEP_POLICIES].reverse(), given, before)).toEqual(result);
       expect(Object.values(result.steps).filter(({ stop }) => stop === true)).toEqual([]);
       // decide() keeps the first state. If two policies returned different states, the result would depend on the
       // order.

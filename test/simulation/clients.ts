@@ -51,7 +51,7 @@ export class Writer {
   }
 
   /** Runs `late` after PATIENCE_MS, unless the current write or attempt to connect has ended before. */
-  #patience(late: () => void): void {
+  #timeLimitMs(late: () => void): void {
     const turn = this.#turn;
     this.proc.after(PATIENCE_MS, () => {
       if (turn === this.#turn) late();
@@ -65,7 +65,7 @@ export class Writer {
       return;
     }
     const turn = ++this.#turn;
-    this.#patience(() => this.#retry(`no connection to ${ip}`));
+    this.#timeLimitMs(() => this.#retry(`no connection to ${ip}`));
     this.#network.dial(this.proc, ip, REDIS_PORT, (end) => {
       if (turn !== this.#turn) {
         if (end instanceof End) end.close();
@@ -84,7 +84,7 @@ export class Writer {
     const turn = ++this.#turn;
     this.#count += 1;
     const write = `${this.#name}-${this.#count}`;
-    this.#patience(() => this.#retry("no answer"));
+    this.#timeLimitMs(() => this.#retry("no answer"));
     end.onMessage = (message) => {
       const [reply] = (message as Answers).replies ?? [];
       if (turn !== this.#turn || reply === undefined) return;

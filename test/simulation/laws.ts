@@ -28,7 +28,7 @@ const VOTED_LATELY_MS = 8000;
 const MAX_PAUSE_MS = 40_000;
 const LOOK_MS = 500;
 /** How long a master may be busy before the guards allow a failover, in ms (docs/guard.md). */
-const BUSY_MS = 30_000;
+const MAX_BUSY_MASTER_MS = 30_000;
 /**
  * Time limit in ms for the repair of a changed selector. The handlers repair it at once, and once a second if the
  * changes continue (ADR 0041). The API server adds delays.
@@ -57,7 +57,7 @@ export class Laws {
   readonly #handlersAlwaysRun: boolean;
   /**
    * true: all faults are busy servers, and too short to justify a failover. Together they last less than half of
-   * down-after, or less than half of BUSY_MS if the guards are already active.
+   * down-after, or less than half of MAX_BUSY_MASTER_MS if the guards are already active.
    */
   readonly #onlyBusy: boolean;
   /** true: the only fault is a cut of the network, which begins after the guards are armed (ready to pause a master) */
@@ -84,7 +84,7 @@ export class Laws {
     const { guard, apart, replicas, downAfterMs } = plan.shape;
     const isArmed =
       guard === true && apart !== true && replicas >= 3 && all.length === 1 && (plan.faults[0]?.at ?? 0) >= ARMED_AFTER_MS;
-    this.#onlyBusy = all.length > 0 && busyMs < (isArmed ? BUSY_MS : downAfterMs) / 2;
+    this.#onlyBusy = all.length > 0 && busyMs < (isArmed ? MAX_BUSY_MASTER_MS : downAfterMs) / 2;
     this.#onlyCut = isArmed && all.every(({ kind }) => kind === "cut off" || kind === "split");
     this.#look();
     group.api.watch({

@@ -53,7 +53,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "a plain Redis stays a replica",
     law: "after an interrupted release the plain Redis takes writes",
     needs: "release",
-    changes: [change("handlers/owned/abandoned-services.ts", "await promotePlainReplicas(service, record.ip, plain);", "")],
+    changes: [change("handlers/owned/abandoned-services.ts", "await promotePlainReplicas(service, record.ip, outsiders);", "")],
   },
   {
     name: "the Secret is read only once",

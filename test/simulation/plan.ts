@@ -7,7 +7,7 @@ import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
 import type { Fault } from "./fault.ts";
 import { drawAny, drawEarly, drawFault, drawOtherFault, drawSentinelLoss, span } from "./random-faults.ts";
 import { drawOtherShape, drawShape, type Shape } from "./shape.ts";
-import { drawNewSituation, drawSituation } from "./situations.ts";
+import { drawLostCommandOrMergedSelector, drawSituation } from "./situations.ts";
 import { Random } from "./world/random.ts";
 
 export interface Plan {
@@ -52,12 +52,12 @@ function drawForGuard(seed: number, random: Random): Plan {
 }
 
 function drawWithoutGuard(seed: number): Plan {
-  const newest = new Random(seed, 12);
-  if (newest.chance(1 / 10)) return drawJoining(seed, newest);
-  const plan = drawUsual(seed);
-  if (newest.chance(1 / 20)) return withPasswordChange(plan, newest);
-  if (newest.chance(1 / 15)) return { ...plan, shape: { ...plan.shape, reuse: false, strangers: true } };
-  return newest.chance(1 / 30) ? { ...plan, shape: { ...plan.shape, reuse: true, neighbour: true } } : plan;
+  const variantRandom = new Random(seed, 12);
+  if (variantRandom.chance(1 / 10)) return drawJoining(seed, variantRandom);
+  const plan = drawWithEarlyFaults(seed);
+  if (variantRandom.chance(1 / 20)) return withPasswordChange(plan, variantRandom);
+  if (variantRandom.chance(1 / 15)) return { ...plan, shape: { ...plan.shape, reuse: false, strangers: true } };
+  return variantRandom.chance(1 / 30) ? { ...plan, shape: { ...plan.shape, reuse: true, neighbour: true } } : plan;
 }
 
 /**
@@ -70,9 +70,9 @@ function withPasswordChange(plan: Plan, random: Random): Plan {
   return { ...plan, faults: [...plan.faults, { at, kind: "change password" as const, ms }].sort((a, b) => a.at - b.at) };
 }
 
-function drawUsual(seed: number): Plan {
+function drawWithEarlyFaults(seed: number): Plan {
   const early = drawEarly(new Random(seed, 9));
-  return early.length === 0 ? drawLater(seed) : { ...drawLater(seed), early };
+  return early.length === 0 ? drawMainFaults(seed) : { ...drawMainFaults(seed), early };
 }
 
 /** A plain Redis with data joins the group. In half of these runs the workload later leaves the group and returns. */
@@ -85,17 +85,18 @@ function drawJoining(seed: number, random: Random): Plan {
   return { seed, shape, faults, ...(early.length === 0 ? {} : { early }) };
 }
 
-function drawLater(seed: number): Plan {
+function drawMainFaults(seed: number): Plan {
   const random = new Random(seed, 7);
   const shape = drawShape(random);
-  const other = new Random(seed, 11);
-  if (other.chance(1 / 8)) return { seed, shape: drawOtherShape(other, shape), faults: drawAny(other, drawOtherFault) };
-  const newer = new Random(seed, 10);
-  if (newer.chance(1 / 8)) return { seed, shape, faults: drawNewSituation(newer) };
+  const shapeRandom = new Random(seed, 11);
+  if (shapeRandom.chance(1 / 8))
+    return { seed, shape: drawOtherShape(shapeRandom, shape), faults: drawAny(shapeRandom, drawOtherFault) };
+  const situationRandom = new Random(seed, 10);
+  if (situationRandom.chance(1 / 8)) return { seed, shape, faults: drawLostCommandOrMergedSelector(situationRandom) };
   const faults = seed % 5 === 0 || seed % 5 === 3 ? drawSituation(random) : drawAny(random);
-  const more = new Random(seed, 8);
+  const placementRandom = new Random(seed, 8);
   if (seed % 5 === 1 || seed % 5 === 4) return { seed, shape, faults };
-  const withApart: Shape = { ...shape, apart: seed % 5 !== 0 && more.chance(0.5), reuse: more.chance(0.3) };
-  const lost = withApart.apart === true ? drawSentinelLoss(more) : [];
+  const withApart: Shape = { ...shape, apart: seed % 5 !== 0 && placementRandom.chance(0.5), reuse: placementRandom.chance(0.3) };
+  const lost = withApart.apart === true ? drawSentinelLoss(placementRandom) : [];
   return { seed, shape: withApart, faults: [...faults, ...lost].sort((a, b) => a.at - b.at) };
 }

@@ -153,7 +153,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   if (atStart !== undefined) return atStart;
   if (watch.wellMs === 0) return verdict("BOOTSTRAP", unwell(group) ?? "");
   world.log("GROUP", "is well; the faults begin");
-  group.ledger.onPromotion = (server, by, deafMs) => laws.promoted(server, by, deafMs);
+  group.ledger.onPromotion = (server, by, linkDownMs) => laws.promoted(server, by, linkDownMs);
 
   await world.run(schedule(plan.faults) + 200, bad);
   const during = urgent();

@@ -159,8 +159,8 @@ const mergedSelector: Situation = (random) => {
   return random.chance(0.5) ? [merged] : [merged, wanted(random, at + round(random.between(0, 4000)))];
 };
 
-/** Draws one of the newer situations. They are drawn separately, so that older seeds keep their plans (`drawPlan`). */
-export function drawNewSituation(random: Random): Fault[] {
+/** These situations are drawn apart from `drawSituation`, so that the other seeds keep their plans (`drawPlan`). */
+export function drawLostCommandOrMergedSelector(random: Random): Fault[] {
   return random.pick([lostCommand, lostCommand, mergedSelector])(random);
 }
 

@@ -55,7 +55,7 @@ export class Ledger {
   readonly servers: RedisServer[] = [];
   readonly troubles: Troubles;
   /** called at each promotion; laws.ts checks the votes */
-  onPromotion: (server: RedisServer, by: string, deafMs: number) => void = () => undefined;
+  onPromotion: (server: RedisServer, by: string, linkDownMs: number) => void = () => undefined;
   readonly #startedAt = new Map<RedisServer, number>();
   readonly #accepted = new Map<string, AcceptedWrite>();
   readonly #promotions: RecordedPromotion[] = [];
@@ -84,8 +84,8 @@ export class Ledger {
       this.#noteFirstCopies(server, alone);
       this.#accepted.set(write, { server, entry, at: world.now, alone });
     };
-    server.onPromotion = (entry, by, deafMs) => {
-      this.onPromotion(server, by, deafMs);
+    server.onPromotion = (entry, by, linkDownMs) => {
+      this.onPromotion(server, by, linkDownMs);
       this.#withoutCopies.add(server);
       this.#withoutCopiesAt.push({ server, at: world.now });
       const others = this.servers.filter((one) => one !== server && one.proc.alive);

@@ -3,7 +3,7 @@ import { isTooOld, OLDEST_MINOR, oldKubernetes } from "../checks.ts";
 import { bySeverity, type Finding, finding } from "../findings.ts";
 import { untestedProxy } from "../proxy.ts";
 import type { ClusterFacts } from "./facts.ts";
-import { GRANTING_VERBS, type InstallPlan } from "./plan.ts";
+import { GRANTING_VERBS, type InstallPlan } from "./install-plan.ts";
 
 export interface Verdict {
   /** one sentence for each check that the cluster passed; a skipped check and the `images` check add no sentence */

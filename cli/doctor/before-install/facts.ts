@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../kube/types.ts";
 import { Problem } from "../../exit.ts";
 import { apiRootOf, pluralOf } from "../../install/manifests.ts";
 import { readProxy } from "../proxy.ts";
-import { type Right, rightsToInstall } from "./plan.ts";
+import { type Right, rightsToInstall } from "./install-plan.ts";
 
 /** A part that could not be read is undefined, and `unread` says why. */
 export interface ClusterFacts {

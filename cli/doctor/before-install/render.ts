@@ -2,7 +2,7 @@
 import { type Colors, table } from "../../terminal.ts";
 import { findingLines } from "../examine.ts";
 import type { Verdict } from "./checks.ts";
-import type { Grant, InstallPlan } from "./plan.ts";
+import type { Grant, InstallPlan } from "./install-plan.ts";
 
 /** The objects, the images and the rights of the installation. */
 export function renderPlan({ objects, images, grants }: InstallPlan, colors: Colors): string[] {

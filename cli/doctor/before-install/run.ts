@@ -5,7 +5,7 @@ import { colorsFor, print, progress } from "../../terminal.ts";
 import { exitCode } from "../examine.ts";
 import { checkCluster } from "./checks.ts";
 import { readCluster } from "./facts.ts";
-import { planOf } from "./plan.ts";
+import { planOf } from "./install-plan.ts";
 import { renderPlan, renderVerdict } from "./render.ts";
 
 /** Prints the report, and returns the exit code. */

@@ -1,5 +1,5 @@
 /**
- * Makes the object of a pod in the API server: a plain pod (a Redis without redis-ha), or a pod of the group with the
+ * Makes the object of a pod in the API server: an outsider (a Redis without redis-ha), or a pod of the group with the
  * changes of the webhook.
  */
 import {
@@ -50,7 +50,7 @@ export function podObject(made: {
   readonly claim: string | undefined;
   readonly part: Part;
   readonly settings: PodSettings;
-  /** the workload's own labels and the owner of its pods; only set if the workload can also have plain pods */
+  /** the workload's own labels and the owner of its pods; only set if the workload can also have outsiders */
   readonly workload?: Pick<Meta, "labels" | "ownerReferences"> | undefined;
 }): Omit<Thing, "metadata"> & { metadata: Omit<Meta, "resourceVersion"> } {
   const { claim, part, settings, workload = {} } = made;

@@ -46,7 +46,7 @@ export class Following {
    * For how long the link has been down, in ms. 0: the link is up, or a full sync without a cached master is in
    * progress. Infinity: the link was never up.
    */
-  get deafMs(): number {
+  get linkDownMs(): number {
     if (this.up || (this.syncing && !this.#cached)) return 0;
     return this.downSince === undefined ? Number.POSITIVE_INFINITY : this.#server.proc.world.now - this.downSince;
   }

@@ -53,8 +53,8 @@ export abstract class RedisProcess extends Server {
   readonly followers: Followers;
   /** called when a client's write is accepted, so that verdict.ts can record the write */
   onWrite: (write: string, entry: Entry) => void = () => undefined;
-  /** called when the client `by` promotes this replica; `deafMs`: how long its replication link had been down */
-  onPromotion: (entry: Entry, by: string, deafMs: number) => void = () => undefined;
+  /** called when the client `by` promotes this replica; `linkDownMs`: how long its replication link had been down */
+  onPromotion: (entry: Entry, by: string, linkDownMs: number) => void = () => undefined;
 
   constructor(options: RedisOptions) {
     super(options.proc, options.network, options.site, options.port, options.password);

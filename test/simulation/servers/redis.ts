@@ -91,13 +91,13 @@ export class RedisServer extends RedisProcess {
   /** shiftReplicationId: the former history stays valid up to the current offset. */
   #promote(by: string): void {
     const { world } = this.proc;
-    const deafMs = this.following.deafMs;
+    const linkDownMs = this.following.linkDownMs;
     this.following.forget();
     this.replid2 = this.replid;
     this.secondOffset = this.offset + 1;
     this.replid = world.random.hex(40);
     this.head = promoted(this.head, { server: this.name, at: world.now });
-    this.onPromotion(this.head, by, deafMs);
+    this.onPromotion(this.head, by, linkDownMs);
     this.followers.drop();
     this.#log(`becomes a master at offset ${this.offset} with ${this.head.keys} keys`);
   }

@@ -14,7 +14,7 @@ export class End {
   peer: End | undefined;
   closed = false;
   /** the connection was reset: messages on their way are no longer read */
-  deaf = false;
+  wasReset = false;
   onMessage: (message: unknown) => void = () => undefined;
   onClose: () => void = () => undefined;
   /** the arrival time of the last message that this side sent; later messages cannot arrive earlier */
@@ -34,7 +34,7 @@ export class End {
    * discards the data that is still in transit.
    */
   die(): void {
-    if (!this.closed && this.peer !== undefined && this.network.resets()) this.peer.deaf = true;
+    if (!this.closed && this.peer !== undefined && this.network.resets()) this.peer.wasReset = true;
     this.close();
   }
 
@@ -55,7 +55,7 @@ export class End {
   }
 
   receive(message: unknown): void {
-    if (!this.closed && !this.deaf) this.onMessage(message);
+    if (!this.closed && !this.wasReset) this.onMessage(message);
   }
 
   ended(): void {

@@ -5,7 +5,7 @@ import type { FastifyInstance } from "fastify";
 import { expect, test } from "vitest";
 import { createAdmin, keepAnswer, mayBeRebound } from "../../../cli/admin.ts";
 import { createNews } from "../../../page/server/news.ts";
-import type { PageSource } from "../../../page/server/stream.ts";
+import type { PageSource } from "../../../page/server/server-sent-events.ts";
 import { createMetrics } from "../../../report/metrics.ts";
 
 async function serveAdmin(groups: readonly unknown[] = [], idleMs = 10_000): Promise<{ admin: FastifyInstance; port: number }> {

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { readCluster } from "../../../cli/doctor/before-install/facts.ts";
-import type { Right } from "../../../cli/doctor/before-install/plan.ts";
+import type { Right } from "../../../cli/doctor/before-install/install-plan.ts";
 import { kubeOf } from "../kube/fake-api.ts";
 
 const ANSWERS: Readonly<Record<string, readonly [status: number, body: object]>> = {

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { checkCluster } from "../../../cli/doctor/before-install/checks.ts";
 import type { ClusterFacts } from "../../../cli/doctor/before-install/facts.ts";
-import { planOf, type Right, rightsToInstall } from "../../../cli/doctor/before-install/plan.ts";
+import { planOf, type Right, rightsToInstall } from "../../../cli/doctor/before-install/install-plan.ts";
 import { renderPlan, renderVerdict } from "../../../cli/doctor/before-install/render.ts";
 import { manifests } from "../../../cli/install/manifests.ts";
 import { PLAIN } from "../../../cli/terminal.ts";

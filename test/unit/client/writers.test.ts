@@ -7,7 +7,7 @@ import { Writers } from "../../client/writers.ts";
 /** How long a stall lasts, in ms. */
 const PAUSE_MS = 500;
 /** An allowance for a busy machine, in ms. */
-const BUSY_MS = 400;
+const LOAD_ALLOWANCE_MS = 400;
 
 let server: Server | undefined;
 let writers: Writers | undefined;
@@ -50,7 +50,7 @@ test("a gap in which the client did not run is attributed to the client", async 
   await sleep(50);
   const { gapMs, gapStallMs } = writers.window(false);
   expect(gapMs).toBeGreaterThanOrEqual(PAUSE_MS);
-  expect(gapMs - gapStallMs).toBeLessThan(BUSY_MS);
+  expect(gapMs - gapStallMs).toBeLessThan(LOAD_ALLOWANCE_MS);
 });
 
 test("a gap of the server is not attributed to the client, also next to a pause of the client", async () => {
@@ -64,7 +64,7 @@ test("a gap of the server is not attributed to the client, also next to a pause 
   standStill();
   await sleep(50);
   const { gapMs, gapStallMs, stallMs } = writers.window(false);
-  expect(gapMs, "the server's").toBeGreaterThan(PAUSE_MS + BUSY_MS);
-  expect(stallMs).toBeGreaterThan(PAUSE_MS - BUSY_MS);
-  expect(gapStallMs).toBeLessThan(BUSY_MS);
+  expect(gapMs, "the server's").toBeGreaterThan(PAUSE_MS + LOAD_ALLOWANCE_MS);
+  expect(stallMs).toBeGreaterThan(PAUSE_MS - LOAD_ALLOWANCE_MS);
+  expect(gapStallMs).toBeLessThan(LOAD_ALLOWANCE_MS);
 });

@@ -1,7 +1,7 @@
 /** docs/architecture.md lists the policies as handlers/policies/order.ts does: the same rows, in the same order. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { UPKEEP, WHO_IS_MASTER } from "../../../handlers/policies/order.ts";
+import { MASTER_POLICIES, UPKEEP_POLICIES } from "../../../handlers/policies/order.ts";
 
 // Collapse runs of spaces, because the formatter pads the cells of tables.
 const page = readFileSync(new URL("../../../docs/architecture.md", import.meta.url), "utf8").replaceAll(/ +/g, " ");
@@ -13,12 +13,12 @@ const rowsBelow = (heading: string): string[] => {
 };
 
 test("the policies that decide who is master", () => {
-  const wanted = WHO_IS_MASTER.map(({ policy, does, why }) => `| \`${policy.name}\` | ${does} | ${why} |`);
+  const wanted = MASTER_POLICIES.map(({ policy, does, why }) => `| \`${policy.name}\` | ${does} | ${why} |`);
   expect(rowsBelow("| policy | what it does | why it has this place |")).toEqual(wanted);
 });
 
 test("the upkeep", () => {
-  const wanted = UPKEEP.map(
+  const wanted = UPKEEP_POLICIES.map(
     ({ policy, does, everyRound }) => `| \`${policy.name}\` | ${does} | ${everyRound ? "runs" : "does not run"} |`,
   );
   expect(rowsBelow("| policy | what it does | after a stop |")).toEqual(wanted);

@@ -1,6 +1,6 @@
 import { queryObjects } from "node:v8";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { deploymentOf, isPlain, selectorBack, watchAbandoned } from "../../../handlers/owned/abandoned-services.ts";
+import { deploymentOf, isOutsider, selectorBack, watchAbandoned } from "../../../handlers/owned/abandoned-services.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Deployment, Pod, Service } from "../../../kube/types.ts";
 import { silentLog } from "../../../report/log.ts";
@@ -37,7 +37,7 @@ function deployment(annotations = {}, template: object = {}): Deployment {
   return { metadata: { name: "legacy", namespace: "shop", annotations }, spec } as Deployment;
 }
 
-const plainPod = (more: Pod["metadata"] = {}, phase = "Running"): Pod => ({
+const outsider = (more: Pod["metadata"] = {}, phase = "Running"): Pod => ({
   metadata: { name: "legacy-5c5c5c5c5-abcde", namespace: "shop", labels: { app: "legacy" }, ...more },
   status: { phase },
 });
@@ -88,11 +88,11 @@ describe("selectorBack", () => {
   });
 });
 
-test("a plain pod runs, is not terminating, and has no key of redis-ha", () => {
-  expect(isPlain(plainPod())).toBe(true);
-  expect(isPlain(plainPod({}, "Pending"))).toBe(false);
-  expect(isPlain(plainPod({ deletionTimestamp: new Date("2026-11-22T12:00:00Z") } as never))).toBe(false);
-  expect(isPlain(plainPod({ annotations: { "redis-ha.io/cluster": "cache" } }))).toBe(false);
+test("an outsider runs, is not terminating, and has no key of redis-ha", () => {
+  expect(isOutsider(outsider())).toBe(true);
+  expect(isOutsider(outsider({}, "Pending"))).toBe(false);
+  expect(isOutsider(outsider({ deletionTimestamp: new Date("2026-11-22T12:00:00Z") } as never))).toBe(false);
+  expect(isOutsider(outsider({ annotations: { "redis-ha.io/cluster": "cache" } }))).toBe(false);
 });
 
 describe("watchAbandoned", () => {
@@ -110,7 +110,7 @@ describe("watchAbandoned", () => {
   const stored = (): Service => api.objects.get(path) as Service;
   const patches = (): string[] => api.seen.filter((line) => line.startsWith("PATCH"));
 
-  function start({ pods = [] as Pod[], leading = true, patienceMs = 0 } = {}): Occurrence[] {
+  function start({ pods = [] as Pod[], leading = true, withoutPodsMs = 0 } = {}): Occurrence[] {
     const reports: Occurrence[] = [];
     stop = watchAbandoned({
       kube: api.kube,
@@ -121,7 +121,7 @@ describe("watchAbandoned", () => {
       pods: () => pods,
       budgetsOf: () => ({}),
       everyMs: 20,
-      patienceMs,
+      withoutPodsMs,
     }).stop;
     return reports;
   }
@@ -129,7 +129,7 @@ describe("watchAbandoned", () => {
   function putObjects({ annotations = {} } = {}): void {
     api.put(path, service() as never);
     api.put(PATH.deployments("shop", "legacy"), deployment(annotations) as never);
-    api.put(PATH.pods("shop", "legacy-5c5c5c5c5-abcde"), plainPod() as never);
+    api.put(PATH.pods("shop", "legacy-5c5c5c5c5-abcde"), outsider() as never);
   }
 
   const injected = (phase: string): Pod => ({
@@ -137,13 +137,13 @@ describe("watchAbandoned", () => {
     status: { phase },
   });
 
-  test("the plain pods of earlier pages are not kept in memory, because each can have a megabyte", async () => {
+  test("the outsiders of earlier pages are not kept in memory, because each can have a megabyte", async () => {
     class Spec {}
     const kept: number[] = [];
     // Do not use `vi.spyOn`: it stores each returned list, which would keep the pods in memory.
     api.kube.list = async <T>() => {
       kept.push(queryObjects(Spec, { format: "count" }));
-      const items = Array.from({ length: 10 }, () => ({ ...plainPod(), spec: new Spec() }));
+      const items = Array.from({ length: 10 }, () => ({ ...outsider(), spec: new Spec() }));
       return { metadata: { continue: "next" }, items: items as T[] };
     };
     putObjects();
@@ -178,9 +178,9 @@ describe("watchAbandoned", () => {
     { why: "a pod of the group is there", pods: [injected("Running")] },
     { why: "a pod of the group is coming", pods: [injected("Pending")] },
     { why: "this process does not lead", leading: false },
-    { why: "the waiting time is not over", patienceMs: 60_000 },
+    { why: "the waiting time is not over", withoutPodsMs: 60_000 },
     { why: "the workload still has the annotation", annotations: { "redis-ha.io/cluster": "cache" } },
-    { why: "there is no plain pod", lacks: PATH.pods("shop", "legacy-5c5c5c5c5-abcde") },
+    { why: "there is no outsider", lacks: PATH.pods("shop", "legacy-5c5c5c5c5-abcde") },
     { why: "the workload is gone", lacks: PATH.deployments("shop", "legacy") },
     { why: "the first master is chosen, but not confirmed yet", instead: claimed },
   ])("the Service is not changed while $why", async ({ annotations = {}, lacks, instead, ...options }) => {
@@ -204,7 +204,7 @@ test("the master record of an unchanged Service is parsed only once", async () =
     services,
     pods: () => [],
     everyMs: 1,
-    patienceMs: Number.POSITIVE_INFINITY,
+    withoutPodsMs: Number.POSITIVE_INFINITY,
   };
   const watch = watchAbandoned(options as unknown as Parameters<typeof watchAbandoned>[0]);
   await expect.poll(() => services.mock.calls.length).toBeGreaterThan(2);

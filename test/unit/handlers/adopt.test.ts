@@ -87,7 +87,7 @@ class Api {
     return { metadata: { name: "legacy", uid: "s", resourceVersion: "1", annotations }, spec: { selector } };
   }
 
-  /** The EndpointSlices already lead to the plain pod, as after a release. */
+  /** The EndpointSlices already lead to the outsider, as after a release. */
   async list(): Promise<unknown> {
     return { items: [{ endpoints: [{ addresses: ["10.0.0.6"] }] }] };
   }
@@ -267,7 +267,7 @@ test("release: a handler that no longer leads does not give the Service back", a
   expect(made.calls).not.toContain("Service patched");
 });
 
-test("release: a Service that was given back or deleted does not keep the plain pod from becoming master", async () => {
+test("release: a Service that was given back or deleted does not keep the outsider from becoming master", async () => {
   const made = releasing();
   made.facts = { ...facts, masterService: undefined };
   expect(await made.run("release")).toEqual({ outcome: "done" });

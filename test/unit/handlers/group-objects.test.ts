@@ -48,7 +48,7 @@ function objects(): GroupObjects {
 
 const policy = (): string => JSON.stringify(api.objects.get(PLACE) ?? {});
 
-test("a NetworkPolicy for labelled clients also lets plain pods in while they copy the data of the last pod of the group", async () => {
+test("a NetworkPolicy for labelled clients also lets outsiders in while they copy the data of the last pod of the group", async () => {
   const made = objects();
   await made.ensure(STAYING, LABELLED, undefined);
   await vi.waitFor(() => expect(policy()).toContain('"redis-ha.io/client":"cache"'), { timeout: 15_000 });

@@ -65,15 +65,15 @@ class Server {
  */
 class Sentinel {
   readonly state = "up";
-  /** deaf: no hello arrives. silent: it accepts the hello, and then answers no command */
-  failure: "deaf" | "silent" | undefined;
+  /** no hello: the hello is lost. silent: it accepts the hello, and then answers no command */
+  failure: "no hello" | "silent" | undefined;
   /** it has a failover in progress, and has voted for another candidate */
   electing = false;
   #hasHello = false;
 
   async call(command: readonly string[]): Promise<unknown> {
     if (command[1] === "IS-MASTER-DOWN-BY-ADDR") return [0, this.electing ? "rival" : command[5], Number(command[4])];
-    if (command[0] === "PUBLISH") this.#hasHello = this.failure !== "deaf";
+    if (command[0] === "PUBLISH") this.#hasHello = this.failure !== "no hello";
     if (this.#hasHello && this.failure === "silent") throw new LinkError("no answer");
     const failover = this.electing ? ["flags", "master,failover_in_progress", "failover-state", "reconf_slaves"] : [];
     return ["ip", this.#hasHello ? IP.b : IP.a, "port", "6379", "config-epoch", this.#hasHello ? "8" : "7", ...failover];
@@ -192,12 +192,12 @@ test("hand-over: a demotion without an answer is confirmed by the server's role"
 
 test("hand-over: an old master that cannot be demoted in time stays paused until a later try succeeds", async () => {
   const made = setup();
-  let deaf = true;
-  made.old.failure = (words) => (deaf && words === DEMOTED ? "lost" : undefined);
+  let isLost = true;
+  made.old.failure = (words) => (isLost && words === DEMOTED ? "lost" : undefined);
   expect(await made.run()).toEqual({ outcome: "done" });
   expect(made.calls).toContain("Service patched");
   expect(made.calls).not.toContain("a: CLIENT UNPAUSE");
-  deaf = false;
+  isLost = false;
   await untilLifted(made);
   expect(made.calls.slice(made.calls.indexOf(`a: ${DEMOTED}`))).toEqual([`a: ${DEMOTED}`, "a: CLIENT UNPAUSE"]);
 });
@@ -220,7 +220,7 @@ test("hand-over: without a demotion and without an answer of the sentinels, the 
 
 test("hand-over: if no sentinel accepts the new master, the old master continues", async () => {
   const made = setup();
-  made.sentinel.failure = "deaf";
+  made.sentinel.failure = "no hello";
   expect(await made.run()).toMatchObject({ outcome: "failed", why: "no sentinel accepted the new master b" });
   expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, PAUSE, PAUSE, "a: CLIENT UNPAUSE"]);
 });
@@ -241,10 +241,10 @@ test("fence: a lost demotion is repeated, and a server that cannot be demoted st
   await untilLifted(made);
   expect(made.calls).toEqual([PAUSE, PAUSE, `a: ${DEMOTED}`, "a: CLIENT UNPAUSE"]);
 
-  const deaf = setup();
-  deaf.old.failure = failing(1000);
-  expect(await deaf.fence()).toMatchObject({ outcome: "failed" });
-  expect(new Set(deaf.calls)).toEqual(new Set([PAUSE]));
+  const unreachable = setup();
+  unreachable.old.failure = failing(1000);
+  expect(await unreachable.fence()).toMatchObject({ outcome: "failed" });
+  expect(new Set(unreachable.calls)).toEqual(new Set([PAUSE]));
 });
 
 /** A paused master still sends PING to its replicas (replicationCron in replication.c), which adds 14 to its offset. */

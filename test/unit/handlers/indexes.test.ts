@@ -51,7 +51,7 @@ test("a group sees the budgets and policies that may select its pods, and none t
     pods: watch(),
     slices: watch(),
     services: watch(),
-    budgets: watch(
+    disruptionBudgets: watch(
       budget("a", "own", { [LABEL.cluster]: "cache" }),
       budget("a", "other group", { [LABEL.cluster]: "queue" }),
       budget("a", "by app", { app: "cache" }),

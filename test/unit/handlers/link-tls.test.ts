@@ -119,7 +119,7 @@ test("no connection before the certificate is available", async () => {
 test.each([
   ["with TLS", "cache-tls", "denied", false],
   ["without TLS", undefined, "up", true],
-])("a plain pod beside a group %s: the password is sent only without TLS", async (_, tlsSecret, state, isSent) => {
+])("an outsider beside a group %s: the password is sent only without TLS", async (_, tlsSecret, state, isSent) => {
   const redisPort = await freePort();
   const redis = await startServer(binary, redisPort, ["--port", String(redisPort), "--requirepass", "s3cret"]);
   cleanups.push(() => redis.stop());

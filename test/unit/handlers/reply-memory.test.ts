@@ -41,7 +41,7 @@ test("a namespace without room loses a connection, until it frees memory; anothe
   expect(await reads(await open("a"))).toBe(true);
 });
 
-test("the groups of a namespace cannot open any number of connections to plain pods", async () => {
+test("the groups of a namespace cannot open any number of connections to outsiders", async () => {
   const room = new MemoryRoom(0);
   const address = { ip: "127.0.0.1", port: 1 };
   const pods = [..."abcdefghijklmno"].map((uid) => ({ pod: uid, uid, address, createdAt: 0, terminating: false }));
@@ -54,7 +54,7 @@ test("the groups of a namespace cannot open any number of connections to plain p
   await expect(read()).rejects.toThrow("no memory");
 });
 
-test("a stopped group opens no connection to a plain pod", async () => {
+test("a stopped group opens no connection to an outsider", async () => {
   const links = new GroupLinks({ masterName: "a", wake: vi.fn(), onEvent: vi.fn() });
   const address = { ip: "127.0.0.1", port: 1 };
   links.close();

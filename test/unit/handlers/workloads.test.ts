@@ -75,8 +75,8 @@ test("a selector of many kilobytes counts as unknown, not as none", async () => 
 });
 
 test.for([
-  ["a new Pending plain pod counts as starting", { ageMs: 1000 }, true],
-  ["an old Pending plain pod does not", { ageMs: 60_000 }, false],
+  ["a new Pending outsider counts as starting", { ageMs: 1000 }, true],
+  ["an old Pending outsider does not", { ageMs: 60_000 }, false],
   ["a Pending pod of the group does not", { ageMs: 1000, labels: { [LABEL.instance]: "a" } }, false],
 ] as const)("%s", async ([, { ageMs, ...metadata }, isOneStarting]) => {
   const pod = {

@@ -120,7 +120,7 @@ describe("SENTINELS", () => {
   });
 
   test("the sentinels have time to announce a new master to each other before redis-ha configures those that missed it", () => {
-    expect(SENTINELS.gossipMs).toBeGreaterThan(helloMs);
+    expect(SENTINELS.helloSpreadMs).toBeGreaterThan(helloMs);
   });
 
   test("a master is pinged before it counts as down, also after a late reconnection", () => {

@@ -4,9 +4,9 @@ import fastify, { type FastifyInstance } from "fastify";
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { pageAssets } from "../../../page/server/assets.ts";
 import { createNews } from "../../../page/server/news.ts";
-import { PAGE_FILES } from "../../../page/server/paths.ts";
+import { PAGE_FILES } from "../../../page/server/page-paths.ts";
 import { CONTENT_SECURITY_POLICY, servePage } from "../../../page/server/routes.ts";
-import { createStreams, type Sink } from "../../../page/server/stream.ts";
+import { createStreams, type Sink } from "../../../page/server/server-sent-events.ts";
 import { type Feed, sampleFeed } from "../../page/feed.ts";
 
 const MOST_BYTES = 60_000;

@@ -46,12 +46,12 @@ export const meaningOf = (step: string): string => MEANING[step] ?? step;
 export function chartOf({ steps }: Timeline): StepChart {
   const total = Math.max(0, ...steps.map(({ ms }) => ms));
   const percent = (ms: number): number => (total === 0 ? 0 : (ms / total) * 100);
-  const tooks = steps.map(({ ms }, at) => Math.max(0, ms - (steps[at - 1]?.ms ?? 0)));
-  const longest = tooks.indexOf(Math.max(...tooks));
+  const durations = steps.map(({ ms }, at) => Math.max(0, ms - (steps[at - 1]?.ms ?? 0)));
+  const longest = durations.indexOf(Math.max(...durations));
   return {
     total,
     bars: steps.map(({ step, ms }, at) => {
-      const took = tooks[at] ?? 0;
+      const took = durations[at] ?? 0;
       const width = Math.max(LEAST_WIDTH, percent(took));
       return {
         step,

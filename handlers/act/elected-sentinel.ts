@@ -22,7 +22,7 @@ const WAITS = "wait_start";
  * result `false` is final only if a majority has voted for redis-ha before this call; otherwise a sentinel can still
  * win.
  */
-export async function rivalElected(context: ActContext, sentinels: readonly MemberFact[]): Promise<boolean> {
+export async function sentinelWasElected(context: ActContext, sentinels: readonly MemberFact[]): Promise<boolean> {
   for (let count = 0; ; count += 1) {
     const states = await Promise.all(sentinels.map((member) => failoverState(context, member)));
     if (states.some((state) => state !== undefined && state !== WAITS)) return true;

@@ -1,5 +1,5 @@
 /** Elements that several views use. */
-import { absolute, ago, duration } from "../model/text.ts";
+import { absolute, ago, duration } from "../model/format.ts";
 import type { StateWord } from "../model/words.ts";
 import { h, type Piece } from "./dom.ts";
 import { glyph } from "./glyphs.ts";

@@ -42,7 +42,7 @@ const TLS_FACTOR = 2.5;
 const DISCONNECT_MS = 200;
 
 /** The time limit in ms for this server: longer than `ms` if the server uses TLS. */
-export const patience = ({ tls }: Endpoint, ms: number): number => (tls === undefined ? ms : ms * TLS_FACTOR);
+export const timeLimitMs = ({ tls }: Endpoint, ms: number): number => (tls === undefined ? ms : ms * TLS_FACTOR);
 
 /**
  * Creates a client that is not connected yet. undefined: the server uses TLS, and its certificate is not known yet.
@@ -61,7 +61,7 @@ export function newClient(endpoint: Endpoint, connectTimeoutMs: number, credenti
     connectionName: name,
     protocol: 2,
     lazyConnect: true,
-    connectTimeout: patience(endpoint, connectTimeoutMs),
+    connectTimeout: timeLimitMs(endpoint, connectTimeoutMs),
     retryStrategy: () => null,
     reconnectOnError: null,
     enableReadyCheck: false,

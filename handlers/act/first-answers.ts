@@ -3,7 +3,10 @@
  * so far, or when all have arrived. So a caller that needs only a majority does not wait for the slowest server.
  * Rejects if one of `questions` rejects before that.
  */
-export async function gather<T>(questions: readonly Promise<T>[], enough: (answers: readonly T[]) => boolean): Promise<T[]> {
+export async function firstAnswers<T>(
+  questions: readonly Promise<T>[],
+  enough: (answers: readonly T[]) => boolean,
+): Promise<T[]> {
   const answers: T[] = [];
   const decided = Promise.withResolvers<void>();
   const all = questions.map(async (question) => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { absolute, ago, bytes, clock, duration, grouped, plural, stepTime } from "../../../page/model/text.ts";
+import { absolute, ago, bytes, clock, duration, grouped, plural, stepTime } from "../../../page/model/format.ts";
 import { spaced } from "../../../page/model/words.ts";
 
 test.each([
