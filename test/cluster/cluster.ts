@@ -4,7 +4,6 @@
  */
 export { addressInUse, giveNext } from "./addresses.ts";
 export { buildCertManager } from "./build/cert-manager.ts";
-export { leftovers } from "./cleanup.ts";
 export { containerPid, containerProcesses, limitMemory, oomKills } from "./containers.ts";
 export { delay } from "./delay/delay.ts";
 export { buildProjectImages, type ProjectImage, projectImageName } from "./images/project.ts";
