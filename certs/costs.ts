@@ -23,11 +23,11 @@ const MOST = {
 export const MOST_KIB = 32;
 export const MOST_BASE64 = Math.floor((MOST_KIB * 1024 * 4) / 3);
 
-/** OpenSSL's memory for each character of PEM, in bytes. Measured with a certificate whose name has 950 parts. */
-export const BYTES_PER_CHARACTER = 30;
-
-/** OpenSSL's memory for a parsed certificate, in bytes: for each byte of DER, and for each ASN.1 value. */
-const MEMORY = { perByte: 4, perValue: 200 } as const;
+/**
+ * OpenSSL's memory for a parsed certificate, in bytes: for each byte of DER and each ASN.1 value, or else for each
+ * character of PEM. `perCharacter` was measured with a certificate whose name has 950 parts.
+ */
+const MEMORY = { perByte: 4, perValue: 200, perCharacter: 30 } as const;
 
 /** The tag of the extensions, and the OIDs of two extensions in hex (RFC 5280, 4.1, 4.2.1.10 and 4.2.1.13). */
 const EXTENSIONS_TAG = 0xa3;
@@ -71,6 +71,9 @@ export function whyCostly(all: readonly Buffer[]): string | undefined {
 /** An upper estimate of OpenSSL's memory for these certificates, in bytes. They must have passed `whyCostly`. */
 export const memoryOf = (all: readonly Buffer[]): number =>
   Math.ceil(all.reduce((sum, der) => sum + MEMORY.perByte * der.length + MEMORY.perValue * countValues(der, MOST.values), 0));
+
+/** A rougher estimate than `memoryOf`, for PEM of which only the length is known. */
+export const memoryOfPem = (characters: number): number => MEMORY.perCharacter * characters;
 
 /** For each point with a relative name, OpenSSL keeps a copy of the issuer's name (RFC 5280, 4.2.1.13). */
 function hasOnlyFullNames(extension: Buffer): boolean {

@@ -109,9 +109,8 @@ export class HandshakeCheck {
     if (isLast && (this.#clientCas === undefined ? this.#state === "certified" : isTls13)) this.#state = "complete";
     if (kind !== MESSAGE.certificate) return;
     if (this.#state === "certified") throw new Error("it has two chains");
-    const chain = certificatesOf(body, isTls13);
-    checkChain(chain, this.#clientCas);
-    this.onMemory?.(memoryOf(chain));
+    const memory = checkChain(certificatesOf(body, isTls13), this.#clientCas);
+    this.onMemory?.(memory);
     this.#state = "certified";
   }
 }
@@ -127,10 +126,12 @@ function certificatesOf(body: Buffer, isTls13: boolean): Buffer[] {
   return found;
 }
 
-function checkChain(chain: readonly Buffer[], clientCas: readonly X509Certificate[] | undefined): void {
+/** Throws if the chain is refused. Returns the memory that OpenSSL needs for the chain, in bytes. */
+function checkChain(chain: readonly Buffer[], clientCas: readonly X509Certificate[] | undefined): number {
   const why = chain.length > MOST_CERTIFICATES ? `more than ${MOST_CERTIFICATES} certificates` : whyCostly(chain);
   if (why !== undefined) throw new Error(`the chain has ${why}`);
-  collectParsed(chain.reduce((sum, der) => sum + der.length, 0));
+  const memory = memoryOf(chain);
+  collectParsed(memory);
   let issuers = clientCas;
   // Begin at the CA, so that a stranger's chain ends the check at its first own certificate.
   for (const der of chain.toReversed()) {
@@ -142,4 +143,5 @@ function checkChain(chain: readonly Buffer[], clientCas: readonly X509Certificat
       throw new Error("the chain does not lead to the client CA");
     if (certificate.ca) issuers = [certificate, ...issuers];
   }
+  return memory;
 }

@@ -2,7 +2,7 @@
  * Counts the memory that OpenSSL needs for the certificates and TLS connections of one group. The TLS process shares
  * the container's memory with the handlers, and a tenant decides how large the certificates are (ADR 0083, ADR 0102).
  */
-import { BYTES_PER_CHARACTER } from "../../certs/costs.ts";
+import { memoryOfPem } from "../../certs/costs.ts";
 import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
 
 /**
@@ -11,7 +11,7 @@ import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
  */
 const USUAL_CHARACTERS = 4096;
 
-const extraBytes = (characters: number): number => BYTES_PER_CHARACTER * Math.max(0, characters - USUAL_CHARACTERS);
+const extraBytes = (characters: number): number => memoryOfPem(Math.max(0, characters - USUAL_CHARACTERS));
 
 export class CertificateMemory {
   readonly #room: MemoryRoom;

@@ -3,6 +3,7 @@
  * (ADR 0102). It listens on no port. It reads requests from stdin, and ends when stdin is closed.
  */
 import type { ConnectionOptions } from "node:tls";
+import { memoryOfPem } from "../../../certs/costs.ts";
 import { collectParsed } from "../../../certs/garbage.ts";
 import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
 import { CpuBudget } from "../../observe/cpu-budget.ts";
@@ -50,7 +51,7 @@ function budgetOf(namespace: string): CpuBudget {
 function parseOnce({ material, names }: Identity): () => ConnectionOptions {
   let options: ConnectionOptions | undefined;
   return () => {
-    if (options === undefined) collectParsed(material.authority.length + (material.certificate?.length ?? 0));
+    if (options === undefined) collectParsed(memoryOfPem(material.authority.length + (material.certificate?.length ?? 0)));
     options ??= tlsOptions(material, names);
     return options;
   };
@@ -59,7 +60,7 @@ function parseOnce({ material, names }: Identity): () => ConnectionOptions {
 function inspect({ id, namespace, data, names, nowMs }: Inspect): void {
   const cpu = budgetOf(namespace);
   const work = () => {
-    collectParsed(Object.values(data).reduce((sum, base64) => sum + (base64.length * 3) / 4, 0));
+    collectParsed(memoryOfPem(Object.values(data).reduce((sum, base64) => sum + (base64.length * 3) / 4, 0)));
     try {
       return inspectGroupCertificate(data, names, nowMs);
     } catch (error) {
