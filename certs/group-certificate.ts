@@ -8,7 +8,7 @@ import { createSecureContext } from "node:tls";
 import { TLS_FILES } from "../model/names.ts";
 import { short } from "../model/short.ts";
 import { MOST_BASE64, MOST_KIB, whyCostly } from "./costs.ts";
-import { authoritiesOf, blocksOf, certificatesIn, lifeOfPair, MOST_CERTIFICATES } from "./inspect.ts";
+import { authoritiesOf, blocksOf, certificatesIn, isSignedBy, lifeOfPair, MOST_CERTIFICATES } from "./inspect.ts";
 import { ALLOWED_KEYS, isCostly, readPrivateKey } from "./keys.ts";
 
 export interface GroupCertificate {
@@ -138,15 +138,6 @@ function problemOfPair(material: Material, chain: readonly X509Certificate[], no
     return undefined;
   } catch (error) {
     return `OpenSSL refuses it (${error instanceof Error ? error.message : String(error)})`;
-  }
-}
-
-/** Whether `issuer` signed the certificate. Returns false if the type of the issuer's key is unknown. */
-function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
-  try {
-    return certificate.verify(issuer.publicKey);
-  } catch {
-    return false;
   }
 }
 

@@ -80,6 +80,15 @@ export function authoritiesOf(bundle: string, nowMs: number): Authority[] {
   return [...found.values()];
 }
 
+/** Whether `issuer` signed the certificate. Returns false if the type of the issuer's key is unknown. */
+export function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
+  try {
+    return certificate.verify(issuer.publicKey);
+  } catch {
+    return false;
+  }
+}
+
 /** Checks `material` for a server with these names. */
 export function inspect(material: Material, dnsNames: readonly string[], nowMs: number): Inspection {
   const authorities = authoritiesOf(material.caCert ?? "", nowMs);
@@ -115,7 +124,7 @@ function leafOf(material: Material, authorities: readonly Authority[], dnsNames:
   if (!keyFits(certificate, key)) return bad("tls.key does not belong to tls.crt");
   const life = lifeOf(certificate);
   if (life.to <= nowMs) return bad("the serving certificate has expired");
-  const issuer = authorities.find(({ pem }) => certificate.verify(new X509Certificate(pem).publicKey));
+  const issuer = authorities.find(({ pem }) => isSignedBy(certificate, new X509Certificate(pem)));
   if (!issuer) return bad("no CA in ca.crt signed the serving certificate");
   const missing = dnsNames.filter((name) => certificate.checkHost(name) === undefined);
   if (missing.length > 0) return bad(`the serving certificate is not for ${missing.join(", ")}`);
