@@ -39,6 +39,7 @@ export class HandshakeCheck {
   /** called before OpenSSL reads a message that the connection keeps, with the memory that it needs in bytes */
   onMemory: ((bytes: number) => void) | undefined;
   readonly #clientCas: readonly X509Certificate[] | undefined;
+  readonly #peer: "SERVER" | "CLIENT";
   readonly #records = new ByteQueue();
   readonly #messages = new ByteQueue();
   #recordCount = 0;
@@ -47,7 +48,8 @@ export class HandshakeCheck {
   /** @param clientCas if set, the peer is a client with TLS 1.3, and its chain must lead to one of these CAs */
   constructor(clientCas?: readonly X509Certificate[]) {
     this.#clientCas = clientCas;
-    this.keys = new HandshakeKeys(clientCas === undefined ? "SERVER" : "CLIENT");
+    this.#peer = clientCas === undefined ? "SERVER" : "CLIENT";
+    this.keys = new HandshakeKeys(this.#peer);
   }
 
   /**
@@ -106,7 +108,7 @@ export class HandshakeCheck {
     if (kind === MESSAGE.certificateRequest) this.onMemory?.(MEMORY_PER_REQUEST_BYTE * body.length);
     if (kind === MESSAGE.compressed) throw new Error("the certificates are compressed");
     // A client that resumes a session sends no certificate.
-    if (isLast && (this.#clientCas === undefined ? this.#state === "certified" : isTls13)) this.#state = "complete";
+    if (isLast && (this.#peer === "CLIENT" ? isTls13 : this.#state === "certified")) this.#state = "complete";
     if (kind !== MESSAGE.certificate) return;
     if (this.#state === "certified") throw new Error("it has two chains");
     const memory = checkChain(certificatesOf(body, isTls13), this.#clientCas);
