@@ -156,8 +156,7 @@ export class NamespaceBudgets {
   review(withGroups: ReadonlySet<string>): void {
     const now = steadyNow();
     for (const budgets of Object.values(this.#cpu))
-      for (const [namespace, cpu] of budgets)
-        if (!withGroups.has(namespace) && cpu.connections === 0 && cpu.isFull()) budgets.delete(namespace);
+      for (const [namespace, cpu] of budgets) if (!withGroups.has(namespace) && cpu.isUnused()) budgets.delete(namespace);
     for (const [namespace, at] of this.#reportedAt) if (now - at > AGAIN_MS) this.#reportedAt.delete(namespace);
     for (const namespace of this.secondaryMemory.incomplete())
       if (withGroups.has(namespace)) this.#exceeded.set(namespace, "secondaryMemory");

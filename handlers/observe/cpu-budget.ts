@@ -55,8 +55,8 @@ export class CpuBudget {
   }
 
   /** Whether a new budget would be the same, so that this one can be forgotten. */
-  isFull(): boolean {
-    return this.waitMs() === 0 && this.#left === CPU_MS.atOnce;
+  isUnused(): boolean {
+    return this.connections === 0 && this.waitMs() === 0 && this.#left === CPU_MS.atOnce;
   }
 
   /** Runs synchronous work, and takes its CPU time from the budget. Ask `waitMs` first. */

@@ -26,7 +26,7 @@ export function serveTls(): void {
   readMessages(process.stdin, carryOut);
   process.stdin.once("close", () => process.exit());
   setInterval(() => {
-    for (const [namespace, cpu] of budgets) if (cpu.connections === 0 && cpu.waitMs() === 0) budgets.delete(namespace);
+    for (const [namespace, cpu] of budgets) if (cpu.isUnused()) budgets.delete(namespace);
   }, FORGET_MS);
 }
 

@@ -21,6 +21,16 @@ function newBudget(mostSlowdown = 1) {
   return { cpu, pass, exceeded };
 }
 
+test("a budget is unused only if it is full and has no connections", () => {
+  const { cpu, pass } = newBudget();
+  cpu.charge(() => pass("cpu", 500));
+  expect([cpu.waitMs(), cpu.isUnused()]).toEqual([0, false]);
+  pass("now", 2000);
+  expect(cpu.isUnused()).toBe(true);
+  cpu.connections = 1;
+  expect(cpu.isUnused()).toBe(false);
+});
+
 async function tlsServer(greeting = "") {
   const authority = await makeAuthority(3_600_000, Date.now());
   const heard: unknown[] = [];
