@@ -10,7 +10,6 @@ import { ADMIN_PORT, HANDLERS_LABELS, OWN_LABELS } from "../model/names.ts";
 import { type GroupStatus, STATUS_VERSION, type StatusAnswer } from "../model/status.ts";
 import { mergeTimelines } from "../model/timeline.ts";
 import type { Target } from "./target.ts";
-import { harmlessValue } from "./terminal.ts";
 import { VERSION } from "./version.ts";
 
 /** The status of the groups, or the reason why the handlers could not be asked. */
@@ -66,7 +65,7 @@ export async function askHandlers(target: Target): Promise<Answer> {
  */
 export function readAnswer(answer: unknown): Answer {
   const { version = 0, program = "", groups = [] } = (Array.isArray(answer) ? {} : answer) as Partial<StatusAnswer>;
-  if (version === STATUS_VERSION) return { ok: true, groups: harmlessValue(groups) };
+  if (version === STATUS_VERSION) return { ok: true, groups };
   const other = `the redis-ha in the cluster${program === "" ? "" : ` (${program})`}`;
   return {
     ok: false,

@@ -73,9 +73,10 @@ export function connect(flags: TargetFlags): Target {
   });
   // Commands print names, images and annotations that tenants control. Remove control characters from them, so that
   // they cannot imitate the output of redis-ha.
+  const get: Kube["get"] = async (path, options) => harmlessValue(await kube.get(path, options));
   const list: Kube["list"] = async (path, options) => harmlessValue(await kube.list(path, options));
   return {
-    kube: { ...kube, list },
+    kube: { ...kube, get, list },
     namespace: flags.allNamespaces === true ? undefined : namespaceOf(flags),
     system: flags.systemNamespace,
   };

@@ -21,8 +21,9 @@ const TESTED: readonly string[] = ["iptables", "nftables"];
  */
 export async function readProxy(kube: Kube): Promise<string | undefined> {
   const failures: unknown[] = [];
+  // Use `request`, because `get` replaces line breaks (target.ts). Only one word of the text is printed.
   const dataOf = async (name: string): Promise<ConfigMap["data"]> =>
-    await kube.get<ConfigMap>(`/api/v1/namespaces/kube-system/configmaps/${name}`).then(
+    await kube.request<ConfigMap>({ method: "GET", path: `/api/v1/namespaces/kube-system/configmaps/${name}` }).then(
       ({ data }) => data ?? {},
       (error: unknown): undefined => {
         if (!isNotFound(error)) failures.push(error);

@@ -10,7 +10,7 @@ import { type InjectFlags, injectOptions } from "../../webhook/config.ts";
 import type { JsonObject } from "../../webhook/json.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { onCluster, type TargetFlags, withTarget } from "../target.ts";
-import { colorsFor, harmlessValue, print, progress } from "../terminal.ts";
+import { colorsFor, print, progress } from "../terminal.ts";
 import { itemsOf, readSource } from "./documents.ts";
 import { type Explanation, explainObject, explainPod, renderExplanation } from "./explain.ts";
 import { offlineContext } from "./inject-command.ts";
@@ -50,7 +50,7 @@ async function fromPod(name: string, flags: Flags): Promise<Explanation> {
   return await onCluster(flags, async ({ kube, namespace = "default" }) => {
     try {
       const pod = await progress(`reading pod ${name}`, kube.get<JsonObject>(PATH.pods(namespace, name)));
-      return explainPod(harmlessValue(pod));
+      return explainPod(pod);
     } catch (error) {
       if (!isNotFound(error)) throw error;
       throw new Problem(`there is no pod ${name} in namespace ${namespace}, and no file of that name`);

@@ -3,14 +3,14 @@ import { expect, test } from "vitest";
 import { examine } from "../../../cli/doctor/examine.ts";
 import { gather } from "../../../cli/doctor/gather.ts";
 import { readProxy } from "../../../cli/doctor/proxy.ts";
-import type { Kube } from "../../../kube/client.ts";
+import type { Kube, KubeRequest } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import { healthy, redis } from "./doctor-facts.ts";
 
 /** A cluster with these ConfigMaps in kube-system. Each other request fails with `status`. */
 const cluster = (maps: Readonly<Record<string, object>>, status = 404): Kube =>
   ({
-    get: async (path: string) => {
+    request: async ({ path }: KubeRequest) => {
       const data = maps[path.split("/").at(-1) ?? ""];
       if (data === undefined) throw new KubeError({ status, reason: "", message: `status ${status}` });
       return { data };
@@ -39,8 +39,9 @@ test.each([
   [403, { "kube-proxy": conf("iptables") }, []],
   [404, {}, []],
 ])("with the status %i and the readable ConfigMaps %j, doctor lists as not checked: %j", async (status, maps, expected) => {
-  const { get } = cluster(maps, status);
-  const kube = { get, list: get, create: get } as unknown as Kube;
+  const { request } = cluster(maps, status);
+  const get = (path: string): Promise<unknown> => request({ method: "GET", path });
+  const kube = { request, get, list: get, create: get } as unknown as Kube;
   const { unread } = await gather({ kube, namespace: "shop", system: "redis-ha" });
   expect(unread.filter((what) => what.startsWith("the network"))).toEqual(expected);
 });
