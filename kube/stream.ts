@@ -1,5 +1,7 @@
 /** Reads answers that arrive line by line and may last for minutes, such as watches. */
 
+import type { IncomingMessage } from "node:http";
+import { text as readText } from "node:stream/consumers";
 import { errorFromAnswer, KubeError } from "./error.ts";
 import type { Transport } from "./transport.ts";
 
@@ -14,7 +16,7 @@ export interface LineStream {
   signal: AbortSignal;
   /** Break the stream after this time without data: the server may be gone. */
   silentMs: number;
-  /** Limit until the headers arrive. */
+  /** Limit until the headers arrive, and again for the body of an error. */
   openMs?: number;
 }
 
@@ -23,18 +25,18 @@ export interface LineStream {
  * stopped.
  */
 export async function streamLines(transport: Transport, stream: LineStream): Promise<void> {
+  const { openMs = 5000 } = stream;
   const message = await transport.open({
     method: "GET",
     path: stream.path,
-    timeoutMs: stream.openMs ?? 5000,
+    timeoutMs: openMs,
     signal: stream.signal,
     ...(stream.accept === undefined ? {} : { headers: { accept: stream.accept } }),
   });
   message.setEncoding("utf8");
   const status = message.statusCode ?? 0;
   if (status !== 200) {
-    let body = "";
-    for await (const chunk of message) body += chunk;
+    const body = await errorBody(message, Math.min(openMs, stream.silentMs));
     throw errorFromAnswer(`GET ${stream.path.split("?")[0]}`, status, body, message.headers["retry-after"]);
   }
   stream.onOpen?.();
@@ -68,4 +70,12 @@ export async function streamLines(transport: Transport, stream: LineStream): Pro
       fail("ConnectionFailed", "the stream was closed");
     });
   });
+}
+
+/** The body of an error answer. Returns "" if the body is incomplete after `withinMs`: the status alone is enough. */
+async function errorBody(message: IncomingMessage, withinMs: number): Promise<string> {
+  const timer = setTimeout(() => message.destroy(), withinMs);
+  const body = await readText(message).catch(() => "");
+  clearTimeout(timer);
+  return body;
 }

@@ -159,6 +159,12 @@ describe("connections", () => {
     expect((await failed(kube.get("/x"))).status).toBe(401);
   });
 
+  test("a stream fails with the status of an error whose body never ends", async () => {
+    await serve((_, response) => void response.writeHead(503).write("{"));
+    const stream = { path: "/x", onLine: () => undefined, signal: new AbortController().signal, silentMs: 50 };
+    expect((await failed(kube.stream(stream))).status).toBe(503);
+  });
+
   test("an abort ends the request", async () => {
     await serve(() => undefined);
     const stop = new AbortController();
