@@ -33,6 +33,16 @@ export function selects(selector: Selector | undefined, labels: Labels): boolean
   });
 }
 
+/** The selector as the parameter `labelSelector` of a list request. The terms are sorted, so that texts can be compared. */
+export function selectorText({ matchLabels = {}, matchExpressions = [] }: Selector): string {
+  const labels = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
+  const expressions = matchExpressions.map(({ key, operator, values = [] }) => {
+    if (operator === "Exists") return key;
+    return operator === "DoesNotExist" ? `!${key}` : `${key} ${operator.toLowerCase()} (${values.join(",")})`;
+  });
+  return [...labels, ...expressions].sort().join(",");
+}
+
 /** The most label comparisons in one pass over a group. Ten pods and 1,000 usual selectors need fewer. */
 const MOST_COMPARISONS = 50_000;
 

@@ -8,6 +8,7 @@ import type { Kube } from "../../kube/client.ts";
 import { isConflict, isNotFound } from "../../kube/error.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
+import { selectorText } from "../../kube/selector.ts";
 import type { Deployment, ObjectRef, Pod, Service } from "../../kube/types.ts";
 import { readOnce } from "../../model/derived.ts";
 import type { Address } from "../../model/facts.ts";
@@ -152,9 +153,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     const deployment = await kube.get<Deployment>(PATH.deployments(namespace, owner));
     const selector = selectorBack(service, deployment);
     if (selector === undefined) return;
-    const labelSelector = Object.entries(selector)
-      .map(([key, value]) => `${key}=${value}`)
-      .join(",");
+    const labelSelector = selectorText({ matchLabels: selector });
     const outsiders: ListedOutsider[] = [];
     for await (const { items } of pagesOf<Pod>(kube, PATH.pods(namespace), PAGE, { query: { labelSelector } })) {
       outsiders.push(...items.filter(isOutsider).map((pod) => ({ name: pod.metadata?.name, address: outsiderOf(pod)?.address })));

@@ -8,6 +8,7 @@ import { fewAtOnce } from "../../kube/few-at-once.ts";
 import { sizeOf } from "../../kube/memory-budget.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
+import { selectorText } from "../../kube/selector.ts";
 import type { Deployment, ObjectRef, Pod, ReplicaSet, Service } from "../../kube/types.ts";
 import { LABEL, LONGEST_NAME, REDIS_PORT } from "../../model/names.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
@@ -42,8 +43,8 @@ export interface OutsiderPods {
 interface Owner {
   readonly ref: ObjectRef;
   /** the labels by which the Deployment selects its pods; absent: it selects them only by expressions */
-  selector?: Labels;
-  /** the selector as the `labelSelector` parameter of a list request */
+  selector?: Labels | undefined;
+  /** the whole selector, with its expressions, as the `labelSelector` parameter of a list request */
   text?: string;
   /** the selector is too long to keep. It is immutable, so another lookup would not help */
   isTooLong?: true;
@@ -94,7 +95,7 @@ export class WorkloadRefs {
     if (namespace === undefined) return Promise.resolve({ pods: [], selector: undefined });
     const original = service === undefined ? undefined : serviceFact(service)?.originalSelector;
     // Not async: a waiting async function would keep the pods and the Service in memory after their deletion.
-    return this.#search(namespace, replicaSetsOf(pods), asText(original ?? {}), signal);
+    return this.#search(namespace, replicaSetsOf(pods), selectorText({ matchLabels: original ?? {} }), signal);
   }
 
   async #search(
@@ -113,8 +114,9 @@ export class WorkloadRefs {
       if (owner?.text !== undefined) selectors.add(owner.text);
       if (selectors.size > MOST_SELECTORS) throw new Error(`the group has more than ${MOST_SELECTORS} Deployments`);
     }
+    selectors.add(original);
     // An empty selector would select every pod of the namespace.
-    if (original !== "") selectors.add(original);
+    selectors.delete("");
     const found = new Map<string, OutsiderPod>();
     let isOneStarting = false;
     const add = (pod: Pod): void => {
@@ -174,9 +176,9 @@ export class WorkloadRefs {
       .then((one) => deploymentRefOf(one, namespace));
     if (ref === undefined) return undefined;
     const deployment = await this.#kube.get<Deployment>(PATH.deployments(namespace, ref.name));
-    const selector = deployment.spec?.selector.matchLabels;
-    if (selector === undefined) return { ref };
-    return JSON.stringify(selector).length > MOST.selector ? { ref, isTooLong: true } : { ref, selector, text: asText(selector) };
+    const selector = deployment.spec?.selector ?? {};
+    if (JSON.stringify(selector).length > MOST.selector) return { ref, isTooLong: true };
+    return { ref, selector: selector.matchLabels, text: selectorText(selector) };
   }
 }
 
@@ -203,12 +205,6 @@ function replicaSetsOf(pods: readonly Pod[]): { uid: string; name: string }[] {
   }
   return [...found.values()];
 }
-
-const asText = (selector: Labels): string =>
-  Object.entries(selector)
-    .map(([key, value]) => `${key}=${value}`)
-    .sort()
-    .join(",");
 
 function isStartingPlain({ metadata = {}, status }: Pod): boolean {
   const { labels = {}, deletionTimestamp, creationTimestamp = 0 } = metadata;

@@ -1,21 +1,30 @@
 /** What is kept about the workloads of pods. */
 import { expect, test } from "vitest";
 import { WorkloadRefs } from "../../../handlers/watch/workloads.ts";
-import type { Kube } from "../../../kube/client.ts";
+import type { Kube, RequestOptions } from "../../../kube/client.ts";
+import type { Selector } from "../../../kube/selector.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
 
 /** An API server with one Deployment and its ReplicaSet. */
 function newRefs(labels: Record<string, string> = { app: "cache" }, items: readonly Pod[] = [], uid = "d1") {
+  return refsWith({ matchLabels: labels }, items, uid);
+}
+
+/** Like `newRefs`, with any selector. `listed` has the label selector of each list of pods. */
+function refsWith(selector: Selector, items: readonly Pod[] = [], uid = "d1") {
   const asked: string[] = [];
+  const listed: unknown[] = [];
   const owner = { apiVersion: "apps/v1", kind: "Deployment", name: "cache", uid, controller: true };
   const get = async (path: string): Promise<unknown> => {
     asked.push(path);
-    return path.includes("replicasets")
-      ? { metadata: { ownerReferences: [owner] } }
-      : { spec: { selector: { matchLabels: labels } } };
+    return path.includes("replicasets") ? { metadata: { ownerReferences: [owner] } } : { spec: { selector } };
   };
-  return { refs: new WorkloadRefs({ get, list: async () => ({ items }) } as unknown as Kube), asked };
+  const list = async (_: string, { query }: RequestOptions): Promise<unknown> => {
+    listed.push(query?.labelSelector);
+    return { items };
+  };
+  return { refs: new WorkloadRefs({ get, list } as unknown as Kube), asked, listed };
 }
 
 const podOf = (uid: string): Pod => ({
@@ -119,4 +128,21 @@ test("the search of a stopped group ends while the list of another group still r
   );
   stopped.abort();
   await expect(Promise.race(searches)).rejects.toThrow("stopped");
+});
+
+const EXPRESSIONS = [
+  { key: "a", operator: "In", values: ["1", "2"] },
+  { key: "b", operator: "NotIn", values: ["3"] },
+  { key: "c", operator: "Exists" },
+  { key: "d", operator: "DoesNotExist" },
+];
+
+test.for<[string, Selector, string[]]>([
+  ["only expressions", { matchExpressions: EXPRESSIONS }, ["!d,a in (1,2),b notin (3),c"]],
+  ["labels and expressions", { matchLabels: { app: "x" }, matchExpressions: EXPRESSIONS.slice(1, 2) }, ["app=x,b notin (3)"]],
+  ["nothing, which would select every pod", { matchLabels: {} }, []],
+])("the search for plain pods uses the whole selector: %s", async ([, selector, expected]) => {
+  const { refs, listed } = refsWith(selector);
+  await refs.outsiders([podOf("r1")], undefined);
+  expect(listed).toEqual(expected);
 });
