@@ -15,6 +15,7 @@ import { injectPullSecrets } from "./pull-secrets.ts";
 import { injectRedis } from "./redis-container.ts";
 import { injectSentinelRole } from "./sentinel-container.ts";
 import { injectSpread } from "./spread.ts";
+import { removeStaleSecrets } from "./stale-secrets.ts";
 import { chooseContainer } from "./target.ts";
 import { type InjectContext, isFresh, type PodView } from "./view.ts";
 import { injectVolumes } from "./volumes.ts";
@@ -75,6 +76,7 @@ function inject(view: PodView, warnings: string[]): readonly Operation[] {
   } else {
     injectSentinelRole(view, patch, warnings);
   }
+  removeStaleSecrets(view, patch);
   return patch.operations;
 }
 

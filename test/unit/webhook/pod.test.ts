@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { ANNOTATION, ENV, LABEL, MARK } from "../../../model/names.ts";
+import { ANNOTATION, ENV, INJECTED, LABEL, MARK } from "../../../model/names.ts";
 import { parseSettings } from "../../../model/settings.ts";
 import { injectConfig } from "../../../webhook/config.ts";
 import { injectPod } from "../../../webhook/inject/pod.ts";
@@ -130,6 +130,25 @@ describe("identity", () => {
     expect(variableOf(old)?.value).toBe(value);
     delete (old.metadata as { annotations: Record<string, string> }).annotations[ANNOTATION[key]];
     expect(variableOf(injected(old))?.value).toBe("");
+  });
+
+  test("a copy whose annotations `tls` and `users-from` were removed loses their volumes and mounts", () => {
+    const secrets = { cluster: "cache", users: "separate", tls: "secret:cache-tls", "users-from": "secret:cache-users" };
+    const old = injected(redisPod(secrets), contextAt(NOW - 3_600_000));
+    const { annotations } = old.metadata as { annotations: Record<string, string> };
+    for (const key of [ANNOTATION.tls, ANNOTATION.usersFrom]) delete annotations[key];
+    const spec = JSON.stringify(injected(old).spec);
+    for (const name of [INJECTED.tlsVolume, INJECTED.usersVolume]) expect(spec).not.toContain(name);
+  });
+
+  test("a copy without TLS keeps the TLS volume if another container mounts it", () => {
+    const exporter = { name: "exporter", image: "x", volumeMounts: [{ name: INJECTED.tlsVolume, mountPath: "/certs" }] };
+    const containers = [{ name: "redis", image: "redis" }, exporter];
+    const old = injected(redisPod({ cluster: "cache", tls: "secret:cache-tls" }, { containers }), contextAt(NOW - 3_600_000));
+    delete (old.metadata as { annotations: Record<string, string> }).annotations[ANNOTATION.tls];
+    const pod = injected(old);
+    expect(named(at(pod, "spec", "volumes"), INJECTED.tlsVolume)).toBeDefined();
+    expect(JSON.stringify(pod.spec)).not.toContain(INJECTED.tlsMountPath);
   });
 
   test("a copy with another role loses what only its former role needs", () => {

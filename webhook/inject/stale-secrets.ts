@@ -1,0 +1,32 @@
+/**
+ * Removes the Secret volumes that a copy of an injected pod no longer needs. Otherwise the pod would get the private
+ * key of another group, and could not start after the TLS Secret is deleted.
+ */
+import { INJECTED } from "../../model/names.ts";
+import { at, field, objects } from "../json.ts";
+import type { Patch } from "./patch.ts";
+import type { PodView } from "./view.ts";
+
+/** Call this after the other steps, because it changes the indexes of volumes and mounts. */
+export function removeStaleSecrets({ pod, settings, target, fresh }: PodView, patch: Patch): void {
+  if (!fresh) return;
+  /** for each volume that the settings do not need: the path of its injected mount */
+  const stale = new Map<unknown, string>();
+  if (settings.tlsSecret === undefined) stale.set(INJECTED.tlsVolume, INJECTED.tlsMountPath);
+  if (settings.usersFromSecret === undefined) stale.set(INJECTED.usersVolume, INJECTED.usersMountPath);
+  const volumes = objects(at(pod, "spec", "volumes")).filter(({ object }) => stale.has(object.name));
+  if (volumes.length === 0) return;
+
+  // A volume stays if the user mounts it elsewhere. The sidecar does not count: init-containers.ts replaces it.
+  const stillMounted = new Set<unknown>();
+  for (const { object: container } of ["containers", "initContainers"].flatMap((key) => objects(at(pod, "spec", key)))) {
+    if (container.name === INJECTED.sentinelContainer) continue;
+    for (const { index, object: mount } of objects(field(container, "volumeMounts")).toReversed()) {
+      const isInjected = container === target.object && stale.has(mount.name) && stale.get(mount.name) === mount.mountPath;
+      if (isInjected) patch.remove(["spec", "containers", target.index, "volumeMounts", index]);
+      else stillMounted.add(mount.name);
+    }
+  }
+  for (const { index, object } of volumes.toReversed())
+    if (!stillMounted.has(object.name)) patch.remove(["spec", "volumes", index]);
+}
