@@ -40,6 +40,8 @@ export interface InspectedCertificate {
 const LONGEST_NAMES = 768;
 /** The most certificates in one file. A file of MOST_KIB has room for about 50 usual certificates. */
 const MOST_BLOCKS = 64;
+/** The most signature checks for one Secret: enough for the longest chain, and for several CAs with the same name. */
+const MOST_SIGNATURES = 2 * MOST_CERTIFICATES;
 
 /**
  * @param data the data of the Secret, in base64 as the API returns it
@@ -88,10 +90,9 @@ export function inspectGroupCertificate(
   const pair = problemOfPair({ certificate, key, authority }, chain, nowMs);
   if (pair !== undefined) return refused(pair);
   const problems: string[] = [];
-  const issuers = [...authorities, ...intermediates].filter(({ subject }) => subject === leaf.issuer);
-  const signed = issuers.slice(0, MOST_CERTIFICATES).some((issuer) => isSignedBy(leaf, issuer));
   if (authorities.length === 0) problems.push(`has no CA that is valid now in ${TLS_FILES.authority}`);
-  else if (!signed) problems.push(`has a certificate that no CA in its ${TLS_FILES.authority} signed`);
+  else if (!leadsTo(authorities, leaf, intermediates))
+    problems.push(`has a certificate that no CA in its ${TLS_FILES.authority} signed`);
   if (!names.some((name) => isFor(leaf, name)))
     problems.push(
       `has a certificate for ${short(leaf.subjectAltName ?? "no name", LONGEST_NAMES)}, but not for ${names[0] ?? "?"}`,
@@ -99,6 +100,29 @@ export function inspectGroupCertificate(
   if (problems.length > 0) return unusable(problems, authorities);
   const until = leaf.validToDate.getTime();
   return { usable: { certificate, key, authority, fingerprint: leaf.fingerprint256, until }, authority, problems };
+}
+
+/** Whether one of `authorities` signed `leaf`, directly or through `intermediates`, which may have any order. */
+function leadsTo(
+  authorities: readonly X509Certificate[],
+  leaf: X509Certificate,
+  intermediates: readonly X509Certificate[],
+): boolean {
+  const issuers = [...authorities, ...intermediates.filter(({ ca }) => ca)];
+  let checks = 0;
+  // The loop also visits the certificates that it adds.
+  const reached = new Set([leaf]);
+  for (const certificate of reached)
+    for (const issuer of issuers) {
+      const isTrusted = authorities.includes(issuer);
+      if (issuer.subject !== certificate.issuer || (reached.has(issuer) && !isTrusted)) continue;
+      checks += 1;
+      if (checks > MOST_SIGNATURES) return false;
+      if (!isSignedBy(certificate, issuer)) continue;
+      if (isTrusted) return true;
+      reached.add(issuer);
+    }
+  return false;
 }
 
 /** Why reading the certificates of this file would take too long; undefined: they can be read. */

@@ -39,10 +39,7 @@ export interface Inspection {
   authorities: Authority[];
 }
 
-/**
- * The most certificates in a chain: the server's own and its CAs. It also limits how many CAs are tried as the issuer,
- * because each signature check takes some milliseconds.
- */
+/** The most certificates in a chain: the server's own and its CAs. Each signature check takes some milliseconds. */
 export const MOST_CERTIFICATES = 8;
 
 const PEM_BLOCK = /-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----/g;

@@ -8,6 +8,7 @@ import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
 import { blocksOf, parseCertificate } from "../../../certs/inspect.ts";
 import { readPrivateKey } from "../../../certs/keys.ts";
 import { masterNames } from "../../../model/names.ts";
+import { createAuthority } from "../webhook/certificate.ts";
 import { bareCertificate, crlPoints, ecPair, element, sequence, toPem } from "./bare-certificate.ts";
 
 const NOW = Date.parse("2026-11-22T12:00:00Z");
@@ -106,6 +107,24 @@ test("names the problem: no certificate, another key, an expired certificate, an
     "has a certificate for DNS:db.shop.svc, but not for cache-master.shop.svc",
   ]);
   expect(problems(secret({ "ca.crt": `${otherAuthority.cert}${authority.cert}` })), "one of several").toEqual([]);
+});
+
+test("intermediate CAs in tls.crt must lead to a CA in ca.crt, in any order", async () => {
+  // Both roots have the same name, and both intermediate CAs too. Only the signatures differ.
+  const [root, otherRoot] = [await createAuthority(), await createAuthority()];
+  const upper = await root.intermediate();
+  const lower = await upper.intermediate();
+  const { cert, key } = await lower.issue();
+  const problems = (chain: readonly { ca: string }[], trusted: { ca: string }): readonly string[] => {
+    const files = { "tls.crt": [cert, ...chain.map(({ ca }) => ca)].join("\n"), "tls.key": key, "ca.crt": trusted.ca };
+    return inspectGroupCertificate(base64(files), ["localhost"], Date.now()).problems;
+  };
+  const unsigned = ["has a certificate that no CA in its ca.crt signed"];
+  expect(problems([lower, upper], root)).toEqual([]);
+  expect(problems([root, upper, lower], root)).toEqual([]);
+  expect(problems([lower], root), "a CA is missing").toEqual(unsigned);
+  expect(problems([lower, upper], otherRoot)).toEqual(unsigned);
+  expect(problems([lower, upper, root], otherRoot), "a root in tls.crt is not trusted").toEqual(unsigned);
 });
 
 /** The key of `leaf` in encrypted form. */
