@@ -45,7 +45,8 @@ export async function monitor(context: ActContext, action: MonitorAction): Promi
     );
     // Ignore the answer of REMOVE: if REMOVE failed, MONITOR is refused.
     for (const answer of answers.slice(-2)) if (answer instanceof Error) throw answer;
-    await meetPeers(context, action);
+    // `promotion: sentinel` forbids hellos. The peers send their own, through the master and its replicas.
+    if (context.facts.settings.promotion !== "sentinel") await meetPeers(context, action);
     context.log.info(
       { reason: REASON.SentinelConfigured, pod: action.member.pod.name, master: master.ip },
       "sentinel watches the master",

@@ -1,4 +1,4 @@
-/** The commands that give a sentinel the group's password. */
+/** The commands that give a sentinel the group's master and password. */
 import { expect, test } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { type LinkedLogin, use } from "../../../handlers/act/logins.ts";
@@ -30,6 +30,28 @@ test("a sentinel gets MONITOR and the password in one write, because redis-ha ma
     replace: false,
   });
   expect(writes).toEqual([[expect.stringContaining("SENTINEL MONITOR"), expect.stringContaining("auth-pass secret")]]);
+});
+
+test.for([
+  ["direct", 2],
+  ["sentinel", 0],
+] as const)("with promotion %s, a sentinel gets %i hellos after MONITOR", async ([promotion, hellos]) => {
+  const given = expand({
+    redis: { a: "master 500", b: "replica a 500", c: "replica a 500" },
+    sentinels: { a: "idle", b: "a 7", c: "a 7" },
+  });
+  const facts = { ...given, settings: { ...given.settings, promotion } };
+  const member = facts.members[0] as MemberFact;
+  const { link, writes } = recordingLink();
+  const links = { masterName: "cache", sentinelLink: () => link };
+  await monitor({ facts, links, log: silentLog() } as unknown as ActContext, {
+    kind: "monitor",
+    member,
+    master: { ip: member.pod.ip ?? "", port: 6379 },
+    settings: wantedSettings(facts),
+    replace: false,
+  });
+  expect(writes.flat().filter((command) => command.startsWith("PUBLISH"))).toHaveLength(hellos);
 });
 
 test("with another password a sentinel also logs in to the other sentinels again", async () => {
