@@ -33,7 +33,7 @@ export function doctorCommand(): Command {
               ? JSON.stringify({ findings, notLookedAt: facts.unread }, null, 2)
               : renderFindings(findings, facts.unread, facts.groups.length, colorsFor()),
           );
-          return exitCode(findings);
+          return exitCode(findings, facts.unread.length === 0);
         }),
       ),
     );

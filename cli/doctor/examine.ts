@@ -35,10 +35,11 @@ const CHECKS: readonly Check[] = [
 
 export const examine = (facts: Facts): Finding[] => CHECKS.flatMap((check) => check(facts)).sort(bySeverity);
 
-/** 0: no findings, or only hints. 1: warnings. 2: something is broken. */
-export function exitCode(findings: readonly Finding[]): number {
+/** 2: something is broken. 1: warnings. Otherwise 0, or 3 if the check is not complete. Hints do not count. */
+export function exitCode(findings: readonly Finding[], isComplete: boolean): number {
   if (findings.some(({ level }) => level === "broken")) return EXIT.broken;
-  return findings.some(({ level }) => level === "warning") ? EXIT.findings : EXIT.ok;
+  if (findings.some(({ level }) => level === "warning")) return EXIT.findings;
+  return isComplete ? EXIT.ok : EXIT.failed;
 }
 
 /** Two lines for each finding, and one for each part that was not checked. */
@@ -60,10 +61,14 @@ export function renderFindings(
   colors: Colors,
 ): string[] {
   const count = (level: Finding["level"]): number => findings.filter((one) => one.level === level).length;
+  const noFindings =
+    unread.length === 0
+      ? `${colors.green("ok")}: ${groups} groups and the installation were checked, and no problem was found`
+      : "No problem was found, but some parts could not be checked";
   return [
     ...findingLines(findings, unread, colors),
     findings.length === 0
-      ? `${colors.green("ok")}: ${groups} groups and the installation were checked, and no problem was found`
+      ? noFindings
       : `${groups} groups and the installation were checked. Findings: ${count("broken")} broken, ${count("warning")} warnings, ${count("hint")} hints`,
   ];
 }

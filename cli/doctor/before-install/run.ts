@@ -17,5 +17,7 @@ export async function beforeInstall(kube: Kube, json: boolean): Promise<number> 
   const colors = colorsFor();
   if (json) print(JSON.stringify({ ...verdict, notLookedAt: facts.unread, installs: plan }, null, 2));
   else print([...renderPlan(plan, colors), ...renderVerdict(verdict, facts.unread, colors)]);
-  return exitCode(verdict.findings);
+  // An unknown network does not count: many clusters have no ConfigMap that names it, and it can only give a hint.
+  const isComplete = [facts.nodes, facts.missingKinds, facts.missingRights].every((part) => part !== undefined);
+  return exitCode(verdict.findings, isComplete);
 }

@@ -2,9 +2,12 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { readCluster } from "../../../cli/doctor/before-install/facts.ts";
 import type { Right } from "../../../cli/doctor/before-install/install-plan.ts";
+import { beforeInstall } from "../../../cli/doctor/before-install/run.ts";
+import { EXIT } from "../../../cli/exit.ts";
+import type { Kube } from "../../../kube/client.ts";
 import { kubeOf } from "../kube/fake-api.ts";
 
 const ANSWERS: Readonly<Record<string, readonly [status: number, body: object]>> = {
@@ -45,4 +48,12 @@ test("a missing API and a missing right are facts; a refused request is listed a
     })),
     unread: [expect.stringContaining("nodes is forbidden"), expect.stringContaining("the network")],
   });
+});
+
+test("the exit code is 3 if only the version could be read", async () => {
+  const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  const get = async (path: string): Promise<object> =>
+    path === "/version" ? { gitVersion: "v1.37.0" } : Promise.reject(new Error("forbidden"));
+  expect(await beforeInstall({ get, list: get, create: get, request: get } as unknown as Kube, true)).toBe(EXIT.failed);
 });

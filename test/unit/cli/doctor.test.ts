@@ -9,7 +9,7 @@ import { budget, bundles, DENY_ALL, DEPLOYMENT, event, group, healthy, NOW, redi
 test("a healthy installation with a healthy group has no findings, and doctor says so", () => {
   const findings = examine(healthy());
   expect(findings).toEqual([]);
-  expect(exitCode(findings)).toBe(EXIT.ok);
+  expect(exitCode(findings, true)).toBe(EXIT.ok);
   expect(renderFindings(findings, [], 1, PLAIN)).toEqual([
     "ok: 1 groups and the installation were checked, and no problem was found",
   ]);
@@ -331,7 +331,11 @@ describe("each finding with the command that fixes it", () => {
       nodeLeases: [{ node: "n", renewTime: new Date(NOW + 30_000).toISOString() }],
     });
     expect(findings.map(({ level }) => level)).toEqual(["broken", "warning", "hint"]);
-    expect([findings, findings.slice(1), findings.slice(2)].map(exitCode)).toEqual([EXIT.broken, EXIT.findings, EXIT.ok]);
+    expect([findings, findings.slice(1), findings.slice(2)].map((some) => exitCode(some, true))).toEqual([
+      EXIT.broken,
+      EXIT.findings,
+      EXIT.ok,
+    ]);
   });
 
   test("parts that could not be read are listed, but are no findings", () => {
@@ -339,7 +343,18 @@ describe("each finding with the command that fixes it", () => {
     const nothing = { rights: undefined, policies: undefined, budgets: undefined, deployments: unread, webhook: undefined };
     const facts = { ...healthy(), ...nothing, unread: ["rights: forbidden"] };
     expect(examine(facts)).toEqual([]);
-    expect(renderFindings([], facts.unread, 1, PLAIN)[0]).toBe("not checked: rights: forbidden");
+    expect(renderFindings([], facts.unread, 1, PLAIN)).toEqual([
+      "not checked: rights: forbidden",
+      "No problem was found, but some parts could not be checked",
+    ]);
+  });
+
+  test.each([
+    ["hint", EXIT.failed],
+    ["warning", EXIT.findings],
+    ["broken", EXIT.broken],
+  ] as const)("with parts that were not checked and a finding of the level %s, the exit code is %i", (level, code) => {
+    expect(exitCode([{ level, check: "", message: "", mend: "" }], false)).toBe(code);
   });
 });
 
