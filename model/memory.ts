@@ -73,6 +73,8 @@ export interface Memory {
    * the pod UID of a replica to the master's `fullSyncs` count in the first round in which the replica's link was down.
    */
   readonly fullSyncCounts: { readonly master: string; readonly firstAt: ReadonlyMap<string, number> } | undefined;
+  /** since when the master has not listed a replica that tries to connect to it, by pod UID; absent: there is none */
+  readonly unlistedSince?: ReadonlyMap<string, number> | undefined;
 }
 
 /** The memory of a process that sees this group for the first time. */

@@ -129,6 +129,8 @@ export interface AttachAction {
   readonly kind: "attach";
   readonly member: MemberFact;
   readonly master: Address;
+  /** the replica already has this master, and must first close its connection */
+  readonly reconnect?: boolean;
 }
 
 /**

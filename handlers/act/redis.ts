@@ -12,27 +12,29 @@ import { type ActContext, type ActResult, DONE, failed, messageOf, redisLink, re
 import { pauseFor } from "./demote.ts";
 import { newestLoop } from "./newest-loop.ts";
 
-async function send(context: ActContext, member: AttachAction["member"], command: readonly string[]): Promise<ActResult> {
+const FOLLOW_PLACEHOLDER = ["REPLICAOF", PLACEHOLDER.host, String(PLACEHOLDER.port)];
+
+/** Sends the commands in one write. */
+async function send(context: ActContext, member: AttachAction["member"], ...commands: (readonly string[])[]): Promise<ActResult> {
   const link = redisLink(context, member);
   if (link === undefined) return refused(`redis-ha is not connected to ${member.pod.name}`);
-  try {
-    await link.call(command);
-    return DONE;
-  } catch (error) {
-    return failed(`${member.pod.name}: ${messageOf(error)}`);
-  }
+  const error = (await link.all(commands)).find((answer) => answer instanceof Error);
+  return error === undefined ? DONE : failed(`${member.pod.name}: ${messageOf(error)}`);
 }
 
-export async function attach(context: ActContext, action: AttachAction): Promise<ActResult> {
-  const result = await send(context, action.member, ["REPLICAOF", action.master.ip, String(action.master.port)]);
+/** Makes a replica follow the master, or connect to the master again. */
+export async function attach(context: ActContext, { member, master, reconnect }: AttachAction): Promise<ActResult> {
+  // Redis ignores REPLICAOF with its present master, and CLIENT KILL finds no link that is not up yet.
+  const first = reconnect ? [FOLLOW_PLACEHOLDER] : [];
+  const result = await send(context, member, ...first, ["REPLICAOF", master.ip, String(master.port)]);
   if (result.outcome === "done")
-    context.say(REASON.ReplicaAttached, `${action.member.pod.name} follows master ${action.master.ip}`);
+    context.say(REASON.ReplicaAttached, `${member.pod.name} ${reconnect ? "connects again to" : "follows"} master ${master.ip}`);
   return result;
 }
 
 /** Makes an unused master a replica of the placeholder address. It then waits for a master, as after its start. */
 export async function demoteUnused(context: ActContext, { member }: DemoteUnusedAction): Promise<ActResult> {
-  const result = await send(context, member, ["REPLICAOF", PLACEHOLDER.host, String(PLACEHOLDER.port)]);
+  const result = await send(context, member, FOLLOW_PLACEHOLDER);
   if (result.outcome === "done")
     context.say(REASON.Adopting, `${member.pod.name} refuses writes until a user has chosen the data to keep`);
   return result;

@@ -18,20 +18,24 @@ import type { Action } from "../../model/plan.ts";
 import { minReplicasFor } from "../../model/settings.ts";
 import { SENTINELS } from "../../model/timing.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
+import { stuckReplicas } from "./stuck-replicas.ts";
 
 /**
  * Makes every replica follow the confirmed master, unless that master may be cut off. While a failover may be under way
  * (`mayBeReplaced`), the policy skips a replica that follows another server, if that server may be a running master.
- * The sentinels may have promoted that server (ADR 0079).
+ * The sentinels may have promoted that server (ADR 0079). A replica that waits on a dead connection connects again.
  */
-export const attach: Policy = ({ facts, found }): Step => {
-  if (found.kind !== "confirmed" || !facts.leading || sentinelElecting(facts)) return NOTHING;
-  if (found.member.pod.orphan || mayBeCutOff(facts, found.address)) return NOTHING;
+export const attach: Policy = ({ facts, found, memory }): Step => {
+  const skip: Step = { actions: [], memory: { unlistedSince: undefined } };
+  if (found.kind !== "confirmed" || !facts.leading || sentinelElecting(facts)) return skip;
+  if (found.member.pod.orphan || mayBeCutOff(facts, found.address)) return skip;
   const actions: Action[] = redisUp(facts)
     .filter(({ member, redis }) => redis.role === "replica" && !sameAddress(redis.master, found.address) && !member.pod.orphan)
     .filter((replica) => !mayFollowNewerMaster(facts, replica))
     .map(({ member }) => ({ kind: "attach", member, master: found.address }));
-  return { actions };
+  const { stuck, unlistedSince } = stuckReplicas(facts, found, memory.unlistedSince);
+  for (const member of stuck) actions.push({ kind: "attach", member, master: found.address, reconnect: true });
+  return { actions, memory: { unlistedSince } };
 };
 
 /**

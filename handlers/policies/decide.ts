@@ -17,6 +17,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
       ...memory,
       leadingSince,
       confirmedSince: undefined,
+      unlistedSince: undefined,
       lostAt: memory.lostAt ?? facts.at,
       ableToChoose: ableToChooseNow(facts, memory),
     };

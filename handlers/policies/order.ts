@@ -107,7 +107,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   },
   {
     policy: attach,
-    does: "connects replicas that wait, or have the wrong master, to the master",
+    does: "connects replicas that wait, are stuck, or have the wrong master, to the master",
     everyRound: false,
   },
   {

@@ -84,3 +84,47 @@ a new pod waits for at most a minute while most sentinels are silent:
     - at: 55s
       sentinels: { b: timeout for=60s, c: timeout for=60s }
       plan: [attach d to a]
+
+a replica connects again if the master has not listed it for 10 s:
+  about: the master's node restarted, and the replicas wait on their old connections (found by simulation, seed 130754072)
+  rounds:
+    - redis: { a: master 1000, b: replica a 900 syncing, c: replica a 900 down=2s }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 9s
+      plan: []
+    - at: 10s
+      plan: [reconnect b to a, reconnect c to a]
+    - at: 11s
+      when: the new connections get their own 10 s
+      plan: []
+
+a long copy is not interrupted:
+  about: the master lists b, and c already has all data
+  rounds:
+    - redis: { a: master 1000, b: replica a 900 syncing linked=a, c: replica a 900 syncing loading }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 60s
+      plan: []
+
+no replica connects again while most sentinels do not reach the master:
+  about: the master may be cut off, and a sentinel may promote the replica
+  rounds:
+    - redis: { a: master 1000, b: replica a 900 down=2s, c: replica a 900 down=2s }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 10s
+      sentinels: { b: a 7 unanswered=10s, c: a 7 unanswered=10s }
+      plan: []
+    - at: 11s
+      when: the partition has ended, and the 10 s begin again
+      sentinels: { b: a 7, c: a 7 }
+      plan: []
+    - at: 80s
+      when: most sentinels have been silent for more than a minute
+      sentinels: { b: timeout for=65s, c: timeout for=65s }
+      plan: []

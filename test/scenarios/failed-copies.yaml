@@ -4,7 +4,7 @@ a replica that cannot load the master's data is reported:
     - redis:
         a: master 1000 copies=2 version=8.0
         b: replica a 1000 version=8.0
-        c: replica a 0 down=always version=7.2
+        c: replica a 0 down=always version=7.2 linked=a
       sentinels: { a: a 7, b: a 7, c: a 7 }
       service: { selects: a, record: a epoch 7 }
       plan: []
@@ -27,7 +27,7 @@ a replica that cannot load the master's data is reported:
 a long first copy is not reported:
   about: it takes minutes with much data
   rounds:
-    - redis: { a: master 1000 copies=1, b: replica a 1000, c: replica a 0 down=always syncing }
+    - redis: { a: master 1000 copies=1, b: replica a 1000, c: replica a 0 down=always syncing linked=a }
       sentinels: { a: a 7, b: a 7, c: a 7 }
       service: { selects: a, record: a epoch 7 }
       plan: []

@@ -40,7 +40,7 @@ export function render(action: Action): string {
     case "release":
       return `release ${action.member.pod.name} to ${action.outsider.pod}`;
     case "attach":
-      return `attach ${action.member.pod.name} to ${nameAt(action.master.ip)}`;
+      return `${action.reconnect ? "reconnect" : "attach"} ${action.member.pod.name} to ${nameAt(action.master.ip)}`;
     case "demote":
       return `demote ${action.member.pod.name}`;
     case "configure-redis":
