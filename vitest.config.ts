@@ -4,7 +4,7 @@ import { AloneLast } from "./test/e2e/lib/file-order.ts";
 /** Simulates thousands of groups on all processors, so it is a separate stage. */
 const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 
-/** Tests that start the real server as a process and take minutes. */
+/** Tests that start the real server or the guard as a process, and take minutes. */
 const PROCESSES = "test/unit/**/*process.test.ts";
 
 /** Tests that reproduce the bugs of docs/simulation-findings.md on the real cluster. */

@@ -41,7 +41,7 @@ export async function makeAuthority(lifeMs: number, nowMs: number): Promise<PemP
   return { cert: pem(certificate), key: keyText(keys.privateKey) };
 }
 
-/** Creates a serving certificate for `dnsNames`, signed by `authority` and valid no longer than it. */
+/** Creates a serving certificate for `dnsNames`, signed by `authority`. The certificate never outlasts the CA. */
 export async function issueLeaf(
   authority: PemPair,
   dnsNames: readonly string[],

@@ -17,8 +17,8 @@ const MOST = {
 } as const;
 
 /**
- * The most text in one file of a TLS Secret, in KiB and in characters of base64. A CA certificate has about 2 KiB.
- * Reading 1 MiB of certificates would take seconds.
+ * The maximum size of one file of a TLS Secret, in KiB. MOST_BASE64 is the same limit in base64 characters.
+ * A CA certificate has about 2 KiB. Reading 1 MiB of certificates would take seconds.
  */
 export const MOST_KIB = 32;
 export const MOST_BASE64 = Math.floor((MOST_KIB * 1024 * 4) / 3);
@@ -75,7 +75,10 @@ export const memoryOf = (all: readonly Buffer[]): number =>
 /** A rougher estimate than `memoryOf`, for PEM of which only the length is known. */
 export const memoryOfPem = (characters: number): number => MEMORY.perCharacter * characters;
 
-/** For each point with a relative name, OpenSSL keeps a copy of the issuer's name (RFC 5280, 4.2.1.13). */
+/**
+ * Whether each CRL distribution point has a full name. Relative names (RFC 5280, 4.2.1.13) are refused, because OpenSSL
+ * keeps a copy of the issuer's name for each of them.
+ */
 function hasOnlyFullNames(extension: Buffer): boolean {
   const inside = (value: Value | undefined): Value[] | undefined => value && valuesOf(value.content);
   const points = inside(inside(valuesOf(extension)?.at(-1))?.[0]);

@@ -22,8 +22,8 @@ export function valuesOf(bytes: Buffer): Value[] | undefined {
 }
 
 /**
- * How many values these bytes may hold, including those inside the extensions. Stops counting above `most`. Bytes that
- * are not DER count as one value for every two bytes, because no value is shorter.
+ * Returns an upper estimate of the ASN.1 values in these bytes, including those in extensions. Stops above `most`.
+ * Bytes that are not DER count as one value for every two bytes, because a value has at least two bytes.
  */
 export function countValues(der: Buffer, most: number): number {
   let count = 0;
@@ -43,7 +43,10 @@ export function countValues(der: Buffer, most: number): number {
   return count;
 }
 
-/** OpenSSL reads a list under a context tag even if the tag says "primitive". Such a list is never printable text. */
+/**
+ * Whether OpenSSL might parse this primitive value as a list of values. OpenSSL can do so under a context tag, even if
+ * the tag says "primitive". Printable text, such as a DNS name, is never such a list.
+ */
 const mayHideList = ({ tag, content }: Value): boolean =>
   (tag & TAG.context) !== 0 && content.some((byte) => byte < 0x20 || byte > 0x7e);
 

@@ -84,7 +84,8 @@ export function inspectGroupCertificate(
     return refused(`${TLS_FILES.key} would take too long to use; create ${ALLOWED_KEYS}`);
   if (text(TLS_FILES.certificate).match(/-BEGIN (\w+ )?CERTIFICATE-/g)?.length !== chain.length)
     return refused(`${TLS_FILES.certificate} has a certificate that is damaged or has an unusual form`);
-  // Pass on only what was checked. OpenSSL would find more in the files, such as TRUSTED CERTIFICATE blocks.
+  // Pass on only the checked key and certificates. In the original files OpenSSL would also read unchecked parts, such
+  // as TRUSTED CERTIFICATE blocks.
   const key = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
   const [certificate, authority] = [chain.join(""), trusted.join("")];
   const pair = problemOfPair({ certificate, key, authority }, chain, nowMs);

@@ -23,7 +23,7 @@ const MESSAGE = {
   compressed: 25,
 } as const;
 const MOST = {
-  /** a record, a ClientHello or the Certificate message. The largest TLS Secret of a group gives a chain of 24 KiB. */
+  /** The size of a record, a ClientHello or a Certificate message. A group's chain has at most 24 KiB. */
   bytes: 32 * 1024,
   /** each other message */
   otherBytes: 4096,
@@ -36,7 +36,7 @@ const MEMORY_PER_REQUEST_BYTE = 50;
 
 export class HandshakeCheck {
   readonly keys: HandshakeKeys;
-  /** called before OpenSSL reads a message that the connection keeps, with the memory that it needs in bytes */
+  /** Called before OpenSSL reads a message that stays in memory with the connection. Gets the estimated bytes. */
   onMemory: ((bytes: number) => void) | undefined;
   readonly #clientCas: readonly X509Certificate[] | undefined;
   readonly #peer: "SERVER" | "CLIENT";
@@ -94,7 +94,7 @@ export class HandshakeCheck {
     queue.add(content);
     while (!this.#isComplete() && queue.bytes.length >= MESSAGE.header) {
       const [kind, length] = [queue.bytes.readUInt8(0), MESSAGE.header + queue.bytes.readUIntBE(1, 3)];
-      // The session ticket in a ClientHello contains the client's certificate.
+      // A ClientHello also gets the larger limit, because its session ticket can contain the client's certificate.
       const most = kind === MESSAGE.certificate || kind === MESSAGE.clientHello ? MOST.bytes : MOST.otherBytes;
       if (length > most) throw new Error(`a message has more than ${most} bytes`);
       if (queue.bytes.length < length) return;
@@ -107,7 +107,8 @@ export class HandshakeCheck {
     if (kind === MESSAGE.serverHello) this.keys.readServerHello(body);
     if (kind === MESSAGE.certificateRequest) this.onMemory?.(MEMORY_PER_REQUEST_BYTE * body.length);
     if (kind === MESSAGE.compressed) throw new Error("the certificates are compressed");
-    // A client that resumes a session sends no certificate.
+    // A server must have sent its certificates before the checks end. A client need not: it sends none when it resumes
+    // a session.
     if (isLast && (this.#peer === "CLIENT" ? isTls13 : this.#state === "certified")) this.#state = "complete";
     if (kind !== MESSAGE.certificate) return;
     if (this.#state === "certified") throw new Error("it has two chains");
@@ -135,7 +136,8 @@ function checkChain(chain: readonly Buffer[], clientCas: readonly X509Certificat
   const memory = memoryOf(chain);
   collectParsed(memory);
   let issuers = clientCas;
-  // Begin at the CA, so that a stranger's chain ends the check at its first own certificate.
+  // Begin at the CA's end of the chain. The check of a forged client chain then stops at the first untrusted
+  // certificate, before the rest is parsed.
   for (const der of chain.toReversed()) {
     const certificate = parseCertificate(der);
     if (certificate === undefined) throw new Error("the chain has a damaged certificate");

@@ -93,8 +93,8 @@ export function inspect(material: Material, dnsNames: readonly string[], nowMs: 
 }
 
 /**
- * How long a certificate is valid. Checks that it is a certificate, has not expired and belongs to this key, but not
- * who signed it.
+ * Returns the validity period of `cert`, or why the pair is not usable: `cert` is unreadable, has expired, or does not
+ * belong to `key`. Does not check who signed the certificate.
  */
 export function lifeOfPair(cert: string, key: string, nowMs: number = Date.now()): Found<Life> {
   const certificate = parse(cert);

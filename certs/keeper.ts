@@ -1,7 +1,7 @@
 /**
  * Maintains the webhook's certificates: the Secret, the caBundle, and the certificate that this process serves. Several
  * webhook processes do this at the same time, so every write is conditional. A watch event only starts a round. Each
- * round reads the Secret and the webhook configuration again, and takes the next step (plan.ts).
+ * round reads the Secret and the webhook configuration again, and takes the next step (certificate-plan.ts).
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -14,10 +14,10 @@ import { REASON } from "../model/reasons.ts";
 import type { Logger } from "../report/log.ts";
 import type { Metrics } from "../report/metrics.ts";
 import type { Reporter } from "../report/report.ts";
+import { type CertConfig, DEFAULT_CERT_CONFIG, type Published, planBundle, planSecret, planServing } from "./certificate-plan.ts";
+import { makeMaterial, materialOf, writeSecret } from "./certificate-secret.ts";
 import { type Inspection, inspect, type Leaf, type Material } from "./inspect.ts";
-import { type CertConfig, DEFAULT_CERT_CONFIG, type Published, planBundle, planSecret, planServing } from "./plan.ts";
 import { createPublication, publish } from "./publication.ts";
-import { makeMaterial, materialOf, writeSecret } from "./secret.ts";
 
 export interface ServingPair {
   cert: string;
@@ -140,7 +140,8 @@ export function keepCertificates(options: KeeperOptions): CertificateKeeper {
     writes = 0;
     const newest = inspection.leaf.value;
     serveBest(inspection, published, nowMs);
-    // A new certificate waits until its CA has been published for `propagationMs`, so that every API server trusts it.
+    // A new certificate is served only after its CA has been published for `propagationMs`, so that every API server
+    // trusts it. If a certificate is held back, start the next round when that time ends.
     const heldBackMs = serving?.cert === newest.cert ? pollMs : config.propagationMs - published.ageMs(newest.issuer);
     return Math.min(Math.max(Math.min(plan.atMs - nowMs, heldBackMs), 20), pollMs);
   }

@@ -4,7 +4,7 @@
  */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 
-/** The limits of an RSA key, and the bytes that such a key needs as DER. All other allowed keys are shorter. */
+/** The limits of an RSA key: modulus, exponent, and size as DER. The sizes also fit all other allowed key types. */
 const MOST = { bits: 4096, exponent: 2n ** 32n, publicBytes: 640, privateBytes: 2500 } as const;
 
 /** The allowed keys, for messages. */
@@ -12,8 +12,9 @@ export const ALLOWED_KEYS = `an EC key with a named curve, or an RSA key of at m
 
 const KEY_BLOCK = /-----BEGIN ((?:[A-Z]+ )?PRIVATE KEY)-----([A-Za-z0-9+/=\s]+)-----END \1-----/;
 /**
- * How the DER of each allowed form begins, in hex. PKCS #8 names the algorithm: RSA, a named curve, or Ed25519. An EC
- * key must follow in one piece (tag 04), because BER pieces could hide an explicit curve from `hasExplicitCurve`.
+ * The first bytes of each allowed key format, as DER in hex. In PKCS #8 they name the algorithm: RSA, a named curve, or
+ * Ed25519. After a named curve, the key must be a single OCTET STRING (tag 04). BER allows a string in several pieces,
+ * which could hide an explicit curve from `hasExplicitCurve`.
  */
 const FORMS = [
   ["pkcs1", /^3082.{4}02010002/],
@@ -34,9 +35,9 @@ const FIELD_TYPE = Buffer.from("2a8648ce3d01", "hex");
 export const hasExplicitCurve = (der: Buffer): boolean => der.includes(FIELD_TYPE);
 
 /**
- * Reads the first private key of a PEM text, or returns why it is not usable ("costly": too slow to use). The size and
- * type are checked before OpenSSL reads the key. OpenSSL would compute the public key, which takes a minute for a long
- * DSA key.
+ * Reads the first private key of a PEM text, or returns why it is not usable ("costly": too slow to use). Checks the
+ * size and type first, because OpenSSL computes the public key while it reads a private key. For a long DSA key, that
+ * takes a minute.
  */
 export function readPrivateKey(pem: string): KeyObject | "missing" | "damaged" | "costly" {
   const der = Buffer.from(KEY_BLOCK.exec(pem)?.[2] ?? "", "base64");

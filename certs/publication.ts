@@ -3,8 +3,8 @@
 import type { Kube } from "../kube/client.ts";
 import { PATH } from "../kube/paths.ts";
 import type { MutatingWebhookConfiguration, PatchOperation } from "../kube/types.ts";
+import type { Published } from "./certificate-plan.ts";
 import { authoritiesOf } from "./inspect.ts";
-import type { Published } from "./plan.ts";
 
 /** The caBundle of each webhook in the configuration, as text. */
 function bundlesOf(configuration: MutatingWebhookConfiguration): string[] {
@@ -26,9 +26,9 @@ export function createPublication(monotonicMs: () => number = () => performance.
       // A CA counts as published only if every webhook trusts it.
       const [first = [], ...others] = bundles.map((bundle) => authoritiesOf(bundle, nowMs));
       const authorities = first.filter(({ pem }) => others.every((other) => other.some((one) => one.pem === pem)));
-      // The CAs in the first configuration that this process reads count as published long ago: every API server is
-      // assumed to trust them. The age of a CA that appears later starts now. The certificates of that CA are served
-      // only when it is old enough (plan.ts: planServing).
+      // At the first read, the CAs count as published long ago: every API server is assumed to trust them. A CA that
+      // appears later starts with the current time. `planServing` (certificate-plan.ts) holds back a certificate until its CA has
+      // been published for `propagationMs`.
       const before = since;
       const newSince = before ? monotonicMs() : Number.NEGATIVE_INFINITY;
       since = new Map(authorities.map(({ pem }) => [pem, before?.get(pem) ?? newSince]));

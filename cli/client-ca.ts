@@ -1,4 +1,4 @@
-/** Gives the webhook the check of TLS handshakes, because the webhook must not import certs/. */
+/** Builds the check of clients' TLS handshakes for the webhook. It is here because webhook/ must not import certs/. */
 import { X509Certificate } from "node:crypto";
 import { HandshakeCheck } from "../certs/handshake-check.ts";
 import { blocksOf } from "../certs/inspect.ts";

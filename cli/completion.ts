@@ -57,8 +57,8 @@ export function completionScript(shell: Shell, program: Command): string {
 }
 
 /**
- * Group names come from `status --json`. Without a cluster the list is empty and no error is shown. The shell evaluates
- * the list, so nothing but DNS labels may get into it.
+ * Returns a shell command that lists the group names from `status --json`, or prints nothing if there is no cluster.
+ * The shell evaluates that list, so the sed pattern lets only DNS labels through.
  */
 const groupsOf = (name: string): string =>
   `${name} status --json 2>/dev/null | sed -n 's/^    "cluster": "\\([-a-z0-9]*\\)",$/\\1/p'`;

@@ -58,7 +58,7 @@ async function leaderOf(target: Target): Promise<string | undefined> {
   return podOfIdentity(lease?.spec?.holderIdentity || undefined);
 }
 
-/** The answer, or why there is none. */
+/** Requests `path` from one pod through the API server. Returns the response, or an error message as a string. */
 async function ask(
   target: Target,
   pod: string,

@@ -12,7 +12,7 @@ interface Listener {
  */
 const BACKLOG = 4096;
 
-/** "::" also accepts IPv4. If the kernel has no IPv6, this listens on IPv4 only. */
+/** Listens on "::", which accepts both IPv6 and IPv4. Falls back to IPv4 if the kernel has no IPv6. */
 export async function listen(app: Listener, port: number): Promise<void> {
   try {
     await app.listen({ port, host: "::", backlog: BACKLOG });

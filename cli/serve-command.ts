@@ -1,7 +1,7 @@
 /** The command `redis-ha serve`: its flags, with their defaults and help. */
 
 import { Command, Option } from "commander";
-import { DEFAULT_CERT_CONFIG } from "../certs/plan.ts";
+import { DEFAULT_CERT_CONFIG } from "../certs/certificate-plan.ts";
 import { ADMIN_PORT, SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../model/names.ts";
 import type { LogLevel } from "../report/log.ts";
 import { injectOptions } from "../webhook/config.ts";
@@ -83,7 +83,7 @@ export function serveCommand(): Command {
       command.error("error: --client-names needs --client-ca, because the names are those of client certificates");
   });
   return command.action(async (flags: ServeFlags) => {
-    const { runServer } = await import("./run.ts");
+    const { runServer } = await import("./server-process.ts");
     await runServer(flags);
   });
 }

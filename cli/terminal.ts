@@ -70,7 +70,10 @@ export function bytes(count: number): string {
  */
 const CONTROLS = new RegExp(`\u001b\\[(?:0|1|2|31|32|33)m|(?![\\n\\t])${INVISIBLE.source}`, "gu");
 
-/** The text as it may be written to a terminal. Names and messages from the cluster may contain escape sequences. */
+/**
+ * Makes a text safe for a terminal, because names and messages from the cluster may contain escape sequences. Replaces
+ * control characters with "?", but keeps line breaks, tabs and this program's colour codes.
+ */
 export const visible = (text: string): string =>
   text.replaceAll(CONTROLS, (found) => (found.startsWith("\u001b[") ? found : "?"));
 
@@ -124,7 +127,7 @@ export async function confirm(question: string): Promise<boolean> {
   }
 }
 
-/** Shows on standard error that a wait goes on: after 2 s, then every 5 s. */
+/** Waits for `work`. Meanwhile prints `what` and the elapsed time to standard error: after 2 s, then every 5 s. */
 export async function progress<T>(what: string, work: Promise<T>): Promise<T> {
   const start = performance.now();
   let next = 2;

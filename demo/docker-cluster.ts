@@ -13,7 +13,8 @@ import type { DemoCluster, Way } from "./ways.ts";
 type Tool = "kind" | "minikube";
 
 /**
- * Returns the name of the context, and the tool's arguments for each command. `start` also works if the cluster exists.
+ * Returns the kubeconfig context, and the arguments with which the tool starts the cluster, loads an image and removes
+ * the cluster. The `start` arguments also work if the cluster already exists.
  */
 async function commandsOf(
   tool: Tool,

@@ -24,7 +24,7 @@ function asRoot(name: string, check: () => Promise<Offer>): Way {
   return { name, check: isRoot ? check : async () => ({ why: "it needs Linux and root" }) };
 }
 
-/** The way that uses the programs of an earlier demo or test. It prefers optimized programs. */
+/** Returns the `Way` that reuses the Kubernetes binaries of an earlier demo or test. It prefers optimized builds. */
 export function fromCache(name: string): Way {
   const origins: [string, Origin][] = [
     [kubernetesPath(VERSION, "optimized"), buildBinaries],

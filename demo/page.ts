@@ -1,4 +1,4 @@
-/** Starts the server of the status page. It outlives the demo, as the cluster does. */
+/** Starts the server of the status page as a separate process, which keeps running after the demo has ended. */
 import { fork } from "node:child_process";
 import { join } from "node:path";
 import type { Where } from "../test/e2e/lib/k8s.ts";

@@ -29,7 +29,10 @@ export type { GroupOptions, GroupSource, GroupView } from "./group/source.ts";
 const PROMOTION_POLL_MS = 20;
 /** Limits of the pause between rounds while a planned hand-over waits for kube-proxy. */
 const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
-/** The pause after a round that decided nothing because of the TLS process. The event that began it does not come again. */
+/**
+ * The pause after a round that decided nothing because the TLS process was interrupted. The pause is short, because the
+ * event that started that round does not come again.
+ */
 const TLS_WAIT_ROUND_MS = 200;
 
 export class Group {

@@ -33,8 +33,9 @@ const OWN_BYTES = 70 * 1024 * 1024;
 const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
 
 /**
- * On a busy node the handlers may get only a quarter of a core, which is the whole budget of one namespace. So the
- * duration of a change counts, up to this many times its CPU time.
+ * The budget `changes` is charged the elapsed time of the work, up to this many times its CPU time. On a busy node the
+ * handlers may get only a quarter of a core. If only CPU time counted, one namespace could use all of that time within
+ * its budget.
  */
 const MOST_SLOWDOWN = { cpu: 1, changes: 4 } as const;
 

@@ -115,7 +115,7 @@ export interface ConnectOptions {
   onRequest?: (method: string, status: number, seconds: number) => void;
 }
 
-/** How often `keepWarm` uses its connections. Shorter than the time after which the transport closes an idle one. */
+/** How often `keepWarm` uses its connections. Must be shorter than the idle timeout (IDLE_MS in transport.ts). */
 const KEEP_WARM_MS = 20_000;
 
 /**

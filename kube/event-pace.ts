@@ -29,8 +29,9 @@ interface Queue {
 }
 
 /**
- * Returns a function that applies an event now or later. A newer event replaces the waiting event of its object. Beyond
- * MOST_WAITING, the namespace with the most characters loses its oldest event. The next list repairs that loss.
+ * Returns a function that applies an event now or later. A newer event replaces the waiting event of its object. If the
+ * waiting events exceed MOST_WAITING, the largest queue drops its oldest event. The watch's next list request repairs
+ * that loss.
  */
 export function paceEvents(budgetOf: (namespace: string) => Budget): (event: PacedEvent) => void {
   const queues = new Map<string, Queue>();
@@ -69,7 +70,10 @@ export function paceEvents(budgetOf: (namespace: string) => Budget): (event: Pac
   };
 }
 
-/** The API server writes only names and the UID before this field. No name can match, because JSON escapes quotes. */
+/**
+ * Finds the object's resourceVersion. In an event, only names and the UID come before this field. A name cannot contain
+ * a false match, because JSON escapes quotes.
+ */
 const VERSION = /"resourceVersion":"\d+"/;
 
 /** Reads namespace, name and resourceVersion from the beginning of an event. undefined: the line has another form. */

@@ -52,7 +52,10 @@ export interface MemoryOptions {
   readonly bytes: number;
   /** default: the size of the object */
   readonly costOf?: (object: KubeObject, size: number) => Cost;
-  /** whether the handlers manage the group; such a group keeps its reservation and may exceed it; default: false */
+  /**
+   * Whether the handlers manage the group. A managed group keeps its reserved memory, and may use more than is
+   * reserved. Default: false.
+   */
   readonly isRunning?: (namespace: string, group: string) => boolean;
   /** called for each object that has no room */
   readonly onRefused?: (namespace: string, group: string) => void;

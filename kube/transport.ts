@@ -17,9 +17,9 @@ export interface RawRequest {
   body?: string;
   /** Limit until the whole answer has arrived; for open(), until its headers have arrived. */
   timeoutMs: number;
-  /** The longest answer in characters. */
+  /** The most characters in the answer. With more, the request rejects with the reason TooLarge. */
   most?: number;
-  /** An answer with more characters is not read further. It keeps its status, and its body is empty. */
+  /** Stop reading an answer after this many characters, and return its status with an empty body. */
   dropAfter?: number;
   signal?: AbortSignal;
 }

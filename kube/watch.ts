@@ -168,7 +168,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       return;
     }
     resourceVersion = metadata.resourceVersion;
-    // A closure that is created here could keep `line` in memory.
+    // Create the callback in another function. A closure in this scope could keep `line` in memory.
     const apply = applyUnlessOutdated(freshStarts);
     options.pace?.({
       namespace: metadata.namespace,
@@ -178,7 +178,10 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     });
   }
 
-  /** After a fresh start a waiting event is outdated. It could add an object whose deletion the watch has missed. */
+  /**
+   * Returns a callback that applies a delayed event, unless a list has replaced all objects since the event arrived.
+   * Such an outdated event could add an object whose deletion the watch has missed.
+   */
   function applyUnlessOutdated(receivedIn: number): (line: string) => void {
     return (line) => guarded(() => receivedIn === freshStarts && !stopping.signal.aborted && applyLine(line));
   }

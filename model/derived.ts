@@ -22,7 +22,7 @@ export function readLast<T extends object, R>(read: (object: T) => R): (object: 
   };
 }
 
-/** Returns `read` with its last result kept for as long as `version` stays the same. */
+/** Returns `read` with a cache. `read` runs again only after the result of `version` has changed. */
 export function readAgain<R>(version: () => number, read: () => R): () => R {
   let last: { readonly version: number; readonly result: R } | undefined;
   return () => {

@@ -9,8 +9,8 @@ const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const;
 export const LONGEST_MS = 24 * UNIT_MS.h;
 
 /**
- * Reads a duration in ms; undefined for any other text. Fractions, signs, spaces and sums (`1m30s`) are not accepted,
- * so that a text has only one meaning.
+ * Returns a duration in ms; undefined if the text is not a duration, or exceeds LONGEST_MS. Fractions, signs, spaces
+ * and sums (`1m30s`) are not accepted, so that a text has only one meaning.
  * @example parseDuration("2500ms") // 2500
  * @example parseDuration("5s")     // 5000
  * @example parseDuration("10", "s") // 10000

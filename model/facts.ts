@@ -52,7 +52,7 @@ export interface PodFact {
   readonly roleLabel: string | undefined;
   readonly hasReadinessGate: boolean;
   readonly inSync: boolean | undefined;
-  /** name of the PersistentVolumeClaim with the data directory, if the pod has one */
+  /** name of the PersistentVolumeClaim that the Redis container mounts; the first one if there are several */
   readonly volume: string | undefined;
   readonly settings: GroupSettings;
   /** the errors that `parseSettings` found in the annotations */
@@ -151,7 +151,7 @@ export interface Monitored {
   readonly failoverTimeoutMs: number;
   readonly parallelSyncs: number;
   readonly flags: readonly string[];
-  /** the age of its oldest PING that the master has not answered (`last-ping-sent`); absent: none */
+  /** the age of the sentinel's oldest PING that the master has not answered (`last-ping-sent`); absent: none */
   readonly unansweredMs?: number;
   readonly sentinels: readonly PeerSeen[];
   readonly replicas: readonly PeerSeen[];

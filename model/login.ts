@@ -14,7 +14,7 @@ export interface Login {
   readonly accepts: readonly string[];
   /** the password with which it logs in to the others */
   readonly uses: string | undefined;
-  /** it logs in to the others as a user of redis-ha (`redis-ha.io/users`), so it never uses the group's password */
+  /** this server logs in to other servers as a user of redis-ha (`redis-ha.io/users`), not with the group's password */
   readonly hasOwnUser: boolean;
   /**
    * true: redis-ha does not change the password of the user `default`. That user has no password, or an ACL file or the

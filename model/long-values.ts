@@ -48,8 +48,8 @@ function endOfString(text: string, start: number): number {
 }
 
 /**
- * Whether the text can have more than `most` values. It counts commas and opening brackets, also inside strings, which is
- * several times faster than `scan`.
+ * Whether the text may have more than `most` values. Counts all commas and opening brackets, even inside strings. The
+ * count can therefore be too high, but is several times faster than `scan`.
  */
 export function mayHaveMoreValues(text: string, most: number): boolean {
   if (text.length <= most) return false;

@@ -47,6 +47,6 @@ const MOST_SHOWN = 4;
 export function whyNotRouted(service: ServiceFact, { cluster }: GroupId, { instance }: PodFact): string | undefined {
   const difference = selectorDifference(service.selector, cluster, instance);
   if (difference !== undefined) return difference;
-  // With false, a new master gets no connection before its pod is Ready.
+  // Without publishNotReadyAddresses, the Service sends no client to a new master until its pod is Ready.
   return service.publishNotReady === false ? "publishNotReadyAddresses: false" : undefined;
 }

@@ -73,8 +73,8 @@ export const sentinelMembers = readLast((facts: GroupFacts): readonly MemberFact
 
 /**
  * The sentinels whose answers count. A sentinel that watches a master counts unless it is in TILT mode. A sentinel that
- * watches none never leaves TILT mode (sentinel.c, sentinelHandleRedisInstance), so it counts even in that mode. But it
- * does not count if its pod has ended or is gone, because the answer may come from another pod.
+ * watches no master cannot leave TILT mode (sentinel.c, sentinelHandleRedisInstance), so its mode is ignored. Such a
+ * sentinel counts unless its pod has ended or is gone, because the answer may then come from another pod.
  */
 export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember[] => {
   const found: SentinelMember[] = [];
@@ -94,8 +94,8 @@ export const isConnecting = (facts: GroupFacts): boolean =>
   facts.members.some(({ redis, sentinel }) => redis?.state === "unknown" || sentinel?.state === "unknown");
 
 /**
- * Whether a server has been without an answer for less than FAILOVER.reportMs. That also happens to healthy servers, for
- * example after `CLIENT KILL`. So a policy must take no irreversible step because of such a server (ADR 0098).
+ * Whether a server has stopped answering, but for less than FAILOVER.reportMs so far. Healthy servers have such gaps
+ * too, for example after `CLIENT KILL`. So a policy must take no irreversible step because of such a gap (ADR 0098).
  */
 export const missedAnswer = (server: RedisFact | SentinelFact | undefined): boolean =>
   (server?.state === "unknown" || server?.state === "timeout") && (server.missedMs ?? server.forMs) < FAILOVER.reportMs;
@@ -129,7 +129,10 @@ export function sentinelsInTilt(facts: GroupFacts): MonitoringMember[] {
   });
 }
 
-/** Sentinels that can vote on replacing the master at `address`: those in `monitoring`, and those in TILT mode that name it. */
+/**
+ * Sentinels that can vote on replacing the master at `address`: all of `monitoring`, plus the sentinels in TILT mode
+ * that watch this address.
+ */
 export function electors(facts: GroupFacts, address: Address): MonitoringMember[] {
   return [...monitoring(facts), ...sentinelsInTilt(facts).filter(({ master }) => sameAddress(master.address, address))];
 }

@@ -17,9 +17,9 @@ export interface Memory {
   /** since when every round has had a confirmed master; absent: the last round had none */
   readonly confirmedSince?: number | undefined;
   /**
-   * Since when this process has been able to choose a master: a majority of the sentinels and at least one Redis
-   * answer. Waits for missing data count from `since`. `missingSince`: when these answers stopped.
-   * Set only while there is no confirmed master.
+   * `since`: when a majority of the sentinels and at least one Redis began to answer, so that a master can be chosen.
+   * Waits for missing data count from `since`. `missingSince`: when these answers stopped; undefined: they continue.
+   * The field is set only while there is no confirmed master.
    */
   readonly ableToChoose: { readonly since: number; readonly missingSince: number | undefined } | undefined;
   /** when the group was first seen */
@@ -46,13 +46,13 @@ export interface Memory {
   readonly slotsGiven: ReadonlyMap<string, { readonly slot: number; readonly at: number }>;
   /** the master before the present one */
   readonly previous: Address | undefined;
-  /** the value of `leadingSince` for which the policy `inherit` has finished the work of the previous leader */
+  /** equal to `leadingSince` once the policy `inherit` has completed the work that the previous leader left */
   readonly inheritedFor: number | undefined;
   /** a refused or failed promotion is not tried again before this time */
   readonly promoteNotBefore: number;
   /** promotions tried since the group last had a master */
   readonly promotionsTried: number;
-  /** since when the EndpointSlices have lacked the master (`uid`) that the Service selects; undefined: they have it */
+  /** since when the selected master (`uid`) has been missing from the EndpointSlices; undefined: it is not missing */
   readonly endpointsLate: { readonly uid: string; readonly since: number } | undefined;
   /**
    * how often redis-ha has set the Service's selector to the present master, and when it last did so; a count above 1

@@ -259,8 +259,8 @@ export const sentinelBudgetName = (cluster: string): string => `${cluster}-redis
 export const masterName = (namespace: string, cluster: string): string => `${namespace}.${cluster}`;
 
 /**
- * The address that a Redis replicates from while it has no master. A process that was stopped with SIGSTOP listens
- * there and never answers. If the port were closed, Redis would log three lines a second (ADR 0006).
+ * The address that a Redis replicates from while it has no master. A process listens on this port, and is stopped with
+ * SIGSTOP so that it never answers. If the port were closed, Redis would log three lines a second (ADR 0006).
  */
 export const PLACEHOLDER = { host: "127.0.0.1", port: 6378 } as const;
 

@@ -197,7 +197,10 @@ export interface SetSentinelAction {
   readonly remove?: readonly string[];
 }
 
-/** Removes dead peers and replicas from a sentinel (SENTINEL RESET), then tells it its living peers again at once. */
+/**
+ * Removes dead peers and replicas from a sentinel (SENTINEL RESET). The reset also removes the living peers, so the
+ * action then announces them to the sentinel again.
+ */
 export interface ForgetAction {
   readonly kind: "forget";
   readonly member: MemberFact;

@@ -9,8 +9,9 @@ const SAFE = /^([\w./:@][\w./:@=-]*)?$/;
 const NEVER_SAFE = /^-|['‘’‚‛!]|\\$|[\p{C}\p{Zl}\p{Zp}]/gu;
 
 /**
- * Builds a command from a template, such as shell`kubectl delete pod ${name}`. Each value stays one word, whatever a
- * tenant has written into it. A value that does not match SAFE is quoted, and its NEVER_SAFE characters become `?`.
+ * Builds a command from a template, such as shell`kubectl delete pod ${name}`. A value never becomes several words,
+ * whatever a tenant has written into it. A value that does not match SAFE is quoted, and its NEVER_SAFE characters
+ * become `?`. An empty value adds nothing.
  */
 export const shell = (parts: TemplateStringsArray, ...values: readonly (string | number)[]): string =>
   String.raw({ raw: parts }, ...values.map((value) => wordOf(String(value))));

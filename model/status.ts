@@ -116,7 +116,7 @@ export interface MemberStatus {
   /** its node is cordoned or deleted */
   readonly nodeGoing: boolean;
   readonly volume?: string;
-  /** the readiness gate that redis-ha sets: the server has the master's data; absent: the pod has no gate */
+  /** the value of the readiness gate IN_SYNC_GATE (names.ts); absent: the pod has no such condition, or none yet */
   readonly inSync?: boolean;
   /** the group that the pod's annotation names, if that is not the group in which the pod runs */
   readonly otherGroup?: string;
@@ -174,7 +174,7 @@ export interface Candidate {
   readonly offset: number;
   /** its replication ID: only offsets with the same ID can be compared */
   readonly replid: string;
-  /** when its data files were last written before it started; absent: it had none */
+  /** the modification time of the data files that the server found at its start; absent: it found none */
   readonly filesAt?: number;
   /** it is the last master's pod, or has its volume */
   readonly lastMaster: boolean;

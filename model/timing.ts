@@ -23,7 +23,10 @@ export const ROUTINE = {
    * so this time is longer than most waits in the policies.
    */
   calmAfterMs: 15_000,
-  /** Groups wait for their routine round in two queues, calm and unsettled. Each queue starts one round this often. */
+  /**
+   * Groups wait for their routine round in one of two queues: `calm` for calm groups, `unsettled` for all others. Each
+   * queue starts at most one round in this time.
+   */
   everyMs: { calm: 25, unsettled: 20 },
   /**
    * `atOnce` groups may open their first connections at the same time. The next group starts when one of them is `ok`,
@@ -64,9 +67,15 @@ export const FAILOVER = {
   silentReplicaMs: 1000,
   /** The longest total wait for silent replicas in one failover. `silentReplicaMs` can apply to each new silence. */
   silentReplicasInAllMs: 3000,
-  /** If no majority of the sentinels answers for this long, the waits for missing data start again (ADR 0073). */
+  /**
+   * If no majority of the sentinels answers for this long, the timers of the waits for missing data restart at 0 when a
+   * majority answers again (ADR 0073).
+   */
   majorityGapMs: 3000,
-  /** A replica that lost its link this long before the master was lost is stale: another server may have newer data. */
+  /**
+   * A replica is stale if its link broke more than this long before the loss of the master. Another server may then
+   * have newer data.
+   */
   staleReplicaMs: 15_000,
   /** A silent master is reported after this time. By then a new attempt to connect has failed too. */
   reportMs: 1000,
@@ -99,8 +108,8 @@ export const GUARD = {
   /** The time between two heartbeats. */
   tickMs: 100,
   /**
-   * After this silence, the guard of another pod makes the handlers query the master. If the master is lost, that query
-   * has timed out before the silence reaches `lostMs`.
+   * After this silence, the guard of another pod makes the handlers query the master. The query starts this early so
+   * that, for a lost master, it times out before `lostMs` is reached.
    */
   lateMs: 300,
   /** After this silence, the master's guard pauses writes. A single lost packet causes only 200 ms of silence. */
@@ -117,8 +126,8 @@ export const GUARD = {
   /** A server that computes or waits for its disk this long gets a PING. Without a reply in 1 s it counts as busy. */
   workingMs: 1000,
   /**
-   * A server counts as busy for this long after it has missed the PING of `workingMs`. The sentinels need this time to
-   * get a reply from the server before down-after returns to its usual value.
+   * A server counts as busy for this long after it has failed to answer the guard's PING (see `workingMs`). The
+   * sentinels need this time to get a reply from the server before down-after returns to its usual value.
    */
   busyMs: 3000,
   /** If the master has answered for this long, the handlers restore the usual down-after: the guard may have died. */
@@ -162,7 +171,10 @@ export const TRANSFER = {
     adopt: 2000,
     /** Long enough that the pod of the old master usually ends first. */
     release: 20_000,
-    /** After `handover` or `release` expires, background tries last this long. Then the policy `fence` tries. */
+    /**
+     * If the old master is not demoted within `handover` or `release`, redis-ha keeps trying in the background for this
+     * long. After that, the policy `fence` demotes it.
+     */
     late: 30_000,
     /** After this time the next round tries again. */
     fence: 2000,
@@ -256,9 +268,14 @@ export const SENTINELS = {
   infoMs: 1000,
   /** How long the sentinels may take to tell each other of a new master. They send a hello about every 2 s. */
   helloSpreadMs: 10_000,
-  /** A sentinel does not reach the master if its PING has had no answer for this long (ADR 0099). */
+  /**
+   * If a sentinel's PING has had no answer for this long, that sentinel counts as cut off from the master (ADR 0099).
+   */
   unansweredMs: 1000,
-  /** A sentinel that lost contact longer ago is no sign that the master is cut off (`mayBeCutOff`, ADR 0099). */
+  /**
+   * A sentinel that has lost contact with redis-ha or the master suggests that the master is cut off, but only for this
+   * long (`mayBeCutOff` in handlers/policies/attach.ts, ADR 0099).
+   */
   cutOffMs: 60_000,
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
   startMs: 15_000,

@@ -1,6 +1,7 @@
 /**
  * The messages from the admin port to the page: JSON in server-sent events. They contain no passwords, Secrets or
- * values of keys. Times are in ms since 1970 by the replica's clock, unless stated otherwise.
+ * values of keys. In this file, "replica" means the pod of redis-ha that serves the page. Times are in ms since 1970 by
+ * the replica's clock, unless stated otherwise.
  */
 import type { Level } from "../model/reasons.ts";
 import type { GroupStatus, GroupSummary } from "../model/status.ts";

@@ -4,8 +4,8 @@ import type { KubeObject } from "../kube/types.ts";
 const nameOf = ({ kind, metadata }: KubeObject): string => `${kind} ${metadata?.namespace ?? ""}/${metadata?.name}`;
 
 /**
- * Returns the objects by kind, namespace and name, with sorted keys and environment variables. White space in texts
- * becomes single spaces, because kustomize changes line breaks.
+ * Returns the objects in a map whose key is kind, namespace and name. Sorts the fields and the environment variables of
+ * each object. Collapses white space in texts, because kustomize changes line breaks.
  */
 export function comparable(objects: readonly KubeObject[]): Map<string, unknown> {
   const tidy = (key: string, value: unknown): unknown => {

@@ -44,7 +44,10 @@ export function both(first: Run, second: Run): Run {
   };
 }
 
-/** A program that counts as one test. `attached`: it reports its own progress. */
+/**
+ * Returns a stage that runs a program and counts it as one test.
+ * @param attached true: the program prints its progress directly; false: its output is printed only if it fails
+ */
 export function program(command: readonly string[], attached = false): Run {
   return async (limits) => {
     const started = performance.now();
@@ -72,7 +75,7 @@ interface Report {
   }[];
 }
 
-/** A project of vitest.config.ts. In the background, its output is printed when it ends. */
+/** Returns a stage that runs a project of vitest.config.ts. A background stage prints its output only at its end. */
 export function vitest(project: string, reporter: string): Run {
   return async (limits) => {
     const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-"));

@@ -11,7 +11,10 @@ import { both, program, type Result, ROOT, type Run, seconds, vitest } from "./s
 interface Stage {
   readonly what: string;
   readonly limitMinutes: number;
-  /** The stage runs beside the next stages. The stage with this name waits for its end. With "end", no stage waits. */
+  /**
+   * If set, this stage runs in the background. The value names a later stage, which starts only after this stage has
+   * ended. With the value "end", no stage waits.
+   */
   readonly inBackgroundUntil?: string;
   /** true: in the background, the stage gets only the CPU time that the other stages do not use */
   readonly lowestPriority?: boolean;

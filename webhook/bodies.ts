@@ -1,7 +1,7 @@
 /**
  * Reads request bodies as plain JSON within a memory limit. Each request waits for its turn (turns.ts), which begins
- * when there is memory for its Content-Length. Until then, the webhook reads only the beginning of the body. So many
- * concurrent large AdmissionReviews need little extra memory.
+ * when there is memory for its Content-Length. Until then, the webhook reads only the beginning of the body. As a
+ * result, even a flood of large AdmissionReviews needs little extra memory.
  */
 
 import { isUtf8 } from "node:buffer";
@@ -43,8 +43,9 @@ const PATIENCE_MS = 1000;
 /** How deeply `object` and `oldObject` are nested in the JSON of a review. The review itself has depth 1. */
 const OBJECT_DEPTH = 3;
 /**
- * The most JSON values in each object of a review, and in the whole review. `all` has room for both `object` and
- * `oldObject`, because the webhook skips the checks of a running workload if `oldObject` is dropped.
+ * The most JSON values in each object of a review (`each`), and in the whole review (`all`). `all` must be large enough
+ * for both `object` and `oldObject`. Without `oldObject`, the webhook could not refuse an unsafe change of a running
+ * workload.
  */
 const VALUES = { each: MOST_VALUES, all: 2.5 * MOST_VALUES } as const;
 const NOTHING = Buffer.alloc(0);
@@ -126,7 +127,7 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, pa
   });
 }
 
-/** gate.ts refuses a body without an announced length. */
+/** The length of the body in bytes. No Content-Length means no body, because gate.ts refuses chunked requests. */
 const lengthOf = ({ headers }: FastifyRequest): number => Number(headers["content-length"] ?? 0);
 
 const refusal = (statusCode: number, message: string): Error => Object.assign(new Error(message), { statusCode });

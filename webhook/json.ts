@@ -44,7 +44,10 @@ export function objects(value: unknown): readonly { readonly index: number; read
   return found;
 }
 
-/** The first object of a list with this name. A plain loop, because it runs for every injected variable. */
+/**
+ * Returns the first object in the list whose `name` matches, with its index. Uses a plain loop for speed, because the
+ * webhook calls this function for every injected variable.
+ */
 export function named(value: unknown, name: string): { readonly index: number; readonly object: JsonObject } | undefined {
   const list = asArray(value);
   if (list === undefined) return undefined;

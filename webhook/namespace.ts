@@ -7,8 +7,8 @@ import type { Readable } from "node:stream";
  */
 export const FIRST_BYTES = 1024;
 /**
- * Before this field, a tenant controls only the value of `request.name`. That value cannot match, because JSON escapes
- * each quote in a string.
+ * Matches `request.namespace`. Before that field, a tenant controls only the value of `request.name`. A tenant cannot
+ * forge a match in the name, because JSON escapes each quote in a string.
  */
 const NAMESPACE = /"namespace":"([^"]*)"/;
 

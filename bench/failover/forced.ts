@@ -1,7 +1,7 @@
 /**
- * Causes failovers in quick succession: kill -9 of the master, as soon as the group is healthy again. `master_replid2`
- * of the new master is the replication ID of its previous master. If that is the ID of the killed master, there was
- * exactly one promotion.
+ * Causes failovers in quick succession: kills the master with SIGKILL as soon as the group is healthy again.
+ * A promoted server keeps the replication ID of its former master in `master_replid2`. If the new master has the
+ * killed master's ID there, exactly one promotion took place.
  */
 import { messageOf, say, waitUntil } from "../../test/e2e/lib/wait.ts";
 import { quantile } from "../quantile.ts";
@@ -20,7 +20,7 @@ export interface ForcedRun {
   readonly to: string;
   readonly gapMs: number;
   readonly wholeMs: number;
-  /** how much config-epoch increased; more than 1 if Sentinel's current-epoch was already higher than config-epoch */
+  /** the increase of config-epoch. One failover adds more than 1 if Sentinel's current-epoch was already ahead */
   readonly epochs: number;
   readonly onePromotion: boolean;
   readonly lost: number;

@@ -36,8 +36,8 @@ export interface Variant {
 }
 
 /**
- * The quickstart with one pod per node. The anti-affinity ignores pods of another revision. Otherwise a roll-out would
- * find no node for its first pod.
+ * Returns the quickstart's Deployment with one pod per node. The anti-affinity ignores pods of other revisions, so that
+ * a roll-out can put a new pod on a node that still runs an old pod.
  */
 export function manifestOf(image: string, { smallDisk = false, durable = false, debug = false }: Variant = {}): string {
   const manifest = parse(readFileSync(join(EXAMPLES, "quickstart.yaml"), "utf8")) as Manifest;
@@ -118,8 +118,8 @@ export class RedisHaStack implements Stack {
   }
 
   /**
-   * Waits for the timeline, the handlers' record of the steps of a change of master. The handlers store it at least 0.5
-   * s after the clients can write again. Returns undefined if there is none after STEPS_MS.
+   * Waits for the timeline: the handlers' record of the steps of a change of master. The handlers store it only
+   * after they have closed the old connections. Returns undefined if there is no timeline after STEPS_MS.
    */
   async steps(since: string): Promise<Timeline | undefined> {
     return await waitUntil("the timeline", STEPS_MS, async () => {

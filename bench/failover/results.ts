@@ -30,7 +30,7 @@ export function readResults(file: string): Results {
   return JSON.parse(readFileSync(file, "utf8")) as Results;
 }
 
-/** The results in the file, to which more runs are added; empty results if there is no file. */
+/** Reads the results file so that the caller can add more runs. Returns empty results if there is no file. */
 export function continued(file: string | undefined, about: Results["about"]): Results {
   if (file === undefined || !existsSync(file)) return { about, samples: [], failures: [] };
   const before = readResults(file);

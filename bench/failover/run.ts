@@ -17,7 +17,7 @@ export interface Sample {
   /** from the fault to the beginning and the end of the gap, in ms */
   readonly gapFromMs: number;
   readonly gapToMs: number;
-  /** the longest time in which the client did not run, in ms */
+  /** the longest stall of the client process itself, in ms */
   readonly stallMs: number;
   readonly acked: number;
   readonly lost: number;
@@ -105,8 +105,8 @@ async function startTraffic(stack: Stack, writers: number): Promise<void> {
 }
 
 /**
- * Empties the database, and retries with a new connection. After a partition or a stall, about one run in twenty got
- * READONLY although the group had been healthy for seconds. The reason is not known, so the error names the server that
+ * Empties the database. Retries with a new connection, because about one run in twenty got READONLY after a partition
+ * or a stall, although the group had been healthy for seconds. The cause is unknown, so the log names the server that
  * answered.
  */
 async function flush(stack: Stack): Promise<void> {
@@ -126,7 +126,7 @@ async function flush(stack: Stack): Promise<void> {
   }
 }
 
-/** Returns when the other master was first seen, in ms since 1970. */
+/** Waits until another master takes writes. Returns the time at which that master was first seen, in ms since 1970. */
 async function untilServedByAnother(stack: Stack, before: MasterSeen): Promise<number> {
   await waitUntil("another master", OTHER_MASTER_MS, async () => {
     const { pod } = await stack.master();

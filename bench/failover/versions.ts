@@ -1,4 +1,6 @@
-/** For the comparison of two versions: installs an earlier one, and reads the memory of the installed one. */
+/**
+ * Helps to compare two versions of redis-ha: installs an earlier commit, and measures the memory of redis-ha's pods.
+ */
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PATH } from "../../kube/paths.ts";

@@ -29,7 +29,7 @@ export interface MatrixFault {
   readonly clientWithMaster?: boolean;
   /** the data folder is on a small separate disk */
   readonly smallDisk?: boolean;
-  /** each run has a different target; the run notes it, and the table lists it */
+  /** the target of the fault differs between runs. `act` reports it with `note`, and the report lists these notes */
   readonly varies?: boolean;
   /** Causes the fault and undoes it. Does not have to wait until the group has recovered. */
   act(scene: Scene): Promise<void>;

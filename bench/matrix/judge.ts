@@ -46,8 +46,8 @@ export const MUTE_MS = DOWN_AFTER_DEFAULT_MS + DEMOTED_MS;
  */
 export const FENCE_REPLICATED_MS = 2500;
 /**
- * When a master dies, the writes of its last 50 ms may be acknowledged but not sent to a replica. The real time is
- * shorter, because Redis sends the reply and the replication data in the same pass of its event loop.
+ * A dying master may lose the acknowledged writes of this many ms, because it has not sent them to a replica yet.
+ * The limit is generous: Redis sends the reply and the replication data in the same pass of its event loop.
  */
 export const DEATH_MS = 50;
 /** In this time after a fault a group must be whole again (INV3). */

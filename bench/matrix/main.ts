@@ -47,7 +47,7 @@ const { values } = parseArgs({
     durable: { type: "boolean", default: false },
     /** write the logs of all pods for each run to this folder, sorted by time */
     logs: { type: "string" },
-    /** start no run after this time, in seconds */
+    /** start no new run after this many seconds from the start of the program */
     within: { type: "string", default: "Infinity" },
   },
 });

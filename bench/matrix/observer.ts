@@ -59,7 +59,9 @@ export class Observer {
     return { twoWritableMs: overlapMs(Object.values(spans)), addresses: this.#addresses, writable: relative };
   }
 
-  /** Repeats a check. If the API server does not answer, skips one check and keeps the earlier results. */
+  /**
+   * Repeats a check until `stop` is called. Ignores a failed check, because a fault may have stopped the API server.
+   */
   async #again(everyMs: number, look: () => Promise<void>): Promise<void> {
     while (!this.#over) {
       await look().catch(() => undefined);

@@ -21,7 +21,7 @@ export interface MatrixSample extends Verdict, Seen {
   readonly gapMs: number;
   /** from the fault to the beginning of the gap, in ms */
   readonly gapFromMs: number;
-  /** the longest time in which the client did not run, in ms */
+  /** the longest stall of the client process itself, in ms */
   readonly stallMs: number;
   readonly errors: Readonly<Record<string, number>>;
   readonly firstErrors: readonly string[];

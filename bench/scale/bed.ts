@@ -57,7 +57,7 @@ async function untilIdle({ controlPlane }: Layout): Promise<void> {
 
 const plansFile = (folder: string): string => `${folder}.json`;
 
-/** redis-ha sets up the first group. The others are copies. */
+/** Creates the objects of all groups: lets redis-ha set up the first group, then copies that group for the others. */
 async function settledGroups(layout: Layout, api: Api, names: readonly string[], real: RealReplies): Promise<GroupPlan[]> {
   const [name = ""] = names;
   const [plan] = await createGroups(api, [name]);

@@ -19,12 +19,15 @@ const INSPECTOR_PORT = 9229;
 export interface ProcessOptions {
   /** the folder for CPU profiles; if it is given, the process starts with --inspect, so that a profiler can connect */
   readonly profiles?: string | undefined;
-  /** the memory limit of the container, in MiB; absent: that of the manifests */
+  /** the memory limit from which the heap size is computed, in MiB; default: 256, as in the manifests */
   readonly memory?: string | undefined;
   readonly "watch-secrets"?: boolean | undefined;
 }
 
-/** The variables of the manifests. There is no container limit here, so the heap percentage is converted to MiB. */
+/**
+ * Returns the environment variables from the handlers' manifest. The manifest sets the heap size as a percentage of the
+ * container's memory limit. This process has no container, so the size is converted to MiB.
+ */
 function environment(memory = "256"): Record<string, string> {
   const { NODE_OPTIONS = "", ...others } = manifestEnv("handlers.yaml");
   const inMiB = (_: string, percent: string): string => `=${Math.floor((Number(memory) * Number(percent)) / 100)}`;

@@ -55,7 +55,7 @@ const TRIES = 3;
 /** The pause between two tries, so that the handlers do not answer from their cache. */
 const PAUSE_MS = 2000;
 
-/** Measures the page's list of groups, and the commands from their start to their end. */
+/** Measures how long the dashboard takes to list all groups, and how long `status -A` and `doctor -A` run. */
 export async function measureAnswers(results: Results, layout: Layout, leader: HandlersProcess): Promise<void> {
   const program = await bundle();
   const command = (name: string, expected: RegExp) => async (): Promise<void> => {

@@ -17,7 +17,7 @@ export type Order =
 
 /** How often the models' timers run. */
 const STEP_MS = 10;
-/** After this time the servers of a new or repaired group have found each other. */
+/** The simulated time that the servers of a new or repaired group get to find each other, in ms. */
 const SETTLE_MS = { start: 2500, repair: 12_000 } as const;
 /** Fields that a real sentinel also returns for each server. */
 const SENTINEL_FIELDS = [

@@ -40,7 +40,7 @@ export interface Growth {
 }
 
 /**
- * Measures `count` groups; at least 10.
+ * Measures `count` groups. `count` must be at least 10, because each of the 10 failovers needs its own group.
  * @param takeWork returns the work since its last call
  */
 export async function measureGrowth(count: number, takeWork: () => Promise<Work>): Promise<Growth> {

@@ -41,8 +41,8 @@ const BUCKET_MS = 60_000;
  */
 const MOST_GROWTH_MIB = 12;
 /**
- * How many more sockets may be open at the end: for pods that have just started or ended, and for a request in
- * progress.
+ * How many more sockets may be open at the end than at the start. The margin allows for connections to pods that have
+ * just started or ended, and for a request in progress.
  */
 const MOST_SOCKETS_MORE = 4;
 

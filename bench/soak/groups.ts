@@ -72,7 +72,7 @@ export class SoakGroup extends RedisHaStack {
     this.workload = kind.workload;
   }
 
-  /** Creates the group in a new namespace, with its own client. Call `whole` to wait until all its pods work. */
+  /** Creates the group and its client in a new namespace. Does not wait for the pods: call `whole` to check them. */
   static async make(site: Site, kind: Kind): Promise<SoakGroup> {
     const namespace = await makeNamespace(site.k8s);
     const client = await ClientPod.start(site.k8s, namespace, "client", site.clientNode);

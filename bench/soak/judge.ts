@@ -43,8 +43,8 @@ export interface GroupVerdict extends Omit<Measured, "faults" | "writable"> {
 }
 
 /**
- * In an episode with lost or delayed packets, a dying master may lose the writes of this many ms, instead of DEATH_MS.
- * Replication is then further behind.
+ * Replaces DEATH_MS in an episode with lost or delayed packets. Replication then lags more, so a dying master may lose
+ * the writes of this many ms.
  */
 const LATE_MS = 2000;
 

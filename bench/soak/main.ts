@@ -109,7 +109,7 @@ async function soak(): Promise<void> {
       for (const group of groups) say(await diagnose(site.k8s, group.namespace, [group.group]).catch(messageOf));
     // Start the next episode only when all groups are complete. Otherwise its results would be useless.
     await Promise.all(groups.map(untilWhole));
-    // Longer than EVERY_MS of handlers.ts, so that each calm period has a measurement.
+    // Wait longer than EVERY_MS in handlers.ts, so that the handlers are measured at least once between two episodes.
     await new Promise((resolve) => setTimeout(resolve, 6000));
     save();
   }

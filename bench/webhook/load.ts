@@ -85,7 +85,7 @@ export interface Run {
   readonly seconds: number;
   readonly rate: number | undefined;
   readonly latenciesMs: readonly number[];
-  /** how many ms later than planned this process sent each request that had a free connection */
+  /** the send delay that this process caused, in ms, for each request that did not have to wait for a connection */
   readonly lateMs: readonly number[];
   readonly patchBytes: number;
 }
@@ -135,7 +135,8 @@ export async function drive(target: Target, body: Buffer, { connections, forMs, 
           connection = await Connection.open(target);
         }
         const answer = await connection.send(head, body);
-        // If a connection was free, a late timer of this process does not count as a delay of the server.
+        // Count from `dueAt` only if the request had to wait for a connection. Otherwise a late timer of this process
+        // would count as latency of the server.
         latenciesMs.push(performance.now() - (idle ? sentAt : dueAt));
         if (patchBytes === 0) patchBytes = patchLength(answer);
       }

@@ -91,8 +91,8 @@ async function coldStarts(): Promise<Report["startsMs"]> {
 }
 
 /**
- * Measures the memory of each server in a new process: after the start, at a steady rate of typical reviews, then with
- * as many as possible, then with the largest ones.
+ * Starts each server anew, and measures its memory four times: after the start, after typical reviews at a steady rate,
+ * after typical reviews at full speed, and after the largest reviews at full speed.
  */
 async function memoryUnderLoad(): Promise<Memory[]> {
   const usual = all.find(({ name }) => name === TYPICAL);

@@ -19,7 +19,7 @@ export interface Row {
   readonly p999Ms: number;
   /** the lowest p99 latency among the repetitions of the measurement (`--rounds`) */
   readonly quietestP99Ms: number;
-  /** by how much the load generator was late: the noise of the machine itself */
+  /** the p99 of the load generator's own send delay, in ms. It shows how much noise the machine adds */
   readonly generatorLateP99Ms: number;
 }
 

@@ -7,7 +7,7 @@ import { REASON } from "../../model/reasons.ts";
 import type { Timeline } from "../../model/timeline.ts";
 import { milliseconds } from "../terminal.ts";
 
-/** The steps between which clients could not write. At `routed` the Service leads to the new master. */
+/** Clients cannot write between these two steps of a timeline. At `routed`, the Service leads to the new master. */
 const HELD_FROM = "paused";
 const HELD_UNTIL = "routed";
 

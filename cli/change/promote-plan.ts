@@ -38,7 +38,10 @@ const row = ({ pod, keys, offset, replid, filesAt, lastMaster }: Candidate): str
   lastMaster ? "last master" : "",
 ];
 
-/** The data that can be lost: what only the freshest server, an unreachable pod or the last master may have. */
+/**
+ * Returns one line for each possible loss if `chosen` becomes master, such as newer writes on another server, on an
+ * unreachable pod or on the last master.
+ */
 function losses({ record, candidates, members }: GroupStatus, chosen: Candidate): string[] {
   const lines: string[] = [];
   const freshest = candidates[0];

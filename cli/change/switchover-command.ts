@@ -1,4 +1,4 @@
-/** `redis-ha switchover GROUP [--to POD]`: shows the plan, asks, and follows it. */
+/** `redis-ha switchover GROUP [--to POD]`: shows the plan, asks for confirmation, and then tracks the hand-over. */
 import { Command } from "commander";
 import { REQUEST } from "../../model/names.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";

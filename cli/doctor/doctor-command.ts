@@ -3,7 +3,7 @@ import { Command } from "commander";
 import { runCommand } from "../exit.ts";
 import { onCluster, requireDefaultNamespace, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
-import { beforeInstall } from "./before-install/run.ts";
+import { beforeInstall } from "./before-install/before-install-command.ts";
 import { examine, exitCode, renderFindings } from "./examine.ts";
 import { gather } from "./gather.ts";
 

@@ -83,7 +83,7 @@ export interface Facts {
   readonly groups: readonly PrintedGroup[];
   /** what routes Service traffic, such as kube-proxy or Cilium (readProxy); undefined: not known */
   readonly proxy: string | undefined;
-  /** ready addresses behind the cluster's DNS Service; undefined: it has no EndpointSlice, or these were not read */
+  /** ready addresses of the cluster's DNS Service; undefined if its EndpointSlices are missing or unreadable */
   readonly dnsEndpoints: number | undefined;
   /** the Secrets of the groups with TLS, without those that could not be read */
   readonly tlsSecrets: readonly TlsSecretSeen[];

@@ -143,7 +143,8 @@ const collection = (group: string, namespace: string | undefined, plural: string
   `/apis/${group}/${namespace === undefined ? "" : `namespaces/${namespace}/`}${plural}`;
 
 /**
- * With one namespace selected, read the policies of the system namespace too: they can block the handlers' connections.
+ * Reads the NetworkPolicies of redis-ha's own namespace, because they can block the handlers' connections. Returns []
+ * if the selected namespaces already include that namespace.
  */
 async function systemPolicies(
   { namespace, system }: Target,

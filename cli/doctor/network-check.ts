@@ -57,7 +57,10 @@ const inNamespace = (name: string): object => ({ namespaceSelector: { matchLabel
 const apply = (policy: object): string =>
   shell`echo ${JSON.stringify({ apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", ...policy })} | kubectl apply -f -`;
 
-/** Policies are additive, so one more policy is enough. It allows only the traffic of redis-ha and of the group. */
+/**
+ * Returns a command that creates a NetworkPolicy for ingress from the handlers and from the group's own pods.
+ * NetworkPolicies are additive, so the existing policies need no change.
+ */
 function letIn(group: GroupPods, system: string): string {
   const own = podsOf(group);
   const handlers = { ...inNamespace(system), podSelector: { matchLabels: HANDLERS_LABELS } };

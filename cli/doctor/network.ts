@@ -53,7 +53,10 @@ export function blockingEgress(policies: readonly NetworkPolicy[], from: End, to
   return blocked(policies, "Egress", from, to, port);
 }
 
-/** Policies are additive: one that allows the connection is enough. If no policy selects the pod, all is allowed. */
+/**
+ * Returns the names of the policies that block the connection. Returns [] if no policy selects `pod`, or if at least
+ * one of the selecting policies allows the connection.
+ */
 function blocked(policies: readonly NetworkPolicy[], type: "Ingress" | "Egress", pod: End, peer: End, port: number): string[] {
   const own = policies.filter(
     ({ metadata, spec }) =>

@@ -37,7 +37,10 @@ export async function askRights(target: Target, groups: readonly string[]): Prom
   return [...ofCluster, ...(await Promise.all(each)).flat()];
 }
 
-/** Returns one entry if the handlers can read Secrets in all namespaces, or in any namespace that gets a group. */
+/**
+ * Returns an entry for doctor's hint if the handlers can read Secrets in all namespaces, or can give themselves that
+ * right in any namespace that gets a group. Otherwise returns [].
+ */
 async function wideRights(target: Target): Promise<RightSeen[]> {
   const rights: Right[] = [
     ["get", "", "secrets"],

@@ -7,9 +7,9 @@ import { type Check, finding } from "./findings.ts";
 import { annotate, groupsOf } from "./group-pods.ts";
 
 /**
- * Many charts have a Service that selects every pod, or the first pod. Its clients can reach replicas, which refuse
- * writes. This is only a hint, because such a Service is right for clients that only read. Headless Services are left
- * out: they give the pods of a StatefulSet their names.
+ * Finds the user's Services that select Redis pods whatever their role is, as many charts' Services do. Their clients
+ * can reach replicas, which refuse writes. The finding is only a hint, because such a Service suits read-only clients.
+ * Headless Services are skipped, because a StatefulSet needs one for the DNS names of its pods.
  */
 export const clientServices: Check = (facts) => {
   const ofUsers = facts.services.filter((service) => !knowsGroup(service));

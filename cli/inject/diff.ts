@@ -33,7 +33,7 @@ export function diffLines(before: string, after: string): DiffLine[] {
   return excerpt(all);
 }
 
-/** length[i][j]: the length of the longest common subsequence of a from i and b from j. */
+/** length[i][j] is the length of the longest common subsequence of `a.slice(i)` and `b.slice(j)`. */
 function commonLengths(a: readonly string[], b: readonly string[]): number[][] {
   const length = Array.from({ length: a.length + 1 }, () => new Array<number>(b.length + 1).fill(0));
   for (let i = a.length - 1; i >= 0; i -= 1) {

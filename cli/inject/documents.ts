@@ -27,8 +27,8 @@ export interface Shape {
 
 const WORKLOADS = ["Deployment", "StatefulSet"];
 /**
- * For these kinds the webhook changes only the pods, not the workload itself. The commands of the command line tool
- * treat them like WORKLOADS.
+ * For these kinds the webhook changes only the pods, not the workload itself. `inject`, `uninject` and `explain` still
+ * work on their pod templates, as for WORKLOADS.
  */
 const OTHER_WORKLOADS = ["ReplicaSet", "DaemonSet", "Job"];
 

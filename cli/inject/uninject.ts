@@ -94,7 +94,7 @@ function container(work: Work, object: JsonObject, index: number, port: number):
   if (field(object, "terminationMessagePolicy") === END_OF_LOG) work.remove([...path, "terminationMessagePolicy"]);
   work.items(object, ["env"], (item) => isOurVariable(asString(field(item, "name")) ?? "") && !isUsersPassword(item), path);
   work.items(object, ["volumeMounts"], (item) => VOLUMES.includes(field(item, "name")), path);
-  // Periods and thresholds distinguish the injected probes from the user's own probes.
+  // A TCP probe counts as injected only if its period and thresholds also equal those that the webhook sets.
   for (const [name, probe] of Object.entries(tcpProbes(port))) {
     const [program, , ...own] = strings(at(object, name, "exec", "command")) ?? [];
     const injected = name === "readinessProbe" ? [probe, SENTINEL_PROBE] : [probe];

@@ -36,7 +36,7 @@ function inMap(document: Document, map: YAMLMap, key: string, operation: Operati
   else found.value = document.createNode(operation.value);
 }
 
-/** The layout of the text, so that unchanged parts look as before. */
+/** Detects the indentation and bracket style of a YAML text, so that a rewritten document keeps that style. */
 export function layoutOf(text: string): ToStringOptions {
   const list = /^( *)[\w-]+:[^\S\n]*\n( *)- /m.exec(text);
   const map = /^( *)[\w./-]+:[^\S\n]*\n( +)[\w./"'-]+:/m.exec(text);

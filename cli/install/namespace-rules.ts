@@ -19,7 +19,10 @@ export interface NamespaceRule {
   readonly message: string;
 }
 
-/** Pod Security checks a pod after all mutating webhooks, so it also limits what a compromised webhook could add. */
+/**
+ * The rule of `--require-pod-security`. Pod Security admission checks a pod after all mutating webhooks have run, so it
+ * limits what a compromised webhook could add to the pod.
+ */
 export const POD_SECURITY_RULE: NamespaceRule = {
   name: "pod-security",
   label: { key: POD_SECURITY.label, operator: "In", values: [...POD_SECURITY.levels] },
@@ -60,7 +63,7 @@ export function withRule(configuration: MutatingWebhookConfiguration, rule: Name
   return { ...configuration, webhooks };
 }
 
-/** Copies `more`, because YAML would print a shared object as an alias. */
+/** Returns a deep copy of `list` with `more` appended. Without the copy, YAML would print shared objects as aliases. */
 const plus = <T>(list: readonly T[] | undefined, more: T | undefined): T[] =>
   structuredClone([...(list ?? []), ...(more === undefined ? [] : [more])]);
 

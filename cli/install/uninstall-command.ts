@@ -100,7 +100,7 @@ async function remove(target: Target): Promise<void> {
   }
 }
 
-/** The removal goes on even if a pod does not end in time, for example because its node is gone. */
+/** Waits up to ENDED_MS for the pods of redis-ha to end. A timeout is no error, because a pod's node may be gone. */
 async function untilEnded({ kube }: Target): Promise<void> {
   const deadline = performance.now() + ENDED_MS;
   while (

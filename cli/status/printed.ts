@@ -28,14 +28,14 @@ export interface PrintedPod {
    * missing gate, and the value is false while the containers are not ready
    */
   readonly ready: boolean | undefined;
-  /** terminating, cordoned node, orphan, not injected …; "" if nothing is special */
+  /** remarks such as `terminating` or `not injected`, separated by commas; "" if there are none */
   readonly note: string;
 }
 
 export interface PrintedSentinels {
   readonly answering: number;
   readonly known: number;
-  /** votes that elect a master */
+  /** how many votes are needed to elect a master */
   readonly needed: number;
 }
 

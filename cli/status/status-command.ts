@@ -55,8 +55,8 @@ const nothing = ({ namespace }: Target): string =>
     : `there is no group in namespace ${namespace}; redis-ha status -A shows all groups`;
 
 /**
- * Redraws the status on a terminal. Into a pipe, writes the status only when it has changed. An error is shown in place
- * of the status, and does not end the command.
+ * Updates the status every second. On a terminal it redraws the screen. If the output is a pipe or a file, it prints
+ * the status only after a change. An error is shown in place of the status, and does not end the command.
  */
 async function watch(target: Target, group: string | undefined, flags: Flags): Promise<void> {
   let before = "";

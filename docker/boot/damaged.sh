@@ -36,8 +36,9 @@ another_is_master() {
   [ $# -eq 5 ] && [ $(($4 * 2)) -gt "$5" ] && [ "$1" != "$HA_POD_IP" ] && [ "$(role_of "$1" "$2")" = master ]
 }
 
-# Checking the files reads all data. So the check runs only if the server's last start did not complete: the file
-# `unsettled` remains until the server follows a master or becomes the master (watch.sh: settle).
+# Moves damaged data files aside if another pod is the master. The check reads all data, so it runs only after a start
+# that did not complete. The file `unsettled` marks such a start: it remains until the server follows a master or
+# becomes the master (watch.sh: settle).
 move_damaged_files() {
   [ -e "$folder/unsettled" ] && another_is_master && ! files_are_intact || return 0
   aside=$dir/damaged-$(now)

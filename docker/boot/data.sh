@@ -96,9 +96,9 @@ file_times() {
     END { printf "%s:%.0f", newest == "" ? 0 : newest, bytes }'
 }
 
-# snapshot_began SECONDS: prints when the snapshot $rdb began, in ms. SECONDS is the start that the RDB header records,
-# possibly by another node's clock. Prints the file's creation time if it is within a second of SECONDS, as it is more
-# exact. Otherwise prints SECONDS, or the modification time if SECONDS is 0 or not a full second before that time.
+# snapshot_began SECONDS: prints when the snapshot $rdb began, in ms. SECONDS is the start time from the RDB header,
+# possibly by another node's clock. The file's creation time is more exact, and is used if it matches SECONDS. If not,
+# the modification time is used if SECONDS is 0 or the file is not a full second newer. Otherwise SECONDS is used.
 snapshot_began() {
   changed=$(file_times "$rdb")
   changed=${changed%:*}

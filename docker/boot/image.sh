@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2034,SC2154 # read and set by bin/redis
-# The start scripts of well-known images. A container cannot read ENTRYPOINT and CMD of its image, so an image is
-# recognized by its files (docs/compatibility.md).
+# Finds the start scripts of well-known images. A process in a container cannot read the image's ENTRYPOINT and CMD, so
+# this script recognizes an image by its files (docs/compatibility.md).
 
 # find_image_start: sets `entrypoint` (a program in PATH that gets the server's command), `start_script` (the image's
 # CMD) and `setup_script` (the ENTRYPOINT that runs before `start_script`). Each may be empty.

@@ -29,8 +29,8 @@ export interface ActContext {
   /** lets `work` continue after the action has returned, and logs its errors; `work` must limit its own time */
   background(work: Promise<unknown>): void;
   /**
-   * the facts of the round in which the action runs. Work in the background gets those of the newest round, so that it
-   * does not keep old facts in memory
+   * the facts of the newest round. Work in the background therefore sees newer facts than its action did, and keeps no
+   * old facts in memory
    */
   readonly facts: GroupFacts;
 }
@@ -55,7 +55,7 @@ export const redisLink = (context: ActContext, member: MemberFact): Link | undef
 export const sentinelLink = (context: ActContext, member: MemberFact): Link | undefined =>
   context.links.sentinelLink(member.pod.uid);
 
-/** The address of a member's Redis. Actions that need it are only planned for members that have one. */
+/** The address of a member's Redis. The policies plan actions that need an address only for pods that have an IP. */
 export function addressOf(member: MemberFact): Address {
   return { ip: member.pod.ip ?? "", port: member.pod.port };
 }

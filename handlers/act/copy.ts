@@ -15,7 +15,9 @@ import type { NotPromoted, Paused, Promoted } from "./transfer.ts";
 const linkTo = (context: ActContext, address: Address): Link | undefined =>
   context.links.redisLinkAt(address) ?? context.links.outsiderLinkAt(address)?.link;
 
-/** Makes a server copy from another one: REPLICAOF, with a password if the source needs it. */
+/**
+ * Makes the server at `action.to` a replica of the server at `action.from`. Sets a password if the source needs one.
+ */
 export async function copy(context: ActContext, action: CopyAction): Promise<ActResult> {
   const link = linkTo(context, action.to);
   if (link === undefined) return refused(`redis-ha is not connected to ${action.to.ip}`);

@@ -81,7 +81,8 @@ function sayLost(context: ActContext, action: FenceAction, lost: number): void {
 }
 
 /**
- * @param since when the new master was promoted, from the master record
+ * Returns the message about lost writes.
+ * @param since the time of the new master's promotion, from the master record
  */
 export function lostText(pod: string, bytes: number, since: string | undefined, until: Date): string {
   const amount = bytes < 10_000 ? `${bytes} bytes` : `${Math.round(bytes / 1000)} kB`;

@@ -17,7 +17,7 @@ const SOURCE_RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
 /**
  * Removes the selector, label and annotations of redis-ha from the Service. Returns why that failed, or undefined.
- * @param deadline in terms of performance.now(): a failed try is not repeated if the next try could end later
+ * @param deadline a time by performance.now(); no retry starts if the retry could end after this time
  */
 export async function giveBack({ kube, group, facts, leading }: ActContext, deadline: number): Promise<string | undefined> {
   const name = facts.masterService?.name;

@@ -7,7 +7,7 @@ import { parseCharged } from "../observe/cpu-budget.ts";
 import { Link, type LinkOptions } from "../observe/link.ts";
 import { redisFact } from "../observe/replies.ts";
 
-/** The budgets of a namespace, which pay for the replies of its servers. */
+/** The limits on the CPU time and the memory that replies from the servers of one namespace may use. */
 export type Budgets = Pick<LinkOptions, "cpu" | "replies">;
 
 /** How long to wait for the connection, in ms. */

@@ -70,7 +70,10 @@ export async function markService(context: ActContext, action: MarkServiceAction
   );
 }
 
-/** The patch is conditional: if two replicas of the handlers choose a first master, only the first patch succeeds. */
+/**
+ * Records which pod is chosen as the first master. The patch is conditional: if two replicas of the handlers each
+ * choose a pod, only the first patch succeeds.
+ */
 export async function claim(context: ActContext, action: ClaimAction): Promise<ActResult> {
   return writeRecord(context, recordOf(action.pod, 0, CLAIM_REASON, "", new Date().toISOString()));
 }

@@ -1,4 +1,7 @@
-/** Limits the loops that actions leave in the background. A hostile server can cause the same action in every round. */
+/**
+ * Limits the loops that actions leave running in the background. A hostile server can cause the same action in every
+ * round, so these loops would otherwise accumulate.
+ */
 
 /** The link to one server, or all links of a group. */
 interface Owner {

@@ -119,7 +119,7 @@ const byMonitor = (context: ActContext, action: PromoteAction): boolean =>
 
 interface Promoted {
   readonly member: MemberFact;
-  /** its replication ID since the promotion */
+  /** the replication ID that the new master got at its promotion */
   readonly replid: string;
   readonly master: Address;
   readonly epoch: number;

@@ -32,7 +32,10 @@ export async function attach(context: ActContext, { member, master, reconnect }:
   return result;
 }
 
-/** Makes an unused master a replica of the placeholder address. It then waits for a master, as after its start. */
+/**
+ * Demotes a master that no sentinel watches, for example after an interrupted adoption. The server then replicates from
+ * the placeholder address and waits for a master, as it does after its start.
+ */
 export async function demoteUnused(context: ActContext, { member }: DemoteUnusedAction): Promise<ActResult> {
   const result = await send(context, member, FOLLOW_PLACEHOLDER);
   if (result.outcome === "done")

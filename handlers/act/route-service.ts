@@ -41,9 +41,9 @@ export function recordOf(pod: PodFact, epoch: number, reason: string, replid: st
 }
 
 /**
- * Whether this change of master fulfils the request for a hand-over: the request names the new master, or no pod of the
- * group. The patch that moves the Service then also removes the request. Otherwise the next round could find the
- * request again, and start a second hand-over.
+ * Whether this change of master fulfils the request for a hand-over. It does, unless the request names a pod of the
+ * group other than the new master. The patch that moves the Service also removes a fulfilled request, so that the next
+ * round starts no second hand-over.
  */
 function fulfilsRequest(facts: GroupFacts, service: ServiceFact, master: PodFact): boolean {
   const asked = service.requests.handover;

@@ -159,7 +159,7 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
 
   // 5. Disconnect the clients, and lift the pause. Never disconnect before the Service has moved (law 4 in
   // docs/principles.md). If the patch failed, the policy `route` tries again and then disconnects.
-  // Not async: a waiting async function would keep the facts of this round in memory for minutes.
+  // Do not make `disconnect` async: while it waits, it would keep the facts of this round in memory for minutes.
   const disconnect = (returned: boolean): Promise<number> =>
     routed.outcome === "done"
       ? disconnectAndUnpause(context, { link: old.link, ...addresses, returned }, moved)

@@ -35,15 +35,15 @@ export async function winVotes(
     granted = votes(ballots);
     if (granted >= needed) return { won: true, epoch: thisEpoch };
     const answered = ballots.filter((ballot) => ballot !== undefined);
-    // In the first round, a vote for another candidate usually comes from an earlier election. After we have
-    // raised our epoch above all reported epochs, such a vote means that another election is running.
+    // At the first try, a vote for another candidate usually comes from an earlier election. Once the requested epoch
+    // is above all reported epochs (`ahead`), such a vote means that another election is running.
     const foreign = answered.some((ballot) => ballot.leader !== candidate && ballot.leader !== "*" && ballot.epoch >= thisEpoch);
     if (foreign && ahead) return { won: false, electing: true, granted, epoch: thisEpoch };
     // Too few sentinels answered, so ask again in the same epoch. A sentinel may have voted although its answer was
     // late. It then repeats that vote to the same candidate at once.
     if (answered.length < needed) continue;
-    // Too few sentinels voted for us. Our epoch may be lower than their current epoch, which they do not report.
-    // Failed elections can raise their epoch a lot, so each round raises ours by a larger step.
+    // Too few sentinels voted for redis-ha. The requested epoch may be below their current epoch, which they do not
+    // report. Failed elections can raise the current epoch a lot, so each try adds a larger step.
     nextEpoch = Math.max(thisEpoch, ...answered.map((ballot) => ballot.epoch)) + 16 ** round;
     ahead = true;
   }

@@ -123,7 +123,8 @@ export class Rounds {
   }
 
   /**
-   * Sets the timer for the next round. The round skips the queue if it has a deadline, or if the group has no master.
+   * Sets the timer for the next round. The round skips the shared queue if its pause is shorter than the usual
+   * `ROUTINE.roundMs`, or if the group has no master.
    */
   #planNext(): void {
     const pauseMs = this.#options.pauseMs();

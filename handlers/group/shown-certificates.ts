@@ -74,7 +74,8 @@ export class ShownCertificates {
       const secret = known(name);
       return secret === undefined || pod.terminating ? [] : serversOf(pod).map((server) => ({ server, name, secret }));
     });
-    // Ask one server at a time, because the group keeps the memory for the most connections that it had at once.
+    // Ask one server at a time. Each simultaneous connection reserves memory, and that memory stays reserved for the
+    // group after the connection has closed (certificate-memory.ts).
     const shown: (string | undefined)[] = [];
     for (const { server, name } of checks) shown.push(await known(name)?.client.fingerprintOf(server));
     // Ignore a server that does not answer: its certificate is unknown.

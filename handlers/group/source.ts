@@ -74,7 +74,7 @@ export interface GroupOptions {
   readonly log: Logger;
   /** the namespace of redis-ha */
   readonly handlersNamespace: string;
-  /** the CPU time of the group's namespace; default: the group shares no budget */
+  /** limits the CPU time that the group's namespace may use; default: the group shares no budget with other groups */
   readonly cpu?: CpuBudget;
   /** returns a counter that limits the memory for the replies of one server; default: no limit */
   readonly replies?: () => ReplyMemory;

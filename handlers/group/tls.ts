@@ -31,10 +31,16 @@ const DENIED_MS = 5000;
 /** How long to keep a Secret that no pod names any more, in ms. The server of a deleted pod may still run. */
 const UNUSED_MS = 300_000;
 
-/** Two reads at once for each namespace. A Secret stays in memory until the TLS process has inspected it. */
+/**
+ * Allows at most two reads at once in each namespace. This limits the memory use, because each Secret stays in memory
+ * until the TLS process has inspected it.
+ */
 const inTurn = fewAtOnce(2);
 
-/** The notifier keeps a condition with a subject until `clear` is called. */
+/**
+ * The subject of the notice HaltedTlsSuspended. The notifier forgets a notice without a subject after each round, and
+ * would report it again.
+ */
 const SUBJECT = "tls";
 
 const NO_ROOM = "has certificates for which redis-ha has no memory in this namespace. Use smaller certificates, or fewer groups";
@@ -161,7 +167,7 @@ export class GroupTls {
       return;
     const names = masterNames(group.namespace, source.masterServiceName());
     const inspected = await tls?.inspect(secret.data ?? {}, names, Date.now());
-    // Without a result, the next read of the Secret inspects the certificate.
+    // If the TLS process gave no result, leave `entry.inspected` unchanged, so that the next read tries again.
     if (inspected === undefined || this.#entries.get(name) !== entry) return;
     entry.inspected = { version, at: steadyNow() };
     this.#take(name, entry, inspected, names);

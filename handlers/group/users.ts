@@ -58,7 +58,7 @@ export class GroupUsers {
       this.#last = undefined;
       return;
     }
-    // A deleted pod may still run for a while.
+    // Include the deleted pods of the previous round, because their servers may still run for a while.
     const deleted = before?.members.map(({ pod }) => pod).filter(({ uid }) => !pods.some((pod) => pod.uid === uid)) ?? [];
     const all = [...pods, ...deleted].filter(({ ended }) => !ended);
     const outsiders = (before?.outsiders.length ?? 0) > 0;

@@ -7,7 +7,10 @@ import { InvalidReply } from "./reply-reader.ts";
  */
 export type ConnectionFault = "refused" | "timeout" | "denied" | "invalid";
 
-/** The error codes of a connection if the TLS process has ended, or if the namespace has no memory there (ADR 0102). */
+/**
+ * The error codes of a TLS connection (ADR 0102). `process`: the TLS process is not available. `memory`: the namespace
+ * has no memory left for another TLS connection.
+ */
 export const TLS_ERROR = { process: "ERR_TLS_PROCESS", memory: "ERR_TLS_MEMORY" } as const;
 
 /** Only a running server returns errors such as LOADING and MASTERDOWN. */

@@ -36,7 +36,7 @@ export class CpuBudget {
 
   /**
    * @param onExceeded called after each piece of work that leaves the budget below zero
-   * @param mostSlowdown on a busy machine, work costs its duration, but at most this many times its CPU time
+   * @param mostSlowdown `charge` counts the elapsed time of the work, up to this many times its CPU time
    */
   constructor(onExceeded: () => void = () => undefined, clocks = CLOCKS, mostSlowdown = 1) {
     this.#onExceeded = onExceeded;
@@ -54,7 +54,7 @@ export class CpuBudget {
     return Math.max(0, -this.#left / share);
   }
 
-  /** Whether a new budget would be the same, so that this one can be forgotten. */
+  /** Whether the bucket is full. A full budget equals a new budget, so the caller may discard it. */
   isUnused(): boolean {
     return this.connections === 0 && this.waitMs() === 0 && this.#left === CPU_MS.atOnce;
   }

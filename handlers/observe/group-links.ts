@@ -31,7 +31,7 @@ interface Outsider {
 const ORPHAN_MS = 60_000;
 
 interface Options extends Pick<LinkOptions, "cpu" | "replies"> {
-  /** the name of the group in Sentinel, if its pods have no other name */
+  /** the default name of the group in Sentinel; the annotation `master-name` overrides it */
   readonly masterName: string;
   readonly wake: () => void;
   readonly onEvent: (event: SentinelEvent) => void;

@@ -147,7 +147,9 @@ export class Link {
     else this.#timer = setTimeout(() => this.#connect(), waitMs);
   }
 
-  /** With TLS, waits for its turn first. The time limits begin after that. */
+  /**
+   * Opens a connection. A TLS connection first waits in the connector's queue; the time limits begin after that wait.
+   */
   #connect(): void {
     const tls = this.#closed ? undefined : this.options.tls?.();
     if (tls === undefined) this.#open();
@@ -213,7 +215,8 @@ export class Link {
     let wasAccepted = true;
     redis.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "ECONNREFUSED") wasAccepted = false;
-      // Another namespace may have ended the TLS process. That must not lead to the long pauses after many handshakes.
+      // Do not count this attempt as a handshake, because many handshakes lead to long pauses (retry-pause.ts). The
+      // server of another namespace may have caused the failure of the TLS process.
       if (error.code === TLS_ERROR.process) this.#handshake = false;
       if (error.code === TLS_ERROR.memory) this.#handshake = true;
       // The errors that follow only say that the connection is closed.

@@ -233,7 +233,7 @@ function mastersOf(info: ReadonlyMap<string, string>): { readonly name: string; 
 /**
  * Converts the replies of SENTINEL MYID, INFO sentinel, SENTINEL MASTER, SENTINELS, REPLICAS, DEBUG and
  * GET-MASTER-ADDR-BY-NAME. `master` is an Error if the sentinel does not watch the group.
- * @param name the name of the group in Sentinel; undefined: `others` is not needed
+ * @param name the name of the group in Sentinel; undefined: the result omits the sentinel's other masters (`others`)
  */
 export function sentinelFact(
   myId: unknown,

@@ -32,7 +32,7 @@ export interface AbandonedOptions {
   readonly services: () => Iterable<Service>;
   readonly pods: () => Iterable<Pod>;
   readonly budgetsOf: (namespace: string) => Budgets;
-  /** default 5 s */
+  /** the pause between two checks; default 5 s */
   readonly everyMs?: number;
   /** how long a group must have been without pods; default 10 s */
   readonly withoutPodsMs?: number;

@@ -39,9 +39,9 @@ export const attach: Policy = ({ facts, found, memory }): Step => {
 };
 
 /**
- * Whether the master may be cut off: a sentinel recently stopped answering or reaching the master, and no majority is
- * known to reach the master. With a new replica, the master would meet min-replicas-to-write and accept writes again.
- * An election on the other side of the partition would discard those writes (ADR 0099).
+ * Whether the master may be cut off: a sentinel recently went silent or lost contact with the master, and no majority
+ * is known to reach the master. With a new replica, the master would meet min-replicas-to-write and accept writes
+ * again. An election on the other side of the partition would discard those writes (ADR 0099).
  */
 function mayBeCutOff(facts: GroupFacts, master: Address): boolean {
   const sentinels = livingSentinels(facts).map(({ sentinel }) => ({ sentinel, apartMs: apartForMs(sentinel, master) }));

@@ -67,7 +67,8 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
   const members = redisMembers(facts);
   const withData = up.filter(({ redis, member }) => redis.keys > 0 && !member.pod.terminating);
   if (withData.length > 0) {
-    // The Service and its record were deleted. A pod that is not up yet may have fresher data.
+    // Data without a master record means that the Service was deleted. Wait for the pods that are not up yet, because
+    // they may have fresher data.
     if (up.length < members.length && waitedMs < facts.settings.recoveryWaitMs) return undefined;
     return rankForRecovery(withData, undefined)[0];
   }

@@ -13,7 +13,7 @@ export const endpoints: Policy = ({ facts, found, memory }): Step => {
   const service = facts.masterService;
   const followed: Step = { actions: [], memory: { endpointsLate: undefined } };
   if (found.kind !== "confirmed" || service === undefined || found.member.pod.orphan) return followed;
-  // Kubernetes makes no endpoints for this type. `ServiceUnusable` or `ServiceRepaired` reports it.
+  // Kubernetes makes no endpoints for this type. The notice `ServiceUnusable` or `ServiceRepaired` reports the type.
   if (service.type === "ExternalName") return followed;
   const { uid, name } = found.member.pod;
   if (whyNotRouted(service, facts.group, found.member.pod) !== undefined || facts.endpoints.includes(uid)) return followed;

@@ -36,7 +36,7 @@ function request({ facts, found }: Context): string | undefined {
 
 /**
  * Why the master should be replaced; undefined: it may stay. Keep each text the same from round to round: a new text
- * restarts the wait for kube-proxy (`wanted` in proxies.ts).
+ * restarts the wait for kube-proxy (`pendingHandover` in proxies.ts).
  */
 function cause(context: Context): string | undefined {
   const { found } = context;
@@ -146,8 +146,8 @@ export const handover: Policy = (context): Step => {
   const eligible = bySentinel ? sentinelMayChoose(facts, found.address) : fit;
   if (typeof eligible === "string") return impossible(context, `${why}, but ${eligible}`, asked !== undefined);
   const chosen = eligible[0];
-  // If the request names no pod of the group (such as `any`), remove it with the first try. No new master would match
-  // that name, so the request would move the master again and again.
+  // If the request names no pod of the group (such as `any`), remove it after the first try, even if that try fails. A
+  // successful hand-over also removes the request (`fulfilsRequest` in act/route-service.ts).
   const removeRequest = asked !== undefined && !facts.members.some(({ pod }) => pod.name === asked);
   return {
     actions: [

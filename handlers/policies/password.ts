@@ -33,7 +33,10 @@ export interface PasswordPlan<L extends Login = Login> {
   readonly postponed: boolean;
   /** the password with which all servers and sentinels can log in now */
   readonly inUse: string;
-  /** the passwords in `others` that are no longer needed, and that no login without `userDecides` still accepts */
+  /**
+   * the passwords in `others` that can be forgotten: they are no longer needed, and every server whose rules redis-ha
+   * manages refuses them
+   */
   readonly over: readonly string[];
   /**
    * logins whose container was started with an older password; that password stays valid until the container restarts
@@ -70,8 +73,8 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   }
   // The newest password first.
   const byAge = [wanted, ...others];
-  // While a server does not answer, keep the current password: that server might not accept a newer one. Exception: all
-  // servers that answer refuse the current password, so the sentinels could not log in to the master with it.
+  // While a server does not answer, keep the current password: that server might not accept a newer one. But change the
+  // password if all servers that answer refuse it, because the sentinels could not log in to the master with it.
   const isRefusedByAll = logins.length > 0 && logins.every(({ accepts }) => !accepts.includes(facts.inUse));
   const inUse = (complete || isRefusedByAll ? byAge.find(acceptedByAll) : undefined) ?? facts.inUse;
   const behind = complete && acceptedByAll(inUse) ? asDefault.filter(({ uses }) => uses !== inUse) : [];

@@ -75,7 +75,8 @@ export const recover: Policy = (context): Step => {
   if (sentinelElecting(facts) || facts.hint !== undefined) return NOTHING;
   const silent = silentMaster(context, record);
   if (silent !== undefined) return waitForSilentMaster(context, silent);
-  // A replica followed the last master until it was lost: `failover` decides, if a sentinel can vote.
+  // If a replica stayed connected until the master was lost, leave the choice to `failover`. That policy needs a
+  // sentinel that can vote.
   const replid = memory.master?.replid ?? record.replid ?? "";
   if (replid !== "" && fitForFailover(facts, replid, memory.lostAt).length > 0) {
     if (monitoring(facts).length > 0) return NOTHING;
@@ -245,7 +246,7 @@ function silentMaster({ facts, found }: Context, record: MasterRecord): MemberFa
   const named = found.kind === "named" ? found.member : undefined;
   return [recorded, named].find((member) => {
     if (member === undefined || member.pod.ended || member.pod.containerEnded) return false;
-    // No connection was tried yet. A pod without an address serves no clients.
+    // redis-ha has not tried to connect yet. Assume that the server runs, unless its pod has no address.
     if (member.redis === undefined) return member.pod.ip !== undefined;
     return member.redis.state !== "up" && member.redis.state !== "refused";
   });

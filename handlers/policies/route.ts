@@ -47,8 +47,8 @@ function nextMove({ facts, found, memory }: Context): Memory["moved"] {
 
 /**
  * Moves the selector to the confirmed master and updates the record. Every process of redis-ha does this with a
- * conditional patch, so that routing never waits for the Lease. A Service cannot select a pod that is gone from the API
- * (orphan), so `handover` replaces such a master.
+ * conditional patch, so that routing never waits for the Lease. Skips a master whose pod object is deleted (orphan),
+ * because a Service cannot select that pod. The policy `handover` replaces such a master.
  */
 export const route: Policy = (context): Step => {
   const { facts, found, memory } = context;

@@ -40,8 +40,8 @@ export const slots: Policy = ({ facts, memory }): Step => {
     .filter(({ pod }) => pod.slot === undefined && !given.has(pod.uid) && !pod.terminating)
     .sort((a, b) => a.pod.createdAt - b.pod.createdAt || (a.pod.name < b.pod.name ? -1 : 1));
   for (const { pod } of waiting) {
-    // In a roll-out or a replacement, an old pod is about to end and free its slot. The new pod waits for that slot
-    // until the pod is SENTINELS.slotMs old, unless another slot is free.
+    // In a roll-out or a replacement, an old pod is about to end and free its slot. Unless another slot is free, the
+    // new pod waits for that slot. The wait ends SENTINELS.slotMs after the new pod was created.
     const going = (one: MemberFact): boolean =>
       one.pod.slot !== undefined && (one.pod.terminating || one.pod.revision !== pod.revision) && one.pod.role === pod.role;
     const size = members.filter((one) => !going(one) && !one.pod.terminating).length;
@@ -208,7 +208,7 @@ function differing(has: Monitored, wanted: SentinelSettings): Partial<SentinelSe
   };
 }
 
-/** The most dead peers to track in a group. Any others are tracked once sentinel resets have removed some of these. */
+/** The most dead peers to track in a group. Further dead peers are tracked after resets have shortened the list. */
 const MOST_DEAD = 500;
 
 interface DeadEntry {

@@ -107,8 +107,8 @@ function differences(one: GroupSettings, other: GroupSettings): string[] {
 }
 
 /**
- * The annotation for a setting. Some settings have a unit or kind at the end of their name (`downAfterMs`,
- * `tlsSecret`).
+ * The annotation for a setting. The keys of ANNOTATION lack the suffix that some settings have: `downAfterMs` becomes
+ * `downAfter`, and `tlsSecret` becomes `tls`.
  */
 function annotationOf(key: string): string {
   const names: Readonly<Record<string, string>> = ANNOTATION;

@@ -56,9 +56,9 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
 }
 
 /**
- * Returns the silent servers that a failover waits for, or none if the wait is over. A replica counts if it could be
- * promoted and went silent at about the time the master was lost. So does a former master other than `lost`, because it
- * has all writes after a hand-over. A server that refuses connections has ended, and does not count.
+ * Returns the silent servers that a failover waits for; none if the wait is over. It waits for promotable replicas that
+ * went silent at about the same time as the master. It also waits for a former master other than `lost`, which has all
+ * writes after a hand-over. It does not wait for a server that refuses connections, because that server has ended.
  */
 export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);
@@ -79,8 +79,8 @@ export function silentCandidates(facts: GroupFacts, replid: string, memory: Memo
     const last = { member, redis: redis.last };
     // The state is `unknown` while a closed connection is opened again, for example after CLIENT KILL in a hand-over.
     const isRecent = redis.state === "unknown" || redis.forMs < lostFor + FAILOVER.silentReplicaMs;
-    // A server with more data than all answering candidates is waited for until it has been silent for
-    // `silentReplicaMs`, even if its silence began late in the failover (ADR 0052).
+    // If a silent server has more data than all answering candidates, wait until it has been silent for
+    // `silentReplicaMs`. Do so even if its silence began late in the failover (ADR 0052).
     const isAhead =
       (redis.state === "unknown" || redis.forMs < FAILOVER.silentReplicaMs) && answering.every((other) => isAheadOf(last, other));
     const isFormerMaster = redis.last.role === "master" && member !== lost && !pod.orphan;

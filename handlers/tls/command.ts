@@ -4,8 +4,9 @@ import { join } from "node:path";
 export const TLS_ARGUMENT = "tls-process";
 
 /**
- * certs/garbage.ts needs `gc`. The heap limit is high, so that watchdog.ts acts first: a full heap would abort the process
- * during the work of any namespace. A single executable accepts options only in NODE_OPTIONS.
+ * certs/garbage.ts needs `gc`. The heap limit is high, so that watchdog.ts kills the process before the heap is full. A
+ * full heap could abort the process while it works for a namespace that is not the cause. A single executable accepts
+ * options only in NODE_OPTIONS.
  */
 export const NODE_OPTIONS = "--expose-gc --max-semi-space-size=1 --max-old-space-size=4096";
 

@@ -1,6 +1,6 @@
 /**
- * The links that wait to open a TLS connection. After a restart of the TLS process all links connect at once. If all
- * handshakes ran together, none would end within its time limit.
+ * Queues the links (connections to Redis or Sentinel) that need a TLS handshake. After a restart of the TLS process all
+ * links connect at once. If all handshakes ran together, none would end within its time limit.
  */
 import { steadyNow } from "../../model/clock.ts";
 import { CONNECTION } from "../../model/timing.ts";
@@ -8,7 +8,10 @@ import { CONNECTION } from "../../model/timing.ts";
 interface Waiting {
   readonly start: () => void;
   readonly since: number;
-  /** whether the link connects because TLS was interrupted. Other links must not delay decisions by being late */
+  /**
+   * Whether the link reconnects after an interruption of TLS. Only such a link can count as late, because a late link
+   * suspends the decisions for its namespace (`TlsSupervisor.isInterrupted`).
+   */
   readonly isAfterFailure: boolean;
 }
 

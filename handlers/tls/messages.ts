@@ -61,7 +61,7 @@ export interface Failure {
 
 /**
  * A message about the connection or the inspection with this `id`. `memory` says how many more bytes the connection
- * needs. `closed` and `inspected` are the last message.
+ * needs. After `closed` or `inspected`, no more messages with this `id` follow.
  */
 export type Answer = { readonly id: number } & (
   | { readonly kind: "memory"; readonly bytes: number }

@@ -107,7 +107,7 @@ export class TlsClient implements TlsConnector {
     const process = this.#supervisor.processFor(namespace);
     const socket = new RemoteSocket({ id, cpu, receive, memory: this.#memory, send: (command) => process?.send(command) });
     if (process === undefined || !socket.reserve(CONNECTION_BYTES)) {
-      // Fail later. ioredis does not listen yet, and would see a close without an error.
+      // Fail asynchronously. ioredis has not attached its listeners yet, and would see a close without an error.
       setImmediate(() => (process === undefined ? socket.hear(undefined) : socket.failForMemory()));
       return socket;
     }

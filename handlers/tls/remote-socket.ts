@@ -1,4 +1,4 @@
-/** The end of a TLS connection in the handlers: a plain stream with the parts of a socket that ioredis uses. */
+/** The handlers' side of a TLS connection: a plain stream with the parts of a socket that ioredis uses. */
 import { Duplex } from "node:stream";
 import { type Receiver, SHORTEST_WAIT_MS } from "../observe/charged-socket.ts";
 import { TLS_ERROR } from "../observe/connection-error.ts";
@@ -23,12 +23,12 @@ interface Options {
   readonly memory: ConnectionMemory | undefined;
 }
 
-/** Emits `connect` after the TLS handshake, and no `data`. */
+/** Emits `connect` after the TLS handshake. Never emits `data`: received bytes go to `Options.receive`. */
 export class RemoteSocket extends Duplex {
   /** While this is true, ioredis writes nothing. So the password is not sent before the certificate is verified. */
   connecting = true;
   readonly #options: Options;
-  /** the answers that wait, in their order; the window in child/connection.ts limits them */
+  /** the undelivered answers, oldest first; WINDOW in child/tls-connection.ts limits their total size */
   readonly #queue: Answer[] = [];
   #pause: NodeJS.Timeout | undefined;
   #timeout: NodeJS.Timeout | undefined;

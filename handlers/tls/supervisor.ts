@@ -4,7 +4,10 @@ import { tlsArguments } from "./command.ts";
 import { ConnectQueue } from "./connect-queue.ts";
 import { type ProcessFailure, TlsProcess } from "./tls-process.ts";
 
-/** A suspension lasts `firstMs`, and twice as long each time, up to `mostMs`. It is forgotten `forgetMs` after its end. */
+/**
+ * The first suspension of a namespace lasts `firstMs`. Each further suspension lasts twice as long, up to `mostMs`. A
+ * suspension that ended more than `forgetMs` ago no longer counts.
+ */
 const SUSPENSION = { firstMs: 60_000, mostMs: 3_600_000, forgetMs: 86_400_000 } as const;
 /** How long the links need to connect again after an interruption, in ms. They try at least every 500 ms. */
 const RECONNECT_MS = 1000;

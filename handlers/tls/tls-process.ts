@@ -79,7 +79,7 @@ export class TlsProcess {
     this.#child.stdin?.write(encode(request));
   }
 
-  /** Asks the process for a message, unless such a request is still open. */
+  /** Sends a ping, unless the process has not answered the last ping yet. */
   ping(): void {
     if (!this.#awaitsPong) this.send({ kind: "ping" });
     this.#awaitsPong = true;

@@ -6,7 +6,10 @@ export interface Usage {
   readonly cpuMs: number;
   /** resident memory, in bytes */
   readonly rss: number;
-  /** whether the process's own memory exceeds the container's limit minus the handlers' memory (within OWN_BYTES) */
+  /**
+   * Whether the process's own memory exceeds its limit. The limit is the container's limit minus the handlers' memory,
+   * clamped to the range OWN_BYTES.
+   */
   readonly isOverLimit: boolean;
 }
 
@@ -16,7 +19,7 @@ const OWN_BYTES = { least: 48 * MIB, most: 2048 * MIB } as const;
 /** The unit of the CPU times in /proc, in ms (USER_HZ). */
 const TICK_MS = 10;
 
-/** Returns a function that reads the usage of this process. Without /proc, the function returns zeros. */
+/** Returns a function that reads the usage of the process `pid`. Without /proc, the function returns zeros. */
 export function usageReader(pid: number | undefined): () => Usage {
   const container = process.constrainedMemory() || Number.POSITIVE_INFINITY;
   return () => {

@@ -5,9 +5,9 @@ import type { Usage } from "./usage.ts";
 /** How often `check` must be called, in ms. */
 export const CHECK_MS = 50;
 /**
- * Limits counted in checks, not in ms, so that a suspended machine does not look like a silent process. Checks without
- * a message: `ping` sends a ping, `late` sets `isLate`, `blocked` allows a kill for too much CPU time. Checks without
- * a message and without CPU time: `stopped` kills the process, and blames no namespace.
+ * Limits in calls of `check`, not in ms, so that a suspended machine does not look like a silent process.
+ * Without a message: send a ping at `ping`, set `isLate` at `late`, and allow a kill for CPU time from `blocked` on.
+ * Without a message and without use of CPU time: kill the process at `stopped`, and blame no namespace.
  */
 const CHECKS = { ping: 2, late: 5, blocked: 10, stopped: 60 } as const;
 /** The limits of one step: a synchronous piece of work for a namespace. A handshake needs 5 ms and under 1 MiB. */
@@ -20,7 +20,7 @@ export interface Step {
 }
 
 export interface Fault {
-  /** continues the sentence "the TLS process" */
+  /** what happened, worded to follow "the TLS process" in a message, for example "was blocked" */
   readonly what: string;
   /** the step that caused the fault; undefined: not known */
   readonly step?: Step | undefined;

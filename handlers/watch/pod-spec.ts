@@ -31,8 +31,8 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
   const secretOf = (volume: string): string | undefined =>
     pod.spec?.volumes?.find(({ name }) => name === volume)?.secret?.secretName;
   const [tlsSecret, usersFromSecret] = [secretOf(INJECTED.tlsVolume), secretOf(INJECTED.usersVolume)];
-  // Any container can set ENV.chosenMasterName to the name of another group. Only the password then keeps redis-ha
-  // from changing that group's sentinels. So ignore the variable in a pod without a password.
+  // A user can set ENV.chosenMasterName in any container to the name of another group. redis-ha could then change that
+  // group's sentinels, unless the passwords differ. So ignore the variable in a pod without a password.
   const chosen = variables(pod).find(({ name }) => name === ENV.chosenMasterName)?.value ?? "";
   const masterName = auth.kind === "none" ? undefined : sentinelMasterName(chosen);
   return {

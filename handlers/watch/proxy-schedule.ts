@@ -1,7 +1,7 @@
 /**
- * Predicts when kube-proxy will apply a change at once (ADR 0016). Pure. An idle kube-proxy syncs at once, and then
- * waits for minSyncPeriod (1 s). A change during that wait is deferred to the next sync, which starts another wait
- * (BoundedFrequencyRunner). Any non-headless EndpointSlice causes a sync; a Service's selector or annotations do not.
+ * Predicts when kube-proxy can apply a change without delay (ADR 0016). Pure. After each sync, kube-proxy waits for
+ * minSyncPeriod (1 s), and defers changes to the next sync (BoundedFrequencyRunner). A change of any non-headless
+ * EndpointSlice causes a sync. A change of a Service's selector or annotations alone does not.
  */
 import { PROXIES } from "../../model/timing.ts";
 

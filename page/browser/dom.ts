@@ -1,6 +1,7 @@
 /**
- * Describes elements and updates the document to match. Existing elements are reused, so focus, selection and scrolling
- * stay, unless an element is moved. Removing an element moves the siblings after it.
+ * Describes elements and updates the document to match. `render` reuses existing elements, so they keep their focus,
+ * selection and scroll position. An element loses these if `render` inserts it again. That happens when the order
+ * changes, or when an earlier sibling is removed.
  */
 
 export type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -17,8 +18,8 @@ const SVG_TAGS: ReadonlySet<string> = new Set(["svg", "g", "path", "rect", "circ
 const SVG = "http://www.w3.org/2000/svg";
 
 /**
- * The attribute `key` identifies siblings that can move. undefined and false omit an attribute; true sets it to an
- * empty value.
+ * Describes an element for `render`. The attribute `key` identifies the element among its siblings if their order
+ * changes. An attribute with the value undefined or false is omitted. The value true becomes an empty text.
  */
 export function h(tag: string, attributes: Attributes = {}, ...children: (Child | readonly Child[])[]): Piece {
   const flat = children.flat().filter((child) => child !== undefined && child !== false && child !== "");

@@ -27,7 +27,7 @@ export const glyph = (shape: Shape, tone: Tone): Piece =>
     h("path", { d: PATH[shape] }),
   );
 
-/** One dot for each of `all`, but at most 9. The first `up` dots are filled. */
+/** Draws `all` dots, but at most 9. The first `up` dots are filled. */
 export function dots(up: number, all: number): Piece {
   const shown = Math.min(all, 9);
   return h(

@@ -7,8 +7,8 @@ import { bytes } from "./format.ts";
 
 export interface Loss {
   /**
-   * none: the kind of change excludes a loss. lost: redis-ha reported a loss. unmeasured: a loss is possible, and
-   * cannot be measured. unknown: nothing recorded says how the master changed.
+   * none: this kind of change cannot lose data. lost: redis-ha reported a loss. unmeasured: a loss is possible, but
+   * cannot be measured. unknown: there is no record of how the master changed.
    */
   readonly kind: "none" | "lost" | "unmeasured" | "unknown";
   readonly short: string;

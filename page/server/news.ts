@@ -31,7 +31,8 @@ export function createNews(now: () => number = Date.now): News {
         seq,
         at: now(),
         reason,
-        // Replace control characters: JSON writes each as up to six characters, which MOST_CHARACTERS would not count.
+        // Replace control characters. JSON escapes each with up to six characters, so the news could otherwise be much
+        // larger than MOST_CHARACTERS.
         message: withoutInvisible(message),
         level: levelOf(reason),
         ...(namespace === undefined ? {} : { namespace }),

@@ -66,7 +66,10 @@ interface Reader {
 const message = (name: string, data: string): string => `event: ${name}\ndata: ${withoutInvisible(data)}\n\n`;
 const same = (one: GroupId, other: GroupId): boolean => one.namespace === other.namespace && one.cluster === other.cluster;
 
-/** @param now the clock by which the handlers record their reads; a step of the wall clock must not make groups look stale */
+/**
+ * @param now must be the clock that the handlers use for `GroupFacts.at`. With the wall clock, a change of the system
+ * time would make groups look stale
+ */
 export function createStreams(source: PageSource, now: () => number = steadyNow): Streams {
   const readers = new Set<Reader>();
   let timer: NodeJS.Timeout | undefined;
@@ -83,7 +86,10 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
     () => newsAfter(0),
   );
 
-  /** @param only send to this new reader alone. Otherwise each new reader would cause work for all readers. */
+  /**
+   * Sends the changes to the readers.
+   * @param only a new reader. If given, only this reader is updated, so that a new reader causes no work for the others
+   */
   function look(only?: Reader): void {
     try {
       lookNow(only === undefined ? readers : [only]);

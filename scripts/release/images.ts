@@ -1,4 +1,4 @@
-/** Builds the same content for both images as docker/Dockerfile, but without a container engine (ADR 0085). */
+/** Builds both images with the same content as docker/Dockerfile, but without a container engine (ADR 0085). */
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { installPackage } from "../../test/cluster/build/debian.ts";

@@ -81,7 +81,7 @@ test("preStop asks for a failover only if every replica has every write, because
   await master.call("set", "last", "word");
   const hook = master.preStop({ REDIS_HA_GRACE_S: "25", REDIS_HA_PRESTOP_HANDLERS_S: "0" });
   try {
-    // If preStop did not wait for the stopped replica, the hand-over would be complete after this pause.
+    // If preStop did not wait for the stopped replica, the hand-over would be complete after these 1.8 s.
     await pause(1800);
     expect([await master.role(), await replica.role()]).toEqual(["master", expect.stringContaining("slave")]);
   } finally {

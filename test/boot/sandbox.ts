@@ -22,7 +22,7 @@ export const PASSWORD = `p"a\\ss 'w$o#r*d\``;
 
 export class Sandbox {
   readonly #folder: string;
-  /** the beginning of all addresses */
+  /** the prefix of the IP addresses of all pods */
   readonly #network: string;
   readonly #ipv6: boolean;
   readonly #pods: Pod[] = [];

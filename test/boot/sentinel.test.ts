@@ -91,7 +91,8 @@ describe("identity", () => {
     });
     const log = await pod.sentinel.log();
     expect(log).toContain(`the slot is 2 now: the identity ${idOf("1")} becomes ${idOf("2")}`);
-    // Sentinel writes passwords without quotes. A password with spaces must survive a restart nevertheless.
+    // Sentinel writes passwords to its configuration without quotes, and PASSWORD contains a space. The restarted
+    // sentinel must still be able to log in to the master.
     await until("a link to the master", async () => (await pod.monitored()).flags === "master");
   });
 });

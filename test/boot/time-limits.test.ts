@@ -57,7 +57,7 @@ test("a new pod waits while the sentinels get no answer from the master", async 
   const pair = await startPair(sandbox);
   const [master] = pair;
   for (const pod of pair) await pod.callSentinel("sentinel", "set", GROUP, "down-after-milliseconds", "600000");
-  // Sentinel does not count an error as an answer to PING. The new pod still gets an answer to ROLE.
+  // Deny PING: the sentinels get NOPERM, which they do not count as an answer. ROLE still works for the new pod.
   await master.call("acl", "setuser", "default", "-ping");
   for (const pod of pair) {
     await until("an old PING", async () => {

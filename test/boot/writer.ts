@@ -9,7 +9,7 @@ export class Writer {
   #written = 0;
   #stopped = false;
   readonly #ended: Promise<void>;
-  /** confirmed by at least one replica, so no failover may lose them */
+  /** the keys that at least one replica has confirmed; no failover may lose these keys */
   readonly confirmed: string[] = [];
 
   /** @param address returns the address to which the master Service leads; undefined: none */

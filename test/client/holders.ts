@@ -28,7 +28,10 @@ interface Holder {
   readonly closed: { at: number; server: string }[];
 }
 
-/** The time limit of a command. Tests stop a server for less than this time, so connections to the server stay open. */
+/**
+ * The time limit of a command. A timeout closes the connection, so the limit is longer than the time for which any
+ * test stops a server.
+ */
 const PATIENCE_MS = 60_000;
 const CONNECT_MS = 1000;
 const READ_PAUSE_MS = 20;

@@ -3,7 +3,7 @@ import type { Target } from "../client/resp.ts";
 
 export interface Environment {
   readonly kind: "cluster" | "local";
-  /** the circumstances that a reader must know, like the image and the number of nodes */
+  /** the details of the setup that are stored with the results, such as the image and the number of nodes */
   readonly about: Readonly<Record<string, string | number>>;
   readonly target: Target;
   /** the possible faults, with a description */

@@ -70,7 +70,7 @@ function inherit(group: string, file: string): void {
   if (inherited !== "") writeFileSync(own, inherited);
 }
 
-/** The file to which a process writes its id to join the daemons of a machine. */
+/** Creates the control group for a machine's daemons. Returns the file to which a process writes its ID to join it. */
 export function daemonsFile(cgroup: string): string {
   const group = join(hierarchies().tracking, cgroup, "daemons");
   mkdirSync(group, { recursive: true });

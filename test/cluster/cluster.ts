@@ -1,6 +1,6 @@
 /**
- * The functions of test/cluster for the demo, the tests and the benchmarks. A function that needs a cluster uses
- * "redis-ha" unless it gets another name. If that cluster does not run, the error says what to do.
+ * The functions of test/cluster for the demo, the tests and the benchmarks. The option `name` selects the cluster;
+ * the default is "redis-ha". If that cluster does not run, the error says what to do.
  */
 export { addressInUse, giveNext } from "./addresses.ts";
 export { buildCertManager } from "./build/cert-manager.ts";

@@ -12,8 +12,8 @@ export async function ctr(binaries: Pick<Binaries, "containerd">, socket: string
 }
 
 /**
- * Returns undefined if there is no socket yet, and throws if containerd does not answer. `waitFor` tries again in both
- * cases.
+ * A probe for `waitFor`: returns true if containerd answers. Returns undefined if there is no socket yet, and throws
+ * if containerd does not answer. `waitFor` tries again in these two cases.
  */
 export async function containerdAnswers(binaries: Pick<Binaries, "containerd">, socket: string): Promise<true | undefined> {
   if (!existsSync(socket)) return undefined;

@@ -20,7 +20,7 @@ export type Machine = {
   /** the folder with its files */
   dir: string;
   address: string;
-  /** the address of its network card */
+  /** its MAC address */
   hardwareAddress: string;
   /** the file of its network namespace */
   netns: string;

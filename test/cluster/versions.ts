@@ -21,9 +21,9 @@ export const RUNTIME_SUITE = "forky";
 export const ARCHITECTURE = process.arch === "arm64" ? "arm64" : "amd64";
 /** Built only for `npm run test:cert-manager`. */
 export const CERT_MANAGER = "1.21.2";
-/** The version of the Go module, here of Prometheus 3.16.0. Only for `npm run test:monitoring`. */
+/** The version of Prometheus' Go module: 0.316.0 is Prometheus 3.16.0. Only for `npm run test:monitoring`. */
 export const PROMETHEUS = "0.316.0";
-/** Only for `npm run test:chart` and `npm run test:charts`. */
+/** Only for `npm run test:chart`, `npm run test:charts` and `npm run test:release`. */
 export const HELM = "3.22.0";
 /** The name under which containerd and the kubelet look for the pause image. */
 export const PAUSE_IMAGE = "registry.k8s.io/pause:3.10";

@@ -1,6 +1,6 @@
 /**
- * The provisioner of the storage class "standard". Each claim gets a folder on the node that the scheduler chose. A
- * volume is deleted with its claim.
+ * The provisioner of the storage class "standard". Each PersistentVolumeClaim gets a folder on the node that the
+ * scheduler chose for its pod. When the claim is deleted, the provisioner deletes the volume and the folder.
  */
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

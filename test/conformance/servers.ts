@@ -17,7 +17,7 @@ export interface TestConnection {
 }
 
 export interface TestServers {
-  /** The address of a server. The observations of a script contain the name instead. */
+  /** The IP address of a server. It differs between real and simulated servers, so scripts must not return it. */
   ip(server: ServerName): string;
   connection(server: ServerName): Promise<TestConnection>;
   wait(ms: number): Promise<void>;

@@ -158,7 +158,7 @@ describe.skipIf(env.REDIS_HA_CHARTS !== "all")("a chart with the shape", () => {
 const from = env.REDIS_HA_CHARTS_FROM ?? "";
 describe.skipIf(from === "")("the chart", () => {
   test.for(WELL_KNOWN)("$name", { timeout: CHART_MS }, async ({ values, ...chart }, { k8s, space }) => {
-    // Argo CD makes its password in a job with an image of its own.
+    // Argo CD creates this Secret in a Job, whose image the test cluster does not have. So the test creates it.
     const secret = { metadata: { name: "argocd-redis" }, stringData: { auth: "change-me" } };
     if (chart.name === "argo-cd") await k8s.kube.create(PATH.secrets(space.namespace), secret);
     const ofTest = join(folder, `${chart.name}.json`);

@@ -1,6 +1,6 @@
 /**
- * The settings for a cluster of many tenants (docs/security.md): groups work only where an administrator has granted
- * the rights and enforces Pod Security. The webhook gets no object of another namespace.
+ * The settings for a cluster of many tenants (docs/security.md). Groups work only in namespaces where an administrator
+ * has granted the rights and enforces Pod Security. The API server sends the webhook no objects of other namespaces.
  */
 import { join } from "node:path";
 import { expect } from "vitest";

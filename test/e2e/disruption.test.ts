@@ -125,7 +125,7 @@ test("spread, a drain under the budget, and kill -9 and hand-over through a node
   await kubectl("delete", "poddisruptionbudget", USER_BUDGET);
   await waitUntil("the group's budget in force again", 30_000, inForce);
 
-  // The settings of the newest pod apply, so one new pod is enough.
+  // A group uses the settings of its newest pod. So the test need not wait for the end of the roll-out.
   const expose = async (value: string | null): Promise<void> => {
     const template = { metadata: { annotations: { [ANNOTATION.expose]: value } } };
     await k8s.kube.mergePatch(PATH.deployments(space.namespace, "cache"), { spec: { template } });

@@ -16,8 +16,8 @@ import { say, waitUntil } from "./lib/wait.ts";
 const EXPECTED = { replicas: 2, sentinels: 3 };
 
 /**
- * Time limit in ms for the application to count ten times, 0.2 s apart. Includes unpacking the image and waiting for
- * DNS.
+ * Time limit in ms for the application to increment its counter ten times, 0.2 s apart. Includes unpacking the image
+ * and waiting for DNS.
  */
 const COUNTS_MS = 60_000;
 /**
@@ -118,7 +118,7 @@ test("another program resets the selector again and again: it is repaired, count
     await waitUntil("the Event about the repair", 5000, async () => expect(await countEvents()).toBeGreaterThan(0));
     expect((await group.master()).name).toBe(name);
 
-    // Like `helm upgrade`: add a label that the master does not have.
+    // As `helm upgrade` would, add a label to the selector. The master's pod does not have this label.
     await k8s.kube.mergePatch(path, { spec: { selector: { component: "master" } } });
     await waitUntil("the label to be removed", 5000, async () => {
       const { spec } = await k8s.kube.get<Service>(path);

@@ -55,7 +55,8 @@ async function serving(group: Group, client: ClientPod): Promise<string> {
 }
 
 /**
- * Waits until the group is calm, and starts writers and open connections at the master. Returns the master's run_id.
+ * Waits until the group is whole and no sentinel is in TILT mode. Then starts writers and opens connections to the
+ * master. Returns the master's run_id.
  */
 async function hold(group: Group, client: ClientPod): Promise<string> {
   await untilSettled(group, EXPECTED);

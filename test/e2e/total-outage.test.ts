@@ -27,9 +27,9 @@ async function claims(k8s: K8s, { namespace }: Group, pods: readonly string[]): 
 }
 
 /**
- * Recreates the PVCs of `fresh` (now the master) and `stale` empty, under their old names. Only `last` still has data,
- * but its node is cordoned. Checks that the group halts and promotes no empty pod, and then requests the promotion of
- * `last`.
+ * Replaces the PVCs of the pods `fresh` (now the master) and `stale` with empty PVCs of the same names. Only the pod
+ * `last` still has data, but its node is cordoned. Checks that the group halts and promotes no empty pod, and then
+ * requests the promotion of `last`.
  */
 async function volumesMadeAnew(k8s: K8s, { group, last, fresh, stale, node, other }: Outage): Promise<void> {
   const { namespace } = group;

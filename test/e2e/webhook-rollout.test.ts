@@ -105,7 +105,7 @@ async function asOneDeployment(k8s: K8s): Promise<void> {
   const pod = { serviceAccountName: HANDLERS_ACCOUNT, containers: [{ name: "redis-ha", args: ["serve"] }] };
   const patch = JSON.stringify({ spec: { template: { spec: pod } } });
   await k8s.kubectl(["-n", SYSTEM, "patch", "deployment", DEPLOYMENT.webhook, "--type=strategic", "-p", patch]);
-  // Like `helm rollback`, delete the Deployment without waiting for the pods of the older version.
+  // As `helm rollback` does, delete the handlers' Deployment at once, before the webhook's new pods are ready.
   await k8s.kubectl(["-n", SYSTEM, "delete", "deployment", DEPLOYMENT.handlers, "--wait=false"]);
   await k8s.kubectl(["-n", SYSTEM, "rollout", "status", `deployment/${DEPLOYMENT.webhook}`, "--timeout=120s"], {
     timeoutMs: 130_000,

@@ -93,7 +93,7 @@ class GuideShell {
     if (missing !== undefined) throw new Error(`the output lacks the line "${missing}":\n${stdout}${stderr}`);
   }
 
-  /** Reads the values of the guide's placeholders, which are shell assignments. */
+  /** Runs a block of shell assignments such as `POD=…`, and stores the values for the placeholders in later blocks. */
   async #readWords({ commands }: Block): Promise<void> {
     const names = [...commands.matchAll(/^([A-Z_]+)=/gm)].map(([, name = ""]) => name);
     const prints = names.map((name) => `printf '%s=%s\\n' ${name} "$${name}"`);

@@ -26,8 +26,8 @@ let first = 0;
 let most = 0;
 
 /**
- * Reads the state of a group eight times. Each call of this function opens new connections, because a connection pauses
- * for seconds after an invalid reply.
+ * Runs eight rounds for one group. Each call opens new connections, because after an invalid reply redis-ha waits for
+ * seconds before it connects again.
  */
 async function group(): Promise<void> {
   const links = new GroupLinks({

@@ -17,7 +17,10 @@ interface Container {
   readonly resources: { readonly limits: { readonly memory: string } };
 }
 
-/** The container of the Deployment `redis-ha`. The handlers' container has the same memory limit and a similar heap. */
+/**
+ * Returns the webhook's container from the manifests. The test uses its memory limit and NODE_OPTIONS, because the
+ * handlers' container has the same limit and a similar heap size.
+ */
 async function installed(): Promise<Container> {
   const deployment = parse(await readFile(join(PROJECT, "manifests/base/deployment.yaml"), "utf8")) as {
     spec: { template: { spec: { containers: [Container] } } };

@@ -1,4 +1,4 @@
-/** Returns the metrics of the program, the webhook and one group as text, without those of Node. */
+/** Returns the metrics of the program, the webhook and one group as text. Omits the Node.js runtime metrics. */
 
 import { VERSION } from "../../cli/version.ts";
 import { registerGroupMetrics } from "../../handlers/group-metrics.ts";

@@ -22,7 +22,10 @@ export interface Feed extends PageSource {
   step(now: number): void;
 }
 
-/** Makes a feed. The first cycle of its first group begins at `start`, and the master of that group dies 8 s later. */
+/**
+ * Returns sample data for the page. The first group repeats a failover every CYCLE_MS. Its master dies for the first
+ * time 8 s after `start`.
+ */
 export function sampleFeed(start: number): Feed {
   const news = createNews(() => time);
   let time = start;

@@ -157,8 +157,8 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
         return now === undefined ? [] : sentinelOf(now).master.sentinels.map(({ runId }) => runId);
       };
       expect(await ids()).toContain(RIVAL);
-      // RESET removes all peers; redis-ha uses it to remove dead ones (the action `forget`). The hellos of the real
-      // peers add them again.
+      // redis-ha removes dead peers with RESET (the action `forget`). RESET removes all peers, but the living peers
+      // return with their next hello.
       await group.sentinelLink(first).call(["SENTINEL", "RESET", NAME], 2000);
       await until("the peers again", async () => (await ids()).length === 2, 10_000);
       expect(await ids()).not.toContain(RIVAL);

@@ -29,13 +29,13 @@ interface Scenario {
   /** kinds of actions that this scenario compares, although they are usually ignored */
   readonly show?: readonly Action["kind"][];
   readonly memory?: {
-    /** when this handler saw the group for the first time */
+    /** when this process first saw the group, relative to the start of the scenario, such as `-60s` */
     readonly firstSeen?: string;
     /** this handler has just become the leader */
     readonly leadsNew?: boolean;
     /** promotions tried since the group last had a master */
     readonly tried?: number;
-    /** when the next promotion may be tried */
+    /** when the next promotion may be tried, relative to the start of the scenario, such as `2s` */
     readonly tryAgainIn?: string;
   };
   readonly rounds: readonly Round[];

@@ -51,7 +51,7 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "delete sentinel"; readonly number: number; readonly force: boolean }
   | { readonly kind: "kill master at write"; readonly afterMs: number }
   | { readonly kind: "lag"; readonly target: Target; readonly ms: number; readonly delayMs: number }
-  /** all sentinels are frozen, except the one with the index `but` */
+  /** when a handler sends `command`, all sentinels are frozen for `ms`, except the one with the index `but` */
   | { readonly kind: "freeze sentinels at"; readonly command: string; readonly but: number; readonly ms: number }
   | {
       readonly kind: "split";

@@ -46,9 +46,9 @@ export class Partitions {
   }
 
   /**
-   * Marks the servers on `hosts`, which can reach only `reached`: as "parted" if a master there keeps enough replicas
-   * to take writes, otherwise as "cut off". If the sentinels have their own pods, the other side can elect a master
-   * even with "parted" (ADR 0069). Pods created during the partition do not count as replicas (ADR 0099).
+   * Marks the servers on `hosts`, which can reach only the hosts in `reached`. The mark is "parted" if a master there
+   * keeps enough replicas to take writes, otherwise "cut off". Pods created during the partition do not count as
+   * replicas (ADR 0099). With separate sentinel pods, the other side can still replace a "parted" master (ADR 0069).
    */
   severed(hosts: readonly Host[], reached = hosts): () => void {
     // This repeats the rule of ADR 0069 on purpose. A check that called the product's function could not find an error
@@ -58,7 +58,7 @@ export class Partitions {
     return this.troublesOn(hosts, writesOn ? "parted" : "cut off");
   }
 
-  /** Marks `host` with `severed` if most sentinels run on `others`, the hosts that `host` no longer reaches. */
+  /** Calls `severed` for `host` if most sentinels run on `others`, the hosts that `host` no longer reaches. */
   #partlySevered(host: Host, others: readonly Host[]): () => void {
     const reached = this.#group.nodes.filter((node) => node === host || !others.includes(node));
     return this.#losesMajority(host, others) ? this.severed([host], reached) : () => undefined;
@@ -117,8 +117,8 @@ export class Partitions {
     const ends = [true, false].map((inside) => {
       const hosts = inside ? [...here] : there;
       const voters = sentinelPods.filter((pod) => here.has(pod.host) === inside).length;
-      // This part has most sentinels, so it is only marked "slow": no handler reaches both parts, and a promotion in
-      // the other part may miss this part's data.
+      // This part has most sentinels, so its writes must survive. Mark it "slow" anyway: no handler reaches both
+      // parts, so a promotion in the other part may miss this part's data.
       if (voters * 2 > sentinelPods.length) return this.troublesOn(hosts, "slow");
       return this.severed(hosts);
     });

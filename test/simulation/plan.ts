@@ -36,7 +36,10 @@ export function drawPlan(seed: number): Plan {
   return random.chance(1 / 2) ? { ...plan, shape: { ...plan.shape, downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true } } : plan;
 }
 
-/** A plan with one fault of the master, after all guards are armed. laws.ts checks FENCED and KEPT in these plans. */
+/**
+ * Returns a plan with one fault of the master, which begins after all guards are armed. Such plans test the laws
+ * FENCED (never two writable servers) and KEPT (no needless failover) in laws.ts.
+ */
 function drawForGuard(seed: number, random: Random): Plan {
   const replicas = random.pick([3, 3, 4, 5, 7]);
   const shape: Shape = { ...drawShape(random), replicas, downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true };

@@ -18,7 +18,7 @@ const FRESH = 300;
 /** The time limit of each test. It is long, because `npm test` runs this file at the lowest priority. */
 const TEST_MS = 70 * 60_000;
 
-/** Runs all seeds in parallel; returns the broken ones and sums over all runs. */
+/** Runs the seeds in parallel. Returns the failed seeds, and the total numbers of acknowledged writes and faults. */
 async function runAll(seeds: readonly number[]): Promise<{ broken: string[]; acknowledged: number; faults: number }> {
   const jobs = availableParallelism();
   const pool = new WorkerPool(jobs);

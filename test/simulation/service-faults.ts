@@ -29,7 +29,7 @@ export class ServiceFaults {
     });
   }
 
-  /** Adds the label of a certain pod to the selector, as `helm upgrade` does with a chart that selects that pod. */
+  /** Adds FOREIGN_LABEL to the selector, as `helm upgrade` does with a chart that selects one pod by its name. */
   mergeSelector(everyMs: number, ms: number): void {
     const { api } = this.#group;
     let over = false;

@@ -26,7 +26,7 @@ export interface Shape {
   readonly strangers?: boolean;
   /** a second group shares the handlers, the nodes and the addresses; absent: no */
   readonly neighbour?: boolean;
-  /** pods with a sentinel run the guard; absent: no */
+  /** pods that have both a Redis and a sentinel run the guard; absent: no */
   readonly guard?: boolean;
 }
 

@@ -12,7 +12,10 @@ import { type Trouble, Troubles } from "./troubles.ts";
 interface RecordedPromotion {
   readonly at: number;
   readonly by: RedisServer;
-  /** true: Sentinel chose the server. Its INFO replies can be seconds old, so it may miss a replica with more data */
+  /**
+   * true: Sentinel chose the server. Sentinel uses INFO replies that can be seconds old, so it may overlook a replica
+   * with more data.
+   */
   readonly bySentinel: boolean;
   readonly entry: Entry;
   readonly others: readonly { readonly server: RedisServer; readonly head: Entry; readonly healthy: boolean }[];
@@ -47,7 +50,10 @@ const ELECTION_MS = 15_000;
  * promotion must wait for the server's data.
  */
 const LOADING_SEEN_MS = 2500;
-/** The same for a server that is not loading. The handlers try a closed port every 500 ms (observe/retry-pause.ts). */
+/**
+ * Like LOADING_SEEN_MS, for a server that has finished loading. The handlers retry a closed port every 500 ms
+ * (observe/retry-pause.ts).
+ */
 const START_SEEN_MS = 550;
 
 /** Records the writes, promotions and faults of a run, and judges the lost writes. */

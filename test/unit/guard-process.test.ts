@@ -12,7 +12,10 @@ const source = join(import.meta.dirname, "../../docker/guard.c");
 beforeAll(() => void execFileSync("gcc", ["-std=gnu11", "-Wall", "-Wextra", "-o", program, source]), 60_000);
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-/** The task `peers` logs the number of its run, and fails if that number matches the shell pattern `failing`. */
+/**
+ * Returns a fake of the script that the guard calls. With the argument `peers`, the script counts and logs its runs. It
+ * fails if the number of the run matches the shell pattern `failing`, which simulates a missed answer.
+ */
 const script = (failing: string): string => `#!/bin/sh
 [ "$1" = peers ] || exit 0
 echo >>runs

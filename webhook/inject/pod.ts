@@ -14,9 +14,9 @@ import { injectPreStop, injectProbes, injectReadinessGate } from "./probes.ts";
 import { injectPullSecrets } from "./pull-secrets.ts";
 import { injectRedis } from "./redis-container.ts";
 import { injectSentinelRole } from "./sentinel-container.ts";
+import { chooseContainer } from "./server-container.ts";
 import { injectSpread } from "./spread.ts";
 import { removeStaleSecrets } from "./stale-secrets.ts";
-import { chooseContainer } from "./target.ts";
 import { type InjectContext, isFresh, type PodView } from "./view.ts";
 import { injectVolumes } from "./volumes.ts";
 

@@ -6,7 +6,7 @@ import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 import { asObject, asString, at, field, type JsonObject, objects, stringMap } from "../json.ts";
 import type { Patch } from "./patch.ts";
 import { isAsked } from "./pod.ts";
-import { chooseContainer } from "./target.ts";
+import { chooseContainer } from "./server-container.ts";
 
 export interface Shape {
   readonly errors: readonly string[];
@@ -25,11 +25,12 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
   const settings = settingsOf(pod);
   const wanted = settings.replicas;
   const given = Number(field(spec, "replicas") ?? 1);
-  // The annotation `replicas` replaces only the value 1. A person or an autoscaler has chosen any other number.
+  // The annotation `replicas` applies only if `spec.replicas` is 1. Any other number stays, because a person or an
+  // autoscaler has chosen it.
   const asked = given === 1 && wanted !== undefined ? wanted : given;
   const replicas = isDeployment && settings.role !== "sentinel" && mayRunPlainPod(old) ? Math.min(asked, 1) : asked;
-  // With volumeClaimTemplates each pod has its own volume for the data. A shared claim then has another purpose, such
-  // as backups, so it is allowed.
+  // With volumeClaimTemplates each pod has its own volume for the data. A shared PersistentVolumeClaim then has another
+  // purpose, such as backups, so it is allowed.
   const [claim] = objects(field(spec, "volumeClaimTemplates")).length > 0 ? [] : sharedClaims(pod, settings);
   const warnings: string[] = [];
   const isRecreated = at(spec, "strategy", "type") === "Recreate";
@@ -58,9 +59,9 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
 }
 
 /**
- * Whether a Deployment of one pod may still run a Redis without redis-ha. Kubernetes applies a new `replicas` to the
- * old ReplicaSet before the rollout (deployment/sync.go, scale). So a higher number would start more pods of the old
- * template. Each would be an empty master behind the same Service.
+ * Whether the only pod of this Deployment might still be a Redis that was not injected. Kubernetes applies a new
+ * `replicas` to the old ReplicaSet before the rollout (deployment/sync.go, scale). So a higher number would start more
+ * pods of the old template. Each would be an empty master behind the same Service.
  */
 function mayRunPlainPod(old: JsonObject | undefined): boolean {
   const count = (name: string): number => Number(at(old, "status", name) ?? 0);

@@ -1,4 +1,7 @@
-/** Spreads the group's pods over nodes and zones, unless the user has set this (ADR 0035). */
+/**
+ * Spreads the group's pods over nodes and zones, unless the pod has its own topologySpreadConstraints or
+ * podAntiAffinity (ADR 0035).
+ */
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { asArray, asObject, at, covers, field, type Json, type JsonObject, objects } from "../json.ts";
 import type { Patch } from "./patch.ts";

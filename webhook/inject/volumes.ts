@@ -22,9 +22,9 @@ const POD_INFO: JsonObject = {
 };
 
 /**
- * Lists each key, so that a Secret with a missing key prevents the pod's start, with an Event that names the key. Every
- * Unix user may read the files, since the server's user depends on the image or the platform. Only the Redis and
- * sentinel containers mount the files.
+ * The volume with the TLS Secret. It lists each key, so that a missing key prevents the pod's start, with an Event that
+ * names the key. Every Unix user may read the files, since the server's user depends on the image or the platform. Only
+ * the Redis and sentinel containers mount the files.
  */
 const certificates = (secretName: string): JsonObject => ({
   name: INJECTED.tlsVolume,

@@ -52,8 +52,8 @@ function busy(what: string, act: (scene: Scene) => Promise<unknown>): MatrixFaul
 }
 
 /**
- * Loads the CPU with endless loops. They run in the Redis containers, so that they compete with the servers and guards.
- * In a separate cgroup, the CPU weights could protect the servers from the load.
+ * Loads the CPU with endless loops. The loops run in the Redis containers, so they compete with the servers and guards.
+ * If the loops had their own cgroup, the kernel's CPU weights could shield the servers from the load.
  */
 function loaded(minutes: number): MatrixFault {
   return busy(`${LOOPS} endless loops in each Redis container for ${minutes} min`, async ({ stack, note }) => {

@@ -43,9 +43,9 @@ const OTHER_REDIS = {
 };
 
 /**
- * Checks that the other application's Redis still has its own data. A sentinel that sees a master at a replica's
- * address makes that server a replica after 8 s. A Redis without a password cannot refuse, so the run notes the role
- * change and does not fail.
+ * Checks that the other application's Redis still has its own data. After 8 s a sentinel turns any master at a known
+ * replica address into a replica, and a Redis without a password cannot refuse. So a changed role is only noted, and
+ * does not fail the run.
  */
 async function otherRedisKeepsItsData(scene: Scene, ip: string): Promise<void> {
   const target = { host: ip, port: REDIS_PORT };
@@ -87,9 +87,9 @@ async function reuseAddress(scene: Scene): Promise<void> {
 }
 
 /**
- * Fills the master's disk. redis-ha moves the master role to another pod, because this master cannot save. As a replica
- * the server then exits, because it cannot write (replica-ignore-disk-write-errors). The restarted server has a new
- * process ID, so the path through /proc is looked up again before the file is deleted.
+ * Fills the master's disk. The master cannot save, so redis-ha demotes it. As a replica, the server exits on the disk
+ * error (replica-ignore-disk-write-errors) and restarts with a new process ID. The cleanup therefore looks up the path
+ * through /proc again.
  */
 async function fillDisk(scene: Scene): Promise<void> {
   const disk = async (): Promise<string> => `/proc/${await masterPid(scene)}/root/data`;

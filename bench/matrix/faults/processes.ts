@@ -34,9 +34,9 @@ async function containerId({ stack, pod }: Scene): Promise<string> {
 }
 
 /**
- * Waits until the kubelet reports the end of this container, and checks that the kernel has killed a process for lack
- * of memory. The exit code alone is no proof: after kill -9 it is the same.
- * @param kills the kernel's count of such processes before the fault
+ * Waits until the kubelet reports the end of this container, and checks that the kernel's OOM killer has run. The exit
+ * code alone is no proof, because kill -9 gives the same code.
+ * @param kills the kernel's count of OOM kills before the fault
  */
 async function untilKilledForMemory({ stack, pod, note }: Scene, container: string, kills: number): Promise<void> {
   const ended = await waitUntil("the kernel to kill the master", 30_000, async () => {

@@ -34,7 +34,10 @@ async function cpuOf(pods: readonly Pod[], seconds: number): Promise<Record<stri
   return used;
 }
 
-/** Measures the pods of three groups at the same time: a plain one, an idle one, and one that waits for a master. */
+/**
+ * Measures the CPU use of three groups in parallel: an idle group, a group that waits for a master, and a group without
+ * redis-ha ("plain").
+ */
 export async function measurePods(results: Results, k8s: K8s, seconds: number): Promise<void> {
   const groups = { idle: createGroup, waiting: createWaitingGroup, plain: createPlainGroup };
   const running = async (app: string): Promise<Pod[] | undefined> => {

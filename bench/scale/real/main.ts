@@ -32,6 +32,6 @@ try {
   k8s.close();
   console.log(results.summary());
 } finally {
-  // On a machine that is this busy, the processes can need longer to end than `down` waits.
+  // Retry `down`: the many pods overload the machine, so their processes can take longer to end than `down` waits.
   await waitFor({ what: "the end of the cluster", timeoutMs: 120_000 }, () => down({ name: CLUSTER }).then(() => true));
 }

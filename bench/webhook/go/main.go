@@ -23,7 +23,7 @@ import (
 
 const prefix = "redis-ha.io/"
 
-// Settings are read strictly, as a real injector does; all but the cluster have defaults.
+// The annotations that a pod may have. Like a real injector, Handle denies a pod with an unknown redis-ha annotation.
 var known = map[string]bool{
 	"cluster": true, "role": true, "sentinel": true, "quorum": true, "down-after": true, "failover-timeout": true, "parallel-syncs": true,
 	"min-replicas-to-write": true, "min-replicas-max-lag": true, "container": true, "port": true, "auth": true, "master-service": true,

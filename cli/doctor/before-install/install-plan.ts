@@ -19,7 +19,7 @@ interface Rule {
 /** A rule that a ServiceAccount gets. Without a namespace, it applies to the whole cluster. */
 export interface Grant extends Rule {
   readonly account: string;
-  /** the account creates the RoleBinding for itself, in each namespace that has a group (ADR 0090) */
+  /** the rule applies only in namespaces with a group, where the account creates its own RoleBinding (ADR 0090) */
   readonly withGroups?: boolean;
   readonly namespace: string | undefined;
 }
@@ -37,7 +37,7 @@ interface Manifest extends KubeObject {
   readonly subjects?: readonly { readonly name: string }[];
 }
 
-/** Without these verbs, a user can grant only the rights that the user has. */
+/** RBAC lets a user grant only the rights that the user already has, unless the user also has these verbs on roles. */
 export const GRANTING_VERBS: readonly string[] = ["escalate", "bind"];
 
 /** Describes the installation of these objects. */

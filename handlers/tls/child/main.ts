@@ -8,14 +8,14 @@ import { collectParsed } from "../../../certs/garbage.ts";
 import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
 import { CpuBudget } from "../../observe/cpu-budget.ts";
 import { type Connect, type Identity, type Inspect, type Request, readMessages } from "../messages.ts";
-import { Connection } from "./connection.ts";
 import { followCallbacks, report, runStep } from "./steps.ts";
+import { Connection } from "./tls-connection.ts";
 import { tlsOptions } from "./tls-options.ts";
 
 /** How often to forget the budgets of namespaces without connections, in ms. */
 const FORGET_MS = 60_000;
 
-/** Each function parses its identity at the first call. */
+/** The TLS options of each loaded identity, by ID. The certificates are parsed at the first call of the function. */
 const identities = new Map<number, () => ConnectionOptions>();
 const connections = new Map<number, Connection>();
 const budgets = new Map<string, CpuBudget>();

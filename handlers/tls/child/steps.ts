@@ -7,7 +7,7 @@ import { writeSync } from "node:fs";
 import { encode, type Report } from "../messages.ts";
 
 const STDOUT = 1;
-/** How long a measurement of the memory is used again, in ms. Most steps are shorter, and cannot fill much memory. */
+/** How long to cache the measured memory, in ms. Most steps take less time, and so cannot allocate much memory. */
 const MEASURED_MS = 2;
 
 /** The namespace of the step that created a socket, a timer or another source of callbacks. */
@@ -53,7 +53,10 @@ export function runStep(namespace: string, work: () => void): void {
   leave();
 }
 
-/** Makes each later callback of a step another step of the same namespace. Node also calls OpenSSL in such callbacks. */
+/**
+ * Runs each callback that a step has scheduled as a new step of the same namespace. This is needed because Node also
+ * calls OpenSSL in such callbacks.
+ */
 export function followCallbacks(): void {
   createHook({
     init: (_id, _type, _trigger, resource) => step && owners.set(resource, step.namespace),

@@ -4,12 +4,15 @@ import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "n
 import { HandshakeCheck } from "../../../certs/handshake-check.ts";
 import { connectCharged, KEEP_ALIVE_MS, type Peer, type Receiver } from "../../observe/charged-socket.ts";
 
-/** `readMore` continues to read after the receiver has returned Infinity. The event `memory` is `HandshakeCheck.onMemory`. */
+/**
+ * `readMore` resumes reading after the receiver has paused it by returning Infinity. The socket emits `memory` with the
+ * bytes that it needs for a handshake message (`HandshakeCheck.onMemory`).
+ */
 export type ChargedTlsSocket = TLSSocket & { readonly readMore: () => void };
 
 /**
- * Connects with TLS. OpenSSL gets the server's bytes through a stream. So its CPU time can be measured, and costly
- * certificates can be refused before it reads them. The socket then fails with the code ERR_TLS_CERT_REFUSED.
+ * Connects with TLS. The server's bytes reach OpenSSL through a stream, so that this process can measure OpenSSL's CPU
+ * time and refuse costly certificates before OpenSSL reads them. A refusal fails the socket with ERR_TLS_CERT_REFUSED.
  */
 export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: Receiver): ChargedTlsSocket {
   let waitMs = 0;

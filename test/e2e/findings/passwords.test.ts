@@ -76,7 +76,7 @@ test("all sentinels use the former password while the handlers cannot reach the 
 
 test("restarted pods keep the new password if only a silent pod accepts the former one", async ({ k8s, space }) => {
   const former = await startWithPassword(space, { files: "aof" });
-  // A running handler would make the first restarted container accept the former password too.
+  // Stop the handlers. Otherwise they would make the first restarted container accept the former password too.
   const group = await withoutHandlers(k8s, async () => {
     const changed = await changePassword(former, space);
     await signalAll(changed, [C], ["redis", SENTINEL], "SIGSTOP");

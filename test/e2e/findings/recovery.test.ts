@@ -65,7 +65,7 @@ test("an empty last master waits for a pod that has files but no volume", async 
 test("the group halts while the only server with keys is silent", async ({ space }) => {
   const group = await startStore(space, { files: "none", annotations: { [ANNOTATION.recoveryWait]: "5s" } });
   await write(group, "old");
-  // redis-ha must have seen the keys.
+  // Wait until a round has read C, so that redis-ha knows that C has keys before the server is stopped.
   await untilConfigured(group, C);
   await signalAll(group, [C], ["redis"], "SIGSTOP");
   await crash(group, [B, A]);

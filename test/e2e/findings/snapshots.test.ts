@@ -12,7 +12,10 @@ import { A, B, C, handOver, startStore, untilWhole } from "./lib/store.ts";
 
 const historyOf = async (group: Group, pod: string): Promise<string> => await info(group, pod, "master_replid");
 
-/** Kills the servers. Then starts the last master B alone, and checks that it has loaded the snapshot of `history`. */
+/**
+ * Kills the servers. Then starts only the last master B, and checks that it has loaded an outdated snapshot.
+ * @param history the replication ID that this snapshot must have
+ */
 async function restartLastMaster(group: Group, history: string, killed = [A, C, B]): Promise<void> {
   expect(await historyOf(group, B)).not.toBe(history);
   await crash(group, killed);

@@ -119,9 +119,9 @@ export class ClientPod {
   }
 
   /**
-   * Waits until writes have been acknowledged for 2 s without an error and without a gap of over 0.5 s. Call it before
-   * a fault. kube-proxy syncs at most once a second, so a recent change of a Service would delay the switch to the new
-   * master.
+   * Waits until writes have been acknowledged for 2 s without an error and without a gap of over 0.5 s.
+   * Call it before a fault, so that kube-proxy has applied earlier changes of Services. It syncs at most once a second,
+   * so a recent change would delay the switch to the new master.
    */
   async calm(withinMs = 20_000): Promise<void> {
     await this.window(true);

@@ -61,7 +61,7 @@ export class Group {
     this.cluster = cluster;
   }
 
-  /** The pods of the group; on request also those that are being deleted. */
+  /** The pods of the group. Pods that are being deleted are included only with `terminating: true`. */
   async pods(options: { terminating?: boolean } = {}): Promise<Pod[]> {
     const { items } = await this.k8s.kube.list<Pod>(PATH.pods(this.namespace), {
       query: { labelSelector: `${LABEL.cluster}=${this.cluster}` },

@@ -14,7 +14,8 @@ export interface Space {
   readonly namespace: string;
   readonly client: ClientPod;
   /**
-   * The group with this name in the namespace. `anew`: forget what was read from an earlier group with the same name.
+   * The group with this name in the namespace. Each call returns the same object, which caches the password.
+   * With `anew`, returns a new object, which reads the Secret again.
    */
   group(cluster?: string, options?: { anew?: boolean }): Group;
   /** kubectl apply in this namespace, from a file or from YAML text. */

@@ -1,4 +1,4 @@
-/** Waits for a calm group, before a fault that needs Sentinel's own detection. */
+/** Waits until the sentinels of a group can detect a fault. In TILT mode they do not act on one. */
 import type { Expected, Group } from "./group.ts";
 import { waitUntil } from "./wait.ts";
 

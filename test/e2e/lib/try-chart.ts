@@ -37,7 +37,7 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = Array.from({ length: 1000 }, (_, at) => `key-${at}`);
 /** At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed. */
 const KILL_LOST = 8;
-/** The longest allowed gap in writes, in ms. A step can exceed this limit if kube-proxy is busy with another change. */
+/** The longest allowed gap in writes, in ms. The check can also fail because kube-proxy is busy with other changes. */
 const GAP_MS = 1000;
 
 async function hasAllKeys(group: Group): Promise<void> {

@@ -180,7 +180,8 @@ export class Watcher {
 const SLOT_WAIT_MS = 15_000;
 
 /**
- * docker/boot/sentinel: returns the configuration file of a new sentinel, with the master and the epochs of its peers.
+ * Models docker/boot/sentinel: returns the configuration file of a new sentinel. The master and the epochs in the file
+ * come from the other sentinels.
  * @param slot returns the pod's slot, a number from the handlers that determines the sentinel's ID
  */
 export async function makeSentinelFile(

@@ -44,8 +44,8 @@ export async function pause(pod: Pod, server: RedisServer): Promise<void> {
 }
 
 /**
- * Sets down-after on the pod's sentinel for the master's state in `states`. Returns false if the sentinel does not
- * answer or refuses.
+ * Looks up the master's IP address in `states`, and sets down-after on this pod's sentinel to match that state.
+ * Returns false if the sentinel does not answer or refuses.
  */
 export async function report(pod: Pod, states: ReadonlyMap<string, State>): Promise<boolean> {
   const [word] = await askSentinels(pod, [pod.ip]);

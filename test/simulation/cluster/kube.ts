@@ -123,8 +123,8 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
         stop = api.watch({ plural, matches, onEvent, broken });
         proc.onKill(stop);
         onOpen?.();
-        // Send the changes since the list in their original order, because a new object may have a deleted object's
-        // name.
+        // Send the changes that happened after the list request. Keep their order, because a new object may have the
+        // name of a deleted object.
         const version = ({ metadata }: Thing): number => Number(metadata.resourceVersion);
         const missed = [
           ...api.list(plural).flatMap((thing) => (version(thing) > since ? [["ADDED", thing] as const] : [])),

@@ -56,7 +56,7 @@ export function writesOf(head: Entry | undefined): Set<string> {
   return found;
 }
 
-/** The data of one server on a volume. */
+/** The data files of one server, on a volume or in its container. */
 export interface Disk {
   readonly kind: "rdb" | "aof" | "none";
   head: Entry;

@@ -3,7 +3,7 @@ import { PERIOD } from "./sentinel-constants.ts";
 import type { SentinelContext } from "./sentinel-context.ts";
 import type { MasterInstance } from "./sentinel-instance.ts";
 
-/** SENTINEL_MAX_DESYNC, SENTINEL_ELECTION_TIMEOUT, ms */
+/** DESYNC_MS is SENTINEL_MAX_DESYNC of sentinel.c, and ELECTION_MS is SENTINEL_ELECTION_TIMEOUT. */
 const DESYNC_MS = 1000;
 const ELECTION_MS = 10_000;
 

@@ -29,7 +29,7 @@ export interface SentinelFile {
 
 export abstract class Sentinel extends Server {
   readonly name: string;
-  /** the name of the group */
+  /** the master name under which the sentinel monitors the group, such as `default.cache` */
   readonly group: string;
   readonly myId: string;
   currentEpoch: number;
@@ -197,7 +197,7 @@ export abstract class Sentinel extends Server {
     master.roleReported = "master";
   }
 
-  /** sentinelResetMasterAndChangeAddress: the former address stays as a slave. */
+  /** sentinelResetMasterAndChangeAddress: also adds the former master to the list of replicas. */
   resetAndChangeAddress(ip: string, port: number): void {
     const { master } = this;
     if (master === undefined) return;

@@ -123,7 +123,7 @@ export function replaceRuntime(): void {
     value: () => (world?.current === undefined ? RealDate.now() - startedAt : world.now + 1000),
   });
   Object.defineProperty(performance, "timeOrigin", { value: START_TIME_MS - 1000 });
-  // A run must not depend on real CPU time, which the handlers charge to each namespace.
+  // The handlers measure the CPU time of each namespace. Report none, so that a run does not depend on the machine.
   process.threadCpuUsage = () => ({ user: 0, system: 0 });
   Math.random = () => (world === undefined ? 0.5 : world.random.next());
   Object.assign(crypto, { randomBytes: (size: number) => Buffer.from(world?.random.hex(2 * size) ?? "", "hex") });

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
+import { type CertConfig, dueAt, type Published, planBundle, planSecret, planServing } from "../../../certs/certificate-plan.ts";
 import { inspect, type Leaf, type Material } from "../../../certs/inspect.ts";
-import { type CertConfig, dueAt, type Published, planBundle, planSecret, planServing } from "../../../certs/plan.ts";
 
 const NOW = Date.parse("2026-06-01T00:00:00Z");
 const DAY = 86_400_000;

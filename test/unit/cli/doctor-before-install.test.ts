@@ -1,9 +1,9 @@
 /** The decisions of `redis-ha doctor --before-install`. docs/quickstart.md runs the command on a real cluster. */
 import { expect, test } from "vitest";
-import { checkCluster } from "../../../cli/doctor/before-install/checks.ts";
-import type { ClusterFacts } from "../../../cli/doctor/before-install/facts.ts";
+import type { ClusterFacts } from "../../../cli/doctor/before-install/cluster-facts.ts";
 import { planOf, type Right, rightsToInstall } from "../../../cli/doctor/before-install/install-plan.ts";
-import { renderPlan, renderVerdict } from "../../../cli/doctor/before-install/render.ts";
+import { renderPlan, renderVerdict } from "../../../cli/doctor/before-install/render-plan.ts";
+import { checkCluster } from "../../../cli/doctor/before-install/requirement-checks.ts";
 import { manifests } from "../../../cli/install/manifests.ts";
 import { PLAIN } from "../../../cli/terminal.ts";
 

@@ -36,7 +36,10 @@ const TIMELINE: Timeline = {
   ],
 };
 
-/** The status as JSON transmits it. `situation` undefined: the group has not been read yet. */
+/**
+ * Returns the status that the handlers serve, after a round trip through JSON.
+ * @param situation undefined if the handlers have not read the group yet
+ */
 function served(situation: Situation | undefined, timelines: Timeline[] = [], halted?: Notice): GroupStatus {
   const facts = situation === undefined ? undefined : expand(situation);
   const memory = { ...freshMemory(START - 600_000), leadingSince: START - 600_000 };

@@ -1,4 +1,7 @@
-/** A local server stands in for the release sites. It uses their file names and formats; the programs are scripts. */
+/**
+ * A local server stands in for the release sites, with the same file names and formats. It serves shell scripts instead
+ * of the real programs.
+ */
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { once } from "node:events";

@@ -67,7 +67,7 @@ describe("every command in the documentation is run", () => {
   test.each(GUIDES)("%s has only blocks that are run or have a reason why not", (file) => {
     expect(unrunLanguages(read(file))).toEqual([]);
     expect(blocksOf(read(file)).length).toBeGreaterThan(0);
-    // The functions above do not find blocks that are marked only by indentation.
+    // Refuse commands in indented code blocks: `blocksOf` and `unrunLanguages` do not find such blocks.
     expect(read(file).match(/^ {4}(kubectl|redis-ha|npm|helm) .*/gm) ?? []).toEqual([]);
   });
 

@@ -293,8 +293,8 @@ test("release: no try to give the Service back outlasts the pause", async () => 
     if (words === "REPLICAOF NO ONE") ahead(250);
     return undefined;
   };
-  // The durations of the first requests. Each try makes two requests, so the first try is slow and the second is fast.
-  // All later requests take their whole time limit.
+  // The durations of the first four requests, in ms. Each try makes two requests: the first try is slow, and the second
+  // is fast. All later requests take their whole time limit.
   const tookMs = [1500, 1500, 400, 0];
   const ends: number[] = [];
   made.api.onRequest = (timeoutMs) => {

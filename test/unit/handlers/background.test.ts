@@ -70,7 +70,8 @@ test("after 5 rounds with a fence, one loop repeats the disconnection", async ()
   const { kill, round, move, callsOf } = setUp();
   move();
   for (let at = 0; at < 5; at += 1) await round([ACTIONS.fence]);
-  // The loop disconnects the clients once more after 8 s. Each disconnection sends two CLIENT KILL commands.
+  // In the next 10 s, only the loop of the last fence disconnects the clients, and it does so once. Each disconnection
+  // sends two CLIENT KILL commands.
   expect(await callsOf(kill)).toBe(2);
 });
 

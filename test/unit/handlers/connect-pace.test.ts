@@ -23,7 +23,7 @@ test("a refused link waits for the turn of its namespace, and the link of anothe
   const [busy, other] = [new CpuBudget(), new CpuBudget()];
   for (let turn = 0; turn < 100_000; turn += 1) busy.attempts.waitMs("new");
   const [waiting, free] = [busy, other].map((cpu) => {
-    // A link asks for the passwords once in each attempt.
+    // A link calls `passwords` once in each attempt to connect, so this mock counts the attempts.
     const passwords = vi.fn(() => []);
     const link = new Link({ host: "127.0.0.1", port: 1, cpu, passwords, name: "test", onChange: () => undefined });
     onTestFinished(() => link.close());

@@ -247,7 +247,11 @@ test("fence: a lost demotion is repeated, and a server that cannot be demoted st
   expect(new Set(unreachable.calls)).toEqual(new Set([PAUSE]));
 });
 
-/** A paused master still sends PING to its replicas (replicationCron in replication.c), which adds 14 to its offset. */
+/**
+ * Raises the old master's offset from 500 to 514 after the first INFO. This simulates the PING of 14 bytes that a
+ * master sends to its replicas even while it is paused (replicationCron in replication.c).
+ * @param successorOffsets the offsets in the successor's first INFO replies; later replies have 500
+ */
 function pingAfterFirstCheck({ old, successor }: Setup, successorOffsets: number[]): void {
   const masterOffsets = [500];
   old.info = () => INFO.replaceAll("500", String(masterOffsets.shift() ?? 514));

@@ -121,7 +121,7 @@ test("restarts, silent servers and further changes of the Secret lock no contain
   fc.assert(
     fc.property(COMMANDS, (commands) => {
       let secret = "p1";
-      // The former values of the Secret. redis-ha stores each of them before its first step.
+      // The former values of the Secret. redis-ha stores a former password before it changes any server.
       let others: string[] = [];
       const fresh = (pod: string): Container => ({ ...login(pod), startedWith: secret, accepts: [secret], uses: secret });
       const group = Array.from({ length: 6 }, (_, at) => fresh(`c${at}`));

@@ -60,8 +60,9 @@ describe("the schedule of kube-proxy", () => {
 });
 
 /**
- * BoundedFrequencyRunner.Loop of kube-proxy 1.34–1.37: run, wait for minInterval after the end of the run, then run
- * again if there was a request.
+ * Returns the time from which kube-proxy can sync again at once, after it has applied these changes. Simulates
+ * BoundedFrequencyRunner.Loop of kube-proxy 1.34–1.37: sync, wait for minInterval after the end of the sync, and sync
+ * again if a change has arrived.
  */
 function runnerFreeAt(changes: readonly number[], syncMs: number): number {
   const queue = [...changes];
@@ -100,7 +101,7 @@ describe("the watch for changes that keep the proxies busy", () => {
     expect(asked.map(({ accept }) => accept?.includes("PartialObjectMetadata"))).toEqual([true, true]);
     const before = proxies.freeInMs();
     expect(before).toBeLessThanOrEqual(PERIOD_MS + LAG_MS);
-    // The fake API sends events by path, so the object must be at the path of all namespaces.
+    // The watch uses the path for all namespaces, and the fake API sends it only the objects below that path.
     api.put(`${PATH.endpointSlices()}/a`, { metadata: { name: "a", namespace: "other" } });
     await vi.waitFor(() => expect(proxies?.freeInMs()).toBeGreaterThan(PERIOD_MS + LAG_MS), { interval: 5 });
   });

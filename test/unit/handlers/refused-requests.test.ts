@@ -1,4 +1,7 @@
-/** A request on the Service of a group whose password is not known: it is refused, and an Event says why. */
+/**
+ * A user requests a promotion or a hand-over with an annotation on the master Service. If the handlers do not know the
+ * group's password, they refuse the request, and an Event says why.
+ */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import { GroupObjects } from "../../../handlers/group/objects.ts";

@@ -1,6 +1,6 @@
 /**
- * Loaded into the TLS process before the program. It replaces the unknown bugs of OpenSSL: the DNS name that a client
- * or an inspection expects selects a fault.
+ * Simulates bugs of OpenSSL. Tests load this file into the TLS process before the program starts. A test selects a
+ * fault by using a key of `FAULTS` as the DNS name that the certificate must have.
  */
 import { X509Certificate } from "node:crypto";
 import { TLSSocket } from "node:tls";

@@ -41,7 +41,7 @@ async function start(args = WITH_FAULTS, serve = pong) {
   });
   const [shop, evil] = [new NamespaceTls(supervisor, "shop"), new NamespaceTls(supervisor, "evil")];
   const client = (tls: NamespaceTls, name: string) => tls.client({ material: { authority: authority.cert }, names: [name] });
-  /** Opens a link that expects this name, and records its states. */
+  /** Opens a link that expects this DNS name in the server's certificate. Records the states of the link. */
   const open = (tls: NamespaceTls, name: string) => {
     const [states, connector] = [new Set<LinkState>(), client(tls, name)];
     const link: Link = new Link({ ...peer, name: "test", tls: () => connector, onChange: () => states.add(link.state) });

@@ -9,7 +9,7 @@ import { startFakeApi } from "./fake-api.ts";
 
 const WAIT_MS = 3_600_000;
 
-/** Only the namespace "calm" has a budget left. `drain` lets the waits of the others pass. */
+/** Events of the namespace "calm" never wait. All other events wait until `drain` moves the fake clock forward. */
 function newPace() {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());

@@ -15,7 +15,7 @@ export interface FakeApi {
   objects: Map<string, KubeObject>;
   /** Every request, as "METHOD path". */
   seen: string[];
-  /** Called before the store answers a request. If it returns true, the store does not answer. */
+  /** Called for each request. If it returns true, the fake API skips its normal handling and sends no answer itself. */
   fault: (request: IncomingMessage, response: ServerResponse) => boolean;
   put(path: string, object: KubeObject): KubeObject;
   drop(path: string): void;
@@ -135,7 +135,7 @@ export async function startFakeApi(): Promise<FakeApi> {
   return api;
 }
 
-/** Another client of the same server. `headers` let a fault distinguish it from others. */
+/** Creates another client of the same server. `FakeApi.fault` can recognize its requests by their `headers`. */
 export function kubeOf(server: Server, headers: Record<string, string> = {}): Kube {
   const { port } = server.address() as AddressInfo;
   return connectKube({ access: { server: `http://127.0.0.1:${port}`, load: async () => ({ tls: {}, headers }) } });

@@ -1,4 +1,4 @@
-/** A waiting task leaves its queue without waiting for the tasks before it. */
+/** A queued task fails at its deadline or when it is aborted, even if the tasks before it are still running. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { askSlices } from "../../../handlers/watch/endpoints-view.ts";
 import { KubeError, TOO_LARGE } from "../../../kube/error.ts";

@@ -69,7 +69,10 @@ async function times(count: number, call: (index: number) => Promise<Call>): Pro
   return calls;
 }
 
-/** Sends only the beginning of a body, so that the review keeps its turn. */
+/**
+ * Sends only the beginning of a body. The unfinished review keeps its turn: the permission and the memory to read its
+ * body (webhook/turns.ts). Later reviews must wait if that memory is used up.
+ */
 const stall = (namespace: string, bytes: number, from = API_SERVER): Promise<Call> =>
   send(reviewOf(namespace), bytes, { sent: 4 * KIB, from });
 

@@ -1,7 +1,7 @@
 //go:build tools
 
-// Names the commands to build, so that `go mod tidy` locks what they need. containerd's own go.mod has replace and exclude
-// lines, which `go install package@version` refuses.
+// Imports the commands to build, so that `go mod tidy` adds their dependencies. `go install package@version` cannot be
+// used: it refuses containerd's go.mod, which has `replace` and `exclude` directives.
 package tools
 
 import (

@@ -64,9 +64,9 @@ export async function release(group: Group, pods: readonly string[]): Promise<vo
 }
 
 /**
- * Drops the pod's incoming TCP packets that match one of the nftables expressions, such as `ip saddr 10.0.0.1`. An
- * empty `matches` removes all rules. The rules are in the pod's network namespace, so they also apply to traffic within
- * one node, and they end with the pod.
+ * Drops the pod's incoming TCP packets that match one of the nftables expressions, such as `ip saddr 10.0.0.1`.
+ * Each call replaces the earlier rules, so an empty `matches` removes them. The rules are in the pod's network
+ * namespace, so they also apply to traffic within one node, and they end with the pod.
  */
 export async function drop(group: Group, pod: string, matches: readonly string[]): Promise<void> {
   const rules = matches.map((match) => `ip protocol tcp ${match} drop`);

@@ -19,7 +19,7 @@ const whole = (body: string | Buffer): readonly (string | Buffer)[] => [head(Buf
  * (webhook/server.ts). Then it answers 408.
  */
 export const UNFINISHED: ReadonlySet<string> = new Set(["truncated", "slow", "nothing at all"]);
-/** All other cases are answered at once; a busy machine gets more time. */
+/** How long to wait for the answer to a complete request. The server answers at once, unless the machine is busy. */
 const ANSWER_MS = 15_000;
 
 /** The parts of each case. `sendRaw` writes them one by one, with short pauses if there are more than three. */

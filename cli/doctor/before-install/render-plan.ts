@@ -1,8 +1,8 @@
 /** The lines that `redis-ha doctor --before-install` prints. Pure. */
 import { type Colors, table } from "../../terminal.ts";
 import { findingLines } from "../examine.ts";
-import type { Verdict } from "./checks.ts";
 import type { Grant, InstallPlan } from "./install-plan.ts";
+import type { Verdict } from "./requirement-checks.ts";
 
 /** The objects, the images and the rights of the installation. */
 export function renderPlan({ objects, images, grants }: InstallPlan, colors: Colors): string[] {

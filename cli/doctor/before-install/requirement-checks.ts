@@ -2,7 +2,7 @@
 import { isTooOld, OLDEST_MINOR, oldKubernetes } from "../checks.ts";
 import { bySeverity, type Finding, finding } from "../findings.ts";
 import { untestedProxy } from "../proxy.ts";
-import type { ClusterFacts } from "./facts.ts";
+import type { ClusterFacts } from "./cluster-facts.ts";
 import { GRANTING_VERBS, type InstallPlan } from "./install-plan.ts";
 
 export interface Verdict {

@@ -20,7 +20,7 @@ export interface CertConfig {
   renewsCa: boolean;
 }
 
-/** One year, 90 days, 5 s. */
+/** By default a CA is valid for one year, and a serving certificate for 90 days. */
 export const DEFAULT_CERT_CONFIG: CertConfig = {
   caLifeMs: 365 * 86_400_000,
   leafLifeMs: 90 * 86_400_000,
@@ -48,9 +48,9 @@ export type SecretPlan =
   | { kind: "write"; authority: "new" | "keep"; leaf: "new" | "keep"; trusted: Authority[]; reason: Reason; why: string };
 
 /**
- * How long webhook pods may still serve a former certificate, in ms. The time counts from the start of the present
- * certificate's validity, which is 5 minutes before its creation (authority.ts). The other 10 minutes allow for a
- * roll-out, for example after a switch from cert-manager, whose CA has a long lifetime.
+ * How long a former CA with a long lifetime, such as cert-manager's, stays trusted, in ms. The time counts from the
+ * serving certificate's `notBefore`, which is 5 minutes before its creation (authority.ts). That leaves 10 minutes for
+ * a roll-out to replace the webhook pods that still serve a former certificate.
  */
 const SWITCH_MS = 15 * 60_000;
 

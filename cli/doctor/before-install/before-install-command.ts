@@ -3,10 +3,10 @@ import type { Kube } from "../../../kube/client.ts";
 import { manifests } from "../../install/manifests.ts";
 import { colorsFor, print, progress } from "../../terminal.ts";
 import { exitCode } from "../examine.ts";
-import { checkCluster } from "./checks.ts";
-import { readCluster } from "./facts.ts";
+import { readCluster } from "./cluster-facts.ts";
 import { planOf } from "./install-plan.ts";
-import { renderPlan, renderVerdict } from "./render.ts";
+import { renderPlan, renderVerdict } from "./render-plan.ts";
+import { checkCluster } from "./requirement-checks.ts";
 
 /** Prints the report, and returns the exit code. */
 export async function beforeInstall(kube: Kube, json: boolean): Promise<number> {

@@ -12,8 +12,8 @@ const SERVER_NAMES = ["redis", "valkey"];
 const SENTINEL_NAMES = ["sentinel", ...SERVER_NAMES];
 
 /**
- * Sidecars that other webhooks may add first. They are ignored, so that a pod with one container of the user needs no
- * annotation `container`.
+ * Sidecars that other webhooks may add before this webhook runs. They are ignored, so that a pod in which the user
+ * defined only one container needs no annotation `container`.
  */
 const FOREIGN_SIDECARS = [
   "istio-proxy",

@@ -1,4 +1,4 @@
-/** The end of a connection in the TLS process. It passes on the decrypted bytes, and the error with its code. */
+/** The TLS process's side of a connection. It sends the decrypted bytes and any error to the handlers. */
 import type { ConnectionOptions } from "node:tls";
 import { SHORTEST_WAIT_MS } from "../../observe/charged-socket.ts";
 import type { CpuBudget } from "../../observe/cpu-budget.ts";
@@ -7,8 +7,8 @@ import { report } from "./steps.ts";
 import { type ChargedTlsSocket, connectChargedTls } from "./tls-socket.ts";
 
 /**
- * After `bytes`, the server is not read until the handlers have processed the messages. Each message counts as
- * `perMessage` more, because a server can send one byte in each record.
+ * Flow control: after this process has sent `bytes` to the handlers, it stops reading until they ask for more. Each
+ * message counts as its size plus `perMessage` bytes, because a server can send TLS records of one byte each.
  */
 const WINDOW = { bytes: 16 * 1024, perMessage: 128 } as const;
 

@@ -5,8 +5,8 @@ import { PATH } from "../kube/paths.ts";
 import type { Secret } from "../kube/types.ts";
 import { LABEL, MANAGED_BY } from "../model/names.ts";
 import { issueLeaf, makeAuthority, type PemPair } from "./authority.ts";
+import type { CertConfig, SecretPlan } from "./certificate-plan.ts";
 import { type Material, splitBundle } from "./inspect.ts";
-import type { CertConfig, SecretPlan } from "./plan.ts";
 
 export function materialOf(secret: Secret): Material {
   const text = (key: string): string | undefined => {
