@@ -6,7 +6,9 @@ export interface Value {
 }
 
 const TAG = { context: 0x80, constructed: 0x20, octetString: 0x04, long: 0x1f } as const;
-/** OpenSSL also accepts these BER tags: a SEQUENCE or SET that is marked as primitive, and an OCTET STRING in pieces. */
+/**
+ * OpenSSL also accepts these BER tags: a SEQUENCE or SET that is marked as primitive, and an OCTET STRING in pieces.
+ */
 const NOT_DER: readonly number[] = [0x10, 0x11, 0x24];
 
 /** The values that follow each other in these bytes, without their inner values; undefined: the bytes are not DER. */

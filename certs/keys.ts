@@ -1,6 +1,6 @@
 /**
- * Decides which TLS keys redis-ha accepts from a tenant. One process serves all groups with TLS, so a slow key operation
- * delays each of them. Pure.
+ * Decides which TLS keys redis-ha accepts from a tenant. One process serves all groups with TLS, so a slow key
+ * operation delays each of them. Pure.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 
@@ -25,7 +25,9 @@ const FORMS = [
   ],
 ] as const;
 
-/** The OID 1.2.840.10045.1, with which the parameters of an explicit curve name their type of field (RFC 3279, 2.3.5). */
+/**
+ * The OID 1.2.840.10045.1, with which the parameters of an explicit curve name their type of field (RFC 3279, 2.3.5).
+ */
 const FIELD_TYPE = Buffer.from("2a8648ce3d01", "hex");
 
 /**

@@ -27,8 +27,8 @@ export function createPublication(monotonicMs: () => number = () => performance.
       const [first = [], ...others] = bundles.map((bundle) => authoritiesOf(bundle, nowMs));
       const authorities = first.filter(({ pem }) => others.every((other) => other.some((one) => one.pem === pem)));
       // At the first read, the CAs count as published long ago: every API server is assumed to trust them. A CA that
-      // appears later starts with the current time. `planServing` (certificate-plan.ts) holds back a certificate until its CA has
-      // been published for `propagationMs`.
+      // appears later starts with the current time. `planServing` (certificate-plan.ts) holds back a certificate until
+      // its CA has been published for `propagationMs`.
       const before = since;
       const newSince = before ? monotonicMs() : Number.NEGATIVE_INFINITY;
       since = new Map(authorities.map(({ pem }) => [pem, before?.get(pem) ?? newSince]));

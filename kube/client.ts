@@ -135,8 +135,8 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   const [inPodQueue, inQueue] = [fewAtOnce(AT_ONCE.podPatches), fewAtOnce(AT_ONCE.others)];
 
   /**
-   * With `limitValues`, queues the requests of each namespace, and drops large answers to patches. The answer to a patch
-   * is the whole object, and a tenant can make that object several megabytes large.
+   * With `limitValues`, queues the requests of each namespace, and drops large answers to patches. The answer to a
+   * patch is the whole object, and a tenant can make that object several megabytes large.
    */
   function send(wanted: KubeRequest): Promise<RawResponse> {
     const { method, path, timeoutMs = defaultTimeoutMs } = wanted;

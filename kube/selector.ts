@@ -33,7 +33,9 @@ export function selects(selector: Selector | undefined, labels: Labels): boolean
   });
 }
 
-/** The selector as the parameter `labelSelector` of a list request. The terms are sorted, so that texts can be compared. */
+/**
+ * The selector as the parameter `labelSelector` of a list request. The terms are sorted, so that texts can be compared.
+ */
 export function selectorText({ matchLabels = {}, matchExpressions = [] }: Selector): string {
   const labels = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
   const expressions = matchExpressions.map(({ key, operator, values = [] }) => {

@@ -118,8 +118,9 @@ export const monitoring = readLast((facts: GroupFacts): readonly MonitoringMembe
 });
 
 /**
- * Sentinels that answered, watch this group and are in TILT mode. TILT stops a sentinel from acting for 30 s. The sentinel
- * still votes and accepts a new configuration (sentinel.c, is-master-down-by-addr, sentinelProcessHelloMessage).
+ * Sentinels that answered, watch this group and are in TILT mode. TILT stops a sentinel from acting for 30 s. The
+ * sentinel still votes and accepts a new configuration (sentinel.c, is-master-down-by-addr,
+ * sentinelProcessHelloMessage).
  */
 export function sentinelsInTilt(facts: GroupFacts): MonitoringMember[] {
   return facts.members.flatMap((member): MonitoringMember[] => {
@@ -221,9 +222,9 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * The time in ms since enough servers began to answer to choose a new master (`Memory.ableToChoose`). A gap in the
- * answers does not stop this time. Returns 0 if the group has a master, or if too few servers have answered since its
- * loss.
+ * The time in ms since enough servers began to answer to choose a new master (`Memory.ableToChoose`). The time
+ * restarts after a gap of FAILOVER.majorityGapMs in the answers. Returns 0 if the group has a master, or if too few
+ * servers have answered since its loss.
  */
 export const couldChooseForMs = (facts: GroupFacts, { ableToChoose }: Memory): number =>
   facts.at - (ableToChoose?.since ?? facts.at);

@@ -13,7 +13,9 @@ export const copyOf = (text: string): string => Buffer.from(text).toString();
 export const short = (message: string, longest = LONGEST): string =>
   message.length <= longest ? message : `${copyOf(message.slice(0, longest))}…`;
 
-/** Joins names for a message: the first `most`, and the number of the others. A tenant can create thousands of objects. */
+/**
+ * Joins names for a message: the first `most`, and the number of the others. A tenant can create thousands of objects.
+ */
 export function listed(names: readonly string[], most = 20): string {
   const shown = names.slice(0, most).join(", ");
   return names.length > most ? `${shown} and ${names.length - most} more` : shown;

@@ -4,6 +4,8 @@
  * of the annotations are in annotation-table.ts.
  */
 
+export { GUARD } from "./guard-timing.ts";
+
 /** The Lease of redis-ha (kube/lease.ts). The process that holds the Lease is the leader. */
 export const LEADERSHIP = {
   /** How long a silent holder keeps the Lease. Kubernetes counts in whole seconds. */
@@ -100,44 +102,10 @@ export const FAILOVER = {
   },
 } as const;
 
-/**
- * The guard: a program in each pod that tells a lost master from a busy one (docs/guard.md, ADR 0093). docker/guard.c
- * and the boot scripts have copies of these limits. Silence is measured from the last acknowledged heartbeat.
- */
-export const GUARD = {
-  /** The time between two heartbeats. */
-  tickMs: 100,
-  /**
-   * After this silence, the guard of another pod makes the handlers query the master. The query starts this early so
-   * that, for a lost master, it times out before `lostMs` is reached.
-   */
-  lateMs: 300,
-  /** After this silence, the master's guard pauses writes. A single lost packet causes only 200 ms of silence. */
-  isolatedMs: 500,
-  /**
-   * After this silence, the guard of another pod shortens down-after of its own sentinel. This time is longer than
-   * `isolatedMs`, so the master is paused by then.
-   */
-  lostMs: 800,
-  /** After this silence, the guard closes the connection. By then the default down-after has passed. */
-  closeMs: 5000,
-  /** A server that a signal has stopped for this long is replaced. */
-  stoppedMs: 1000,
-  /** A server that computes or waits for its disk this long gets a PING. Without a reply in 1 s it counts as busy. */
-  workingMs: 1000,
-  /**
-   * A server counts as busy for this long after it has failed to answer the guard's PING (see `workingMs`). The
-   * sentinels need this time to get a reply from the server before down-after returns to its usual value.
-   */
-  busyMs: 3000,
-  /** If the master has answered for this long, the handlers restore the usual down-after: the guard may have died. */
-  restoreMs: 10_000,
-  /** How often the guard renews a pause, and checks whether the sentinel names another master. */
-  repeatMs: 200,
-  /** The length of one CLIENT PAUSE. */
-  pauseMs: 1000,
-  /** down-after for a lost or stopped master, and for a busy master. The final digit 1 shows that the guard set it. */
-  downAfterMs: { lost: 501, busy: 30_001 },
+/** The link between a replica and its master. */
+export const REPLICATION = {
+  /** How long a replica may try to connect before the master lists it. The handshake takes about five round trips. */
+  handshakeMs: 10_000,
 } as const;
 
 /**

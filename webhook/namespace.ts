@@ -1,4 +1,6 @@
-/** Reads the namespace of a review from the first bytes of its body, before the review waits for its turn (ADR 0100). */
+/**
+ * Reads the namespace of a review from the first bytes of its body, before the review waits for its turn (ADR 0100).
+ */
 import type { Readable } from "node:stream";
 
 /**

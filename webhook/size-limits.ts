@@ -52,7 +52,10 @@ function longListOf(spec: unknown): string | undefined {
 /** The most bytes in the annotations of an object. The API server checks this only after the webhooks. */
 const ANNOTATIONS_BYTES = 256 * 1024;
 
-/** Whether the object or its template has longer annotations than Kubernetes allows. Parsing them could exhaust the memory. */
+/**
+ * Whether the object or its template has longer annotations than Kubernetes allows. Parsing them could exhaust the
+ * memory.
+ */
 function hasLongAnnotations(object: unknown): boolean {
   return [at(object, "metadata"), at(object, "spec", "template", "metadata")].some(
     (metadata) =>

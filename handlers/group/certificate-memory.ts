@@ -28,7 +28,9 @@ export class CertificateMemory {
     this.#onRefused = onRefused;
   }
 
-  /** Sets how many characters of PEM the group keeps. Returns false, and changes nothing, if its namespace has no room. */
+  /**
+   * Sets how many characters of PEM the group keeps. Returns false, and changes nothing, if its namespace has no room.
+   */
   resize(characters: number): boolean {
     if (!this.#room.resize(this.#holding, extraBytes(characters))) return false;
     this.#hasCertificates = characters > 0;

@@ -2,8 +2,8 @@
 import { steadyNow } from "../../model/clock.ts";
 
 /**
- * Each kind of link gets `atOnce` attempts without delay, and then one every `everyMs`. A link tries twice a second, so 125
- * links (about 40 pods) can be down for any time without a delay.
+ * Each kind of link gets `atOnce` attempts without delay, and then one every `everyMs`. A link tries twice a second, so
+ * 125 links (about 40 pods) can be down for any time without a delay.
  */
 export const ATTEMPTS = { atOnce: 1000, everyMs: 4 } as const;
 

@@ -199,7 +199,8 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
 
 function peers(reply: unknown): PeerSeen[] {
   if (!Array.isArray(reply)) return [];
-  // A sentinel lists every peer that it has seen since its last reset. The dead peers must not displace the living ones.
+  // A sentinel lists every peer that it has seen since its last reset. The dead peers must not displace the living
+  // ones.
   const isDown = (entry: unknown): boolean => flatField(entry, "flags").includes("s_down");
   const entries = reply.length > MOST.peers ? [...reply.filter((one) => !isDown(one)), ...reply.filter(isDown)] : reply;
   return entries.slice(0, MOST.peers).map((entry) => ({

@@ -1,13 +1,11 @@
 /**
- * Finds replicas that wait on a dead connection to the master. A replica sends nothing while it waits for a reply or for
- * the master's data. So if the master's node restarts, the replica notices that only after `repl-timeout` (60 s).
+ * Finds replicas that wait on a dead connection to the master. A replica sends nothing while it waits for a reply or
+ * for the master's data. So if the master's node restarts, the replica notices that only after `repl-timeout` (60 s).
  */
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { addressOf, mayBeReplaced, memberAt, type RedisMember, redisUp, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
-
-/** How long a replica may try to connect before the master lists it. The handshake takes about five round trips. */
-const HANDSHAKE_MS = 10_000;
+import { REPLICATION } from "../../model/timing.ts";
 
 /** Returns the replicas that must connect again, and the next value of `unlistedSince`. */
 export function stuckReplicas(
@@ -19,13 +17,16 @@ export function stuckReplicas(
   const unlistedSince = new Map<string, number>();
   for (const { member } of unlistedReplicas(facts, master)) {
     const since = before?.get(member.pod.uid) ?? facts.at;
-    if (facts.at - since >= HANDSHAKE_MS) stuck.push(member);
+    if (facts.at - since >= REPLICATION.handshakeMs) stuck.push(member);
     else unlistedSince.set(member.pod.uid, since);
   }
   return { stuck, unlistedSince: unlistedSince.size === 0 ? undefined : unlistedSince };
 }
 
-/** The replicas of the master that have no link, and that the master does not list. A master lists a replica from PSYNC on. */
+/**
+ * The replicas of the master that have no link, and that the master does not list. A master lists a replica from PSYNC
+ * on.
+ */
 function unlistedReplicas(facts: GroupFacts, master: RedisMember): RedisMember[] {
   const waiting = redisUp(facts).filter(
     ({ member, redis }) =>

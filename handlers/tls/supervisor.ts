@@ -47,7 +47,10 @@ export class TlsSupervisor {
     return this.#process;
   }
 
-  /** Returns the process, and starts it if necessary. undefined: the namespace is suspended, or no process can start now. */
+  /**
+   * Returns the process, and starts it if necessary. undefined: the namespace is suspended, or no process can start
+   * now.
+   */
   processFor(namespace: string): TlsProcess | undefined {
     return this.suspensionOf(namespace) === undefined ? this.#started() : undefined;
   }

@@ -1,6 +1,6 @@
 /**
- * Finds the Deployments and StatefulSets of a group's pods. These workloads get the group's Events. Their outsiders,
- * which run without redis-ha, may have data.
+ * Finds the Deployments and StatefulSets of a group's pods, so that redis-ha can write the group's Events on them. Also
+ * finds the Deployments' outsiders: pods that run without redis-ha, and may have data that the group must copy.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube, RequestOptions } from "../../kube/client.ts";
@@ -28,7 +28,7 @@ const MOST_SELECTORS = 32;
 /** Pods are listed in small pages, because each can be a megabyte large. The pause leaves time for other groups. */
 const PAGE = { size: 10, pauseMs: 100 } as const;
 
-/** A Pending outsider counts as starting for this long after its creation. It may never get a node or an image. */
+/** A Pending outsider counts as starting only for this long after its creation, because it may never start. */
 const STARTS_WITHIN_MS = 30_000;
 
 /** The pods of a group's workloads that run without redis-ha. */

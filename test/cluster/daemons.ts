@@ -7,7 +7,9 @@ import { commandOf, startDaemon } from "./process.ts";
 /** A shell script that joins the control group of a machine, and then executes the given program. */
 const JOIN = 'echo $$ > "$1" && shift && exec "$@"';
 
-/** With these settings a Go program uses less CPU time, and up to about 600 MiB of memory (https://go.dev/doc/gc-guide). */
+/**
+ * With these settings a Go program uses less CPU time, and up to about 600 MiB of memory (https://go.dev/doc/gc-guide).
+ */
 const LESS_GARBAGE_COLLECTION = { GOGC: "600", GOMEMLIMIT: "600MiB" };
 
 /** A process that has just started may need this long to join its machine's control group. */

@@ -1,6 +1,6 @@
 /**
- * Compares the rights in the manifests with the requests of the whole run, from the audit logs of all clusters. This file
- * runs after all others (lib/file-order.ts). Run alone, it covers only what a kept cluster (REDIS_HA_KEEP=1) has
+ * Compares the rights in the manifests with the requests of the whole run, from the audit logs of all clusters. This
+ * file runs after all others (lib/file-order.ts). Run alone, it covers only what a kept cluster (REDIS_HA_KEEP=1) has
  * logged.
  */
 import { expect, test } from "vitest";

@@ -56,8 +56,8 @@ export class Laws {
   /** true: every fault is planned work (`isPlanned`) or a change of the selector, so the handlers always run */
   readonly #handlersAlwaysRun: boolean;
   /**
-   * true: all faults are busy servers, and too short to justify a failover. Together they last less than half of
-   * down-after, or less than half of MAX_BUSY_MASTER_MS if the guards are already active.
+   * true: all faults are busy servers, and too short to justify a failover. The sum of their `busyMs` is less than half
+   * of down-after, or less than half of MAX_BUSY_MASTER_MS if the guards are armed.
    */
   readonly #onlyBusy: boolean;
   /** true: the only fault is a cut of the network, which begins after the guards are armed (ready to pause a master) */

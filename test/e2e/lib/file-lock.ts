@@ -1,4 +1,6 @@
-/** Vitest loads this file before each file of cluster tests. A file that must run alone waits until no other file runs. */
+/**
+ * Vitest loads this file before each file of cluster tests. A file that must run alone waits until no other file runs.
+ */
 import { join } from "node:path";
 import { aroundAll, expect } from "vitest";
 import { withLock } from "../../cluster/lock.ts";

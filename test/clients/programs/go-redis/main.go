@@ -25,8 +25,8 @@ func recommend(options *redis.Options) {
 	// after this time without an answer the connection is closed and the command sent again
 	options.ReadTimeout = 2 * time.Second
 	options.WriteTimeout = 2 * time.Second
-	// Keep MaxRetries at 3. The handshake of a new connection is repeated as often, with growing pauses, even if that
-	// connection is dead: with 10, a connection that was cut during its handshake cost 3 s.
+	// Keep MaxRetries at 3. go-redis also retries the handshake of a new connection MaxRetries times, with growing
+	// pauses, even if the connection is dead. With MaxRetries 10, a connection cut during its handshake cost 3 s.
 	// docs:end
 }
 

@@ -1,5 +1,6 @@
-// cert-manager's own controllers and its CA injector in one process beside the API server, without its webhook (which only checks its objects).
-// Its commands are modules of their own that no module proxy serves; the packages that they are made of are served.
+// Runs cert-manager's controllers and its CA injector in one process. Its webhook is left out, because it only
+// checks cert-manager's own objects. This file replaces cert-manager's commands: they are separate Go modules that no
+// module proxy serves. The proxies do serve the packages that those commands use.
 package main
 
 import (
@@ -100,7 +101,7 @@ func startInjector(ctx context.Context, kubeconfig string) (func(), error) {
 	if err != nil {
 		return nil, err
 	}
-	// Its name is the field manager of what it applies.
+	// cert-manager derives the field manager for server-side apply from the user agent.
 	config = util.RestConfigWithUserAgent(config, "cainjector")
 	scheme := runtime.NewScheme()
 	if err := errors.Join(kubernetes.AddToScheme(scheme), api.AddToScheme(scheme)); err != nil {
