@@ -13,14 +13,14 @@ import { createGroup, PODS } from "./workloads.ts";
 const NAMESPACE = "default";
 const LOOK_MS = 5000;
 
-/** @param patienceS how long to wait until all pods are Ready. The counts are reported in any case. */
-export async function measureCreation(results: Results, k8s: K8s, groups: number, patienceS: number): Promise<void> {
+/** @param waitS how long to wait until all pods are Ready. The counts are reported in any case. */
+export async function measureCreation(results: Results, k8s: K8s, groups: number, waitS: number): Promise<void> {
   const list = async <T>(path: string): Promise<T[]> => (await k8s.kube.list<T>(path, { timeoutMs: 60_000 })).items;
   const from = Date.now();
   const created = await Promise.allSettled(Array.from({ length: groups }, (_, at) => createGroup(k8s, NAMESPACE, `cache-${at}`)));
   results.add("refused Deployments", created.filter(({ status }) => status === "rejected").length);
   let ready = 0;
-  while (ready < groups * PODS && Date.now() - from < patienceS * 1000) {
+  while (ready < groups * PODS && Date.now() - from < waitS * 1000) {
     await sleep(LOOK_MS);
     ready = (await list<Pod>(PATH.pods(NAMESPACE))).filter(isReady).length;
     say(`${ready} of ${groups * PODS} pods are Ready`);

@@ -13,7 +13,7 @@ const { values } = parseArgs({
     groups: { type: "string", default: "20" },
     parts: { type: "string", default: "pods,creation,idle" },
     seconds: { type: "string", default: "30" },
-    timeLimitMs: { type: "string", default: "600" },
+    "wait-seconds": { type: "string", default: "600" },
     json: { type: "string" },
   },
 });
@@ -27,7 +27,7 @@ try {
   await step("install redis-ha from this checkout", () => installFromSources(k8s, CLUSTER));
   if (parts.has("pods")) await step("the CPU of pods", () => measurePods(results, k8s, Number(values.seconds)));
   if (parts.has("creation"))
-    await step("create the groups", () => measureCreation(results, k8s, Number(values.groups), Number(values.timeLimitMs)));
+    await step("create the groups", () => measureCreation(results, k8s, Number(values.groups), Number(values["wait-seconds"])));
   if (parts.has("idle")) await step("the CPU of the handlers", () => measureHandlers(results, k8s, Number(values.seconds)));
   k8s.close();
   console.log(results.summary());
