@@ -75,7 +75,7 @@ export async function issueLeaf(
   return { cert: pem(certificate), key: keyText(keys.privateKey) };
 }
 
-/** The validity begins a little before now, because the API server's clock may be behind this one. */
+/** The validity begins up to 5 minutes before now, because the API server's clock may be behind the local clock. */
 function validity(lifeMs: number, nowMs: number): { notBefore: Date; notAfter: Date } {
   const backdatedMs = Math.min(5 * 60_000, lifeMs / 10);
   return { notBefore: new Date(nowMs - backdatedMs), notAfter: new Date(nowMs + lifeMs) };

@@ -32,8 +32,8 @@ export const DEFAULT_CERT_CONFIG: CertConfig = {
 export interface Published {
   authorities: Authority[];
   /**
-   * For how many ms this process has seen the CA in the caBundle. 0: the CA is not published. Infinity: it was
-   * published before this process started, or there is no webhook configuration.
+   * For how many ms this process has seen the CA in the caBundle. 0: the CA is not published. Infinity: the CA was
+   * already there at the first read, there is no webhook configuration, or a person writes the caBundle.
    */
   ageMs: (authority: Authority) => number;
 }

@@ -24,8 +24,9 @@ export const MOST_KIB = 32;
 export const MOST_BASE64 = Math.floor((MOST_KIB * 1024 * 4) / 3);
 
 /**
- * OpenSSL's memory for a parsed certificate, in bytes: for each byte of DER and each ASN.1 value, or else for each
- * character of PEM. `perCharacter` was measured with a certificate whose name has 950 parts.
+ * Factors that estimate OpenSSL's memory for a parsed certificate, in bytes. `memoryOf` counts the bytes of DER and the
+ * ASN.1 values. `memoryOfPem` counts the characters of PEM. `perCharacter` was measured with a certificate whose name
+ * has 950 parts.
  */
 const MEMORY = { perByte: 4, perValue: 200, perCharacter: 30 } as const;
 

@@ -24,8 +24,9 @@ export function valuesOf(bytes: Buffer): Value[] | undefined {
 }
 
 /**
- * Returns an upper estimate of the ASN.1 values in these bytes, including those in extensions. Stops above `most`.
- * Bytes that are not DER count as one value for every two bytes, because a value has at least two bytes.
+ * Returns an upper estimate of the number of ASN.1 values in these bytes, including those in extensions. Stops counting
+ * when the number exceeds `most`. Bytes that are not DER count as one value for every two bytes, because a value has at
+ * least two bytes.
  */
 export function countValues(der: Buffer, most: number): number {
   let count = 0;

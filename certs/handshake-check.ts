@@ -25,7 +25,7 @@ const MESSAGE = {
 const MOST = {
   /** The size of a record, a ClientHello or a Certificate message. A group's chain has at most 24 KiB. */
   bytes: 32 * 1024,
-  /** each other message */
+  /** The size of any other handshake message. */
   otherBytes: 4096,
   /** A usual handshake has 5 to 7 records. */
   records: 128,

@@ -31,8 +31,8 @@ const FORMS = [
 const FIELD_TYPE = Buffer.from("2a8648ce3d01", "hex");
 
 /**
- * Whether this DER has the parameters of an elliptic curve instead of its name. With chosen parameters, OpenSSL needs
- * 0.4 s only to parse one key (ADR 0101).
+ * Whether this DER has the parameters of an elliptic curve instead of its name. An attacker can choose parameters with
+ * which OpenSSL takes 0.4 s to parse a single key (ADR 0101).
  */
 export const hasExplicitCurve = (der: Buffer): boolean => der.includes(FIELD_TYPE);
 
@@ -63,7 +63,10 @@ function isSequence(der: Buffer): boolean {
   return tag === 0x30 && der.length === 2 + more + (more === 0 ? length : Number.parseInt(der.toString("hex", 2, 2 + more), 16));
 }
 
-/** Whether it could take long to make or check a signature with this private key, or the key of this certificate. */
+/**
+ * Whether a signature with this private key, or with this certificate's key, could take long to make or check. Also
+ * returns true if the key is unreadable, or if its type or curve is not allowed.
+ */
 export function isCostly(source: KeyObject | X509Certificate): boolean {
   try {
     const key = source instanceof X509Certificate ? source.publicKey : createPublicKey(source);

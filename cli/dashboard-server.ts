@@ -1,6 +1,4 @@
-/**
- * A small server on the loopback address. It forwards the paths of the page, and no others, to a replica of redis-ha.
- */
+/** A small server on the loopback address. It forwards only the paths of the status page to a pod of the handlers. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
 import { PAGE_PATH } from "../page/server/page-paths.ts";

@@ -163,7 +163,10 @@ async function show(k8s: K8s): Promise<{ result: Result; failover: Moment[] }> {
 const killText = (k8s: K8s): string =>
   "cluster" in k8s.where ? "kill -9 of the master's process" : "SHUTDOWN NOSAVE on the master";
 
-/** Kills the master. On the user's own cluster the demo cannot send signals, so it uses SHUTDOWN NOSAVE instead. */
+/**
+ * Kills the master. The demo can send signals only in a cluster of test/cluster. In any other cluster (--context, kind
+ * or minikube), it uses SHUTDOWN NOSAVE instead.
+ */
 async function kill(k8s: K8s, group: Group, master: { name: string; ip: string }): Promise<void> {
   if ("cluster" in k8s.where) {
     await signal(k8s, NAMESPACE, master.name, "redis", "SIGKILL");

@@ -6,8 +6,8 @@ import { line } from "./output.ts";
 import type { DemoCluster, Way } from "./ways.ts";
 
 /**
- * Returns the `Way` (ways.ts) that uses the user's own cluster. It is usable only if `context` is given. At the end the
- * demo removes only `namespace`, never the cluster.
+ * Returns the `Way` (ways.ts) that uses the user's own cluster. It is usable only if `context` is given. With --down
+ * the demo removes only `namespace`, never the cluster.
  */
 export function namedCluster(context: string | undefined, namespace: string): Way {
   return {

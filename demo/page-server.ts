@@ -1,4 +1,7 @@
-/** The process that page.ts starts. It works like `redis-ha dashboard`, but exits when the demo's namespace is gone. */
+/**
+ * The process that page.ts starts. It works like `redis-ha dashboard`, but exits when the demo's namespace is deleted
+ * or cannot be read.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createPodProxy } from "../cli/dashboard-proxy.ts";
 import { startDashboard } from "../cli/dashboard-server.ts";

@@ -177,7 +177,7 @@ static void exchange(struct peer *peer, int bits) {
   peer->queued = queued + (send(peer->socket, &heartbeat, 1, MSG_NOSIGNAL) == 1);
 }
 
-/* Returns IS_STOPPED, IS_BUSY or 0, from the state in proc_pid_stat(5). Exits when the server has ended. */
+/* Returns IS_STOPPED (suspended by a signal), IS_BUSY (works but does not answer) or 0. Exits if Redis has ended. */
 static int check_server(int stat_file) {
   struct task *task = &tasks[IS_SILENT];
   static long stopped, working, busy_until;
@@ -215,7 +215,7 @@ static int pause_if_isolated(int own_state) {
     promised_until = tick + CLOSE;
   }
   finish(task);
-  /* Pause only if a connected peer is silent. A peer that closed its connection has ended, as in a scale-down. */
+  /* The pod is isolated only if a connected peer is silent. A closed connection means that the peer has ended. */
   bool is_isolated = reachable < promised && reachable < connected;
   if (tick < promised_until && (is_isolated || own_state == IS_STOPPED)) start(task, REPEAT, NULL);
   if (is_armed != was_armed)
@@ -259,8 +259,8 @@ static void report_states(int own_state) {
   if (is_empty && has_succeeded && !has_changed) return;
   if (has_changed) reported_since = tick;
   /*
-   * Repeat soon. After a failover the task must restore Sentinel's usual down-after. Otherwise the short value for the
-   * lost master would apply to the new master.
+   * The task shortens Sentinel's down-after for a lost master, and must restore the usual value after the failover. So
+   * repeat the task soon. Otherwise the short value would apply to the new master.
    */
   long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_LEAST;
   if (!start(task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;

@@ -162,8 +162,8 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
     },
     proxiesFreeInMs: () => proxies.freeInMs(),
     masterServiceName: master,
-    // The admin server can request the timelines before the first round has read the settings. If the group has no
-    // pods at that time, `master()` throws.
+    // Call `master()` only when the settings are known, because it throws for a group that has never had a pod. The
+    // admin server can request the timelines before the first round has read the settings.
     timelines: () => {
       const found = lastSettings === undefined ? undefined : service(master());
       return found === undefined ? [] : readTimelines(found);

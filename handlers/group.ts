@@ -30,8 +30,8 @@ const PROMOTION_POLL_MS = 20;
 /** Limits of the pause between rounds while a planned hand-over waits for kube-proxy. */
 const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
 /**
- * The pause after a round that decided nothing because the TLS process was interrupted. The pause is short, because the
- * event that started that round does not come again.
+ * The pause after a round that decided nothing because the TLS process was interrupted. That separate process holds the
+ * TLS connections (ADR 0102). The pause is short, because the event that started the round does not come again.
  */
 const TLS_WAIT_ROUND_MS = 200;
 
@@ -145,8 +145,8 @@ export class Group {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
     const { promoteNotBefore, handoverNotBefore, ableToChoose } = this.#memory;
-    // No event occurs at these deadlines, so a timer starts the round. They are the next try of a promotion, the next
-    // try of a hand-over, and the end of the wait for a silent replica (policy `failover`).
+    // A timer must start the round at three deadlines that cause no event: the next try of a promotion, the next try of
+    // a hand-over, and the end of the wait for a silent replica (policy `failover`).
     const retries = [promoteNotBefore, handoverNotBefore, (ableToChoose?.since ?? 0) + FAILOVER.silentReplicaMs]
       .map((at) => at - now)
       .filter((wait) => wait > 0);

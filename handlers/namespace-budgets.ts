@@ -33,9 +33,9 @@ const OWN_BYTES = 70 * 1024 * 1024;
 const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
 
 /**
- * The budget `changes` is charged the elapsed time of the work, up to this many times its CPU time. On a busy node the
- * handlers may get only a quarter of a core. If only CPU time counted, one namespace could use all of that time within
- * its budget.
+ * The budget `changes` (for watch events) is charged the elapsed time of the work, up to this many times its CPU time.
+ * On a busy node the handlers may get only a quarter of a core. If only CPU time counted, one namespace could keep the
+ * handlers fully busy without exceeding its budget.
  */
 const MOST_SLOWDOWN = { cpu: 1, changes: 4 } as const;
 
@@ -80,7 +80,7 @@ export class NamespaceBudgets {
   readonly secondaryMemory: MemoryBudget;
   /** for the names of Secrets, with `--watch-secrets`. A cluster can have far more of them than of other objects. */
   readonly secrets: MemoryBudget;
-  /** for the events of all watches */
+  /** delays the watch events of a namespace that has used up its CPU budget `changes` */
   readonly pace = paceEvents((namespace) => this.#budgetOf(namespace, "changes"));
   readonly #replies: MemoryRoom;
   readonly #tls: TlsSupervisor;

@@ -150,7 +150,10 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     return (method === "PATCH" && key.endsWith("/pods") ? inPodQueue : inQueue)(key, sendNow, waitOf(wanted));
   }
 
-  /** After a long wait in a queue a request may be outdated. So it fails, and the caller plans it again. */
+  /**
+   * Limits a request's wait in a queue to the request's time limit. An older request may be outdated, so it fails and
+   * the caller decides again.
+   */
   function waitOf({ method, path, timeoutMs = defaultTimeoutMs, signal }: KubeRequest): Wait {
     return { what: `${method} ${path}`, withinMs: timeoutMs, signal };
   }

@@ -46,8 +46,8 @@ export interface Leadership {
   /** The identity of the last known holder, whose Lease may have expired; undefined: none, or not known yet. */
   readonly holder: string | undefined;
   /**
-   * Releases the Lease, so that the next holder need not wait until it expires. Waits for a write that is under way,
-   * and then at most 2 s.
+   * Releases the Lease, so that the next holder need not wait until it expires. First waits for any write of the Lease
+   * that is under way. The request that releases the Lease then takes at most 2 s.
    */
   stop(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 /**
- * Keeps a live copy of all objects of one kind: a list, followed by a watch that restarts whenever it ends. A failed
- * list or watch is retried within 2 s, and a list every 5 minutes repairs missed events. The informer of client-node is
- * not used: it stops at most errors, and lists again only after a 410.
+ * Keeps a live copy of all objects of one kind: a list, followed by a watch that restarts whenever it ends. If that
+ * list or the watch fails, it is retried within 2 s. Another list every 5 minutes repairs missed events. The informer
+ * of client-node is not used: it stops at most errors, and lists again only after a 410.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";

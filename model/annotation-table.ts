@@ -39,7 +39,10 @@ export const DOWN_AFTER_FLOOR_MS = 2_000;
 export const DOWN_AFTER_DEFAULT_MS = 5_000;
 export const FAILOVER_TIMEOUT_DEFAULT_MS = 10_000;
 export const FAILOVER_TIMEOUT_FLOOR_MS = 1_000;
-/** The default of `min-replicas-max-lag` stays between these two values (`maxLagDefaultS` in settings.ts). */
+/**
+ * With asynchronous durability, the default of `min-replicas-max-lag` stays between these two values (`maxLagDefaultS`
+ * in settings.ts).
+ */
 export const MAX_LAG_FLOOR_S = 2;
 export const MAX_LAG_CEILING_S = 10;
 /** The shortest lag that Redis can check, because replicas report once a second (ADR 0030). */

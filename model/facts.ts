@@ -182,7 +182,10 @@ export interface SentinelDown {
 
 export type SentinelFact = SentinelUp | SentinelDown;
 
-/** The last confirmed master, as recorded on the master Service (annotation MARK.master). */
+/**
+ * The master as recorded on the master Service (annotation MARK.master). This is the last confirmed master, or a first
+ * master that is chosen but not confirmed yet (`isClaim` in reasons.ts).
+ */
 export interface MasterRecord {
   readonly pod: string;
   readonly uid: string;
@@ -260,7 +263,7 @@ export interface GroupFacts {
   /** plain Redis servers; read only in the rounds that need them (handlers/group/outsiders.ts) */
   readonly outsiders: readonly OutsiderFact[];
   /**
-   * If true, `outsiders` may be incomplete: the list was not read in this round, the API server did not answer, or a
+   * If true, `outsiders` may be incomplete: the list was not read in this round, the API server did not answer, or an
    * outsider is still starting.
    */
   readonly outsidersUnread?: boolean;

@@ -28,7 +28,10 @@ export const GUARD = {
    * sentinels need this time to get a reply from the server before down-after returns to its usual value.
    */
   busyMs: 3000,
-  /** If the master has answered for this long, the handlers restore the usual down-after: the guard may have died. */
+  /**
+   * The handlers reset a down-after of `downAfterMs.busy` once the master has answered for this long. The guard usually
+   * resets the value earlier, but the guard may have died.
+   */
   restoreMs: 10_000,
   /** How often the guard renews a pause, and checks whether the sentinel names another master. */
   repeatMs: 200,

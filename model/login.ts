@@ -12,7 +12,7 @@ export interface Login {
   readonly startedWith: string | undefined;
   /** the passwords of the user `default` */
   readonly accepts: readonly string[];
-  /** the password with which it logs in to the others */
+  /** the password with which this server logs in to its master; always undefined for a sentinel */
   readonly uses: string | undefined;
   /** this server logs in to other servers as a user of redis-ha (`redis-ha.io/users`), not with the group's password */
   readonly hasOwnUser: boolean;

@@ -66,8 +66,8 @@ export interface Shortened {
 }
 
 /**
- * Replaces the oversized lists and maps at this depth. A list or map is oversized if it has more than `most.each`
- * values, or if keeping it would raise the number of kept values above `most.all`.
+ * Replaces each list or map at this depth that has more than `most.each` values, or that would raise the number of kept
+ * values above `most.all`. A list or map with fewer than SHORT values is always kept.
  * @param replacement the JSON text for each oversized list or map; default: an empty list or map
  */
 export function withoutLongValues(

@@ -203,7 +203,7 @@ export function nameOf(member: MemberFact): string {
 
 const podName = ({ name, ip }: PodFact): string => `${name} (${ip ?? "no address yet"})`;
 
-/** The message about the first master. Any process of the handlers may complete the bootstrap; all use this text. */
+/** The message that names the first master. The text is the same whichever process completes the bootstrap. */
 export const firstMaster = (pod: PodFact): string => `${podName(pod)} is the first master of the group`;
 
 /** The member that has this address now. A living pod comes before one that has ended or is gone from the API. */
@@ -222,9 +222,9 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * The time in ms since enough servers began to answer to choose a new master (`Memory.ableToChoose`). The time
+ * For how many ms enough servers have answered for redis-ha to choose a new master (`Memory.ableToChoose`). The time
  * restarts after a gap of FAILOVER.majorityGapMs in the answers. Returns 0 if the group has a master, or if too few
- * servers have answered since its loss.
+ * servers have answered since the master was lost.
  */
 export const couldChooseForMs = (facts: GroupFacts, { ableToChoose }: Memory): number =>
   facts.at - (ableToChoose?.since ?? facts.at);

@@ -46,7 +46,10 @@ export interface Memory {
   readonly slotsGiven: ReadonlyMap<string, { readonly slot: number; readonly at: number }>;
   /** the master before the present one */
   readonly previous: Address | undefined;
-  /** equal to `leadingSince` once the policy `inherit` has completed the work that the previous leader left */
+  /**
+   * the value of `leadingSince` when the policy `inherit` last completed the work of a previous leader; the policy runs
+   * again when the two values differ
+   */
   readonly inheritedFor: number | undefined;
   /** a refused or failed promotion is not tried again before this time */
   readonly promoteNotBefore: number;

@@ -76,8 +76,8 @@ export const MARK = {
   /** On the master Service: why the group is halted; absent when it is not. */
   halted: `${PREFIX}halted`,
   /**
-   * On the master Service: the type that redis-ha gave it (`expose`). redis-ha changes the type back to ClusterIP only
-   * if this mark exists.
+   * On the master Service: the Service type that redis-ha set because of the annotation `expose`. redis-ha changes the
+   * type back to ClusterIP only if this mark exists.
    */
   exposed: `${PREFIX}exposed`,
   /** On a Service that was taken over (`master-service`): its old selector, as JSON. */
@@ -102,7 +102,7 @@ export const LABEL = {
   redis: `${PREFIX}has-redis`,
   /** On a namespace: "disabled" excludes it from the webhook. */
   injection: `${PREFIX}injection`,
-  /** On client pods: the group to which they may connect, if its network-policy is `labelled`. */
+  /** On client pods: the group to which they may connect. Only a group with `network-policy: labelled` requires it. */
   client: `${PREFIX}client`,
   managedBy: "app.kubernetes.io/managed-by",
   /** On the pods of redis-ha. */

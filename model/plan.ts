@@ -33,7 +33,7 @@ export interface RestoreRecordAction {
   readonly epoch: number;
 }
 
-/** Promotes one replica, usually after a vote of the sentinels, and announces it to all of them (ADR 0001). */
+/** Promotes one replica, usually after a vote of the sentinels. Then tells them of the new master (ADR 0001). */
 export interface PromoteAction {
   readonly kind: "promote";
   readonly cause: "bootstrap" | "recovery" | "failover" | "person";
@@ -55,7 +55,7 @@ export interface PromoteAction {
   readonly message: string;
 }
 
-/** Starts a failover on one sentinel by its public command. */
+/** Sends SENTINEL FAILOVER to one sentinel. */
 export interface SentinelFailoverAction {
   readonly kind: "sentinel-failover";
   readonly sentinel: MemberFact;
@@ -134,8 +134,8 @@ export interface AttachAction {
 }
 
 /**
- * Turns an unused master into a replica of a dummy address (PLACEHOLDER in names.ts). It keeps its data and refuses
- * writes.
+ * Demotes a master that no sentinel watches, during an adoption. The server becomes a replica of a dummy address
+ * (PLACEHOLDER in names.ts), so it keeps its data and refuses writes.
  */
 export interface DemoteUnusedAction {
   readonly kind: "demote";

@@ -127,8 +127,9 @@ export interface MemberStatus {
 }
 
 /**
- * refused: no process listens. timeout: no answer. denied: wrong password or certificate. invalid: it sent an invalid
- * reply. unknown: not connected yet, or another pod has its address now.
+ * A server that gives no usable answer. refused: no process listens. timeout: no answer. denied: wrong password or
+ * certificate. invalid: the server sent an invalid reply. unknown: not connected yet, or another pod has the server's
+ * address now.
  */
 export interface Down {
   readonly state: "refused" | "timeout" | "denied" | "invalid" | "unknown";

@@ -23,7 +23,8 @@ export interface Timeline {
 /** At most this many timelines are kept for a group. */
 export const TIMELINES = 20;
 /**
- * The most bytes of timelines in the annotation. Every node receives the annotation with each change of the Service.
+ * The size limit of the annotation, in bytes. The limit is small because every node receives the whole Service whenever
+ * the Service changes.
  */
 export const TIMELINES_BYTES = 8192;
 const CAUSE_LENGTH = 240;
@@ -34,7 +35,8 @@ const KINDS: ReadonlySet<string> = new Set<Timeline["kind"]>(["failover", "hando
 const isKind = (text: unknown): text is Timeline["kind"] => typeof text === "string" && KINDS.has(text);
 
 /**
- * Whether the text is a time as `Date.toISOString` writes it. `Date.parse` alone reads almost any text with a number.
+ * Whether the text is a time as `Date.toISOString` writes it. The pattern is needed because `Date.parse` accepts almost
+ * any text that contains a number.
  */
 export const isTime = (text: string): boolean =>
   /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/.test(text) && Number.isFinite(Date.parse(text));

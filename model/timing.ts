@@ -35,7 +35,10 @@ export const ROUTINE = {
    * or after `turnMs`.
    */
   first: { atOnce: 8, turnMs: 250 },
-  /** How often a group reads its Secrets. The period grows with many groups, to limit requests to the API server. */
+  /**
+   * The time between two reads of a group's Secrets: `least`, plus `forEachGroup` for each group that waits in the
+   * queues, but at most `most`. The time grows with many groups to limit the requests to the API server.
+   */
   secretMs: { least: 30_000, forEachGroup: 1000, most: 270_000 },
 } as const;
 
@@ -70,8 +73,8 @@ export const FAILOVER = {
   /** The longest total wait for silent replicas in one failover. `silentReplicaMs` can apply to each new silence. */
   silentReplicasInAllMs: 3000,
   /**
-   * If no majority of the sentinels answers for this long, the timers of the waits for missing data restart at 0 when a
-   * majority answers again (ADR 0073).
+   * redis-ha can choose a master only while a majority of the sentinels and at least one Redis answer. After a gap of
+   * this length in those answers, the waits for missing data start again from 0 (ADR 0073).
    */
   majorityGapMs: 3000,
   /**
@@ -123,8 +126,8 @@ export const TRANSFER = {
   /** How long a replica may take to reach the offset of the paused master. On a healthy link it takes under 1 ms. */
   equalMs: 1500,
   /**
-   * The promotion must begin within this time after the start of the pause, because the later steps need the rest of
-   * the pause. If redis-ha promotes the replica itself, the promotion must also be complete within this time.
+   * The promotion must begin within this time after the start of the first pause (`firstPause`), which lasts at most
+   * this long. If redis-ha promotes the replica itself, the promotion must also be complete within this time.
    */
   promoteWithinMs: 4000,
   /** Time limits for the answer to SENTINEL FAILOVER, and for the promotion. An idle Sentinel promotes in 290 ms. */
@@ -140,11 +143,14 @@ export const TRANSFER = {
     /** Long enough that the pod of the old master usually ends first. */
     release: 20_000,
     /**
-     * If the old master is not demoted within `handover` or `release`, redis-ha keeps trying in the background for this
-     * long. After that, the policy `fence` demotes it.
+     * If the first tries (`handover` or `release`) have not demoted the old master, redis-ha keeps trying in the
+     * background for this long. After that, the policy `fence` demotes the old master.
      */
     late: 30_000,
-    /** After this time the next round tries again. */
+    /**
+     * The limit for the policy `fence`, which demotes a second master. If the time runs out, the next round tries
+     * again.
+     */
     fence: 2000,
   },
   /** Limits for a release, which must restore the Service's original selector while writes are still paused. */
@@ -241,8 +247,9 @@ export const SENTINELS = {
    */
   unansweredMs: 1000,
   /**
-   * A sentinel that has lost contact with redis-ha or the master suggests that the master is cut off, but only for this
-   * long (`mayBeCutOff` in handlers/policies/attach.ts, ADR 0099).
+   * If a sentinel goes silent or loses contact with the master, the master may be cut off. Once that has lasted this
+   * long, redis-ha no longer takes it as a sign of a partition (`mayBeCutOff` in handlers/policies/attach.ts, ADR
+   * 0099).
    */
   cutOffMs: 60_000,
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */

@@ -20,7 +20,8 @@ export function createMetrics(options: { processMetrics?: boolean } = {}) {
   const registry = new Registry();
   if (options.processMetrics) collectDefaultMetrics({ register: registry });
   const metrics = { registry, ...groupMetrics(registry), ...programMetrics(registry) };
-  // Prometheus sees no increase in the first sample of a counter, so the alert would miss the first failure.
+  // Start this counter at 0. Prometheus sees no increase in the first sample of a counter, so the alert on
+  // TlsProcessFailed would otherwise miss the first failure.
   metrics.events.inc({ reason: REASON.TlsProcessFailed }, 0);
   return metrics;
 }

@@ -63,7 +63,7 @@ export function installObjects(): KubeObject[] {
   return parseAllDocuments(text).map((document) => document.toJS() as KubeObject);
 }
 
-/** The text of manifests/install.yaml. With `images`, it names these in place of the default images. */
+/** Returns the text of manifests/install.yaml. If `images` is given, those images replace the default images. */
 export function installText(images?: Images): string {
   const text = read("install.yaml");
   if (images === undefined) return text;

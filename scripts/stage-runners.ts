@@ -146,7 +146,8 @@ async function start(command: readonly string[], limits: Limits, attached: boole
     timeout: limits.timeMs,
     killSignal: "SIGTERM",
   });
-  // On Ctrl-C, wait until the child has cleaned up. The terminal signals the child too, unless it has its own session.
+  // On Ctrl-C, keep running until the child has cleaned up. A child at the lowest priority has its own session and gets
+  // no signal from the terminal, so forward the signal to that child.
   const interrupt = (): boolean => limits.lowestPriority && child.kill("SIGINT");
   process.on("SIGINT", interrupt);
   const stop = (): boolean => child.kill("SIGTERM");

@@ -34,7 +34,7 @@ const STAGES: Readonly<Record<string, Stage>> = {
   },
   unit: { what: "unit tests, scenarios", limitMinutes: 10, run: vitest("unit", "default") },
   hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, run: vitest("hostile", "verbose") },
-  // The simulator has its own clock, so its results do not depend on the load of the machine.
+  // This stage can run beside the others: the simulator has its own clock, so load does not change its results.
   simulation: {
     what: "2,000 simulated groups with faults",
     limitMinutes: 75,

@@ -37,8 +37,8 @@ const USUAL_SHARE = USUAL_ROOM / 8;
 const OPEN = { room: 60_000_000, ahead: 300_000 } as const;
 /** A response with more characters than this counts against `OPEN.room`. The response for a typical pod is shorter. */
 const LONG_ANSWER = 16 * 1024;
-/** How long a slow body may delay others, in ms. An API server sends the largest body in a small part of this time. */
-const PATIENCE_MS = 1000;
+/** How long a slow body may delay other requests, in ms. An API server sends even the largest body much faster. */
+const MAX_DELAY_MS = 1000;
 
 /** How deeply `object` and `oldObject` are nested in the JSON of a review. The review itself has depth 1. */
 const OBJECT_DEPTH = 3;
@@ -51,10 +51,10 @@ const VALUES = { each: MOST_VALUES, all: 2.5 * MOST_VALUES } as const;
 const NOTHING = Buffer.alloc(0);
 const TOO_MANY = "HTTP/1.1 429 Too Many Requests\r\nconnection: close\r\ncontent-length: 0\r\n\r\n";
 
-/** @param patienceMs how long a slow body may delay others */
-export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, patienceMs: number = PATIENCE_MS): void {
-  const usual = createTurns(USUAL_ROOM, patienceMs, USUAL_SHARE);
-  const large = createTurns(LARGE_ROOM, patienceMs);
+/** @param maxDelayMs how long a slow body may delay others */
+export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, maxDelayMs: number = MAX_DELAY_MS): void {
+  const usual = createTurns(USUAL_ROOM, maxDelayMs, USUAL_SHARE);
+  const large = createTurns(LARGE_ROOM, maxDelayMs);
   const count = connectionLimit(OPEN.room);
   const largeTurns = new WeakMap<FastifyRequest, Turn>();
   const namespaces = new WeakMap<FastifyRequest, string>();
@@ -90,8 +90,8 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, pa
     return payload;
   });
 
-  // A caller might never read the response, so free the parsed body now. A long response counts twice against the
-  // memory limit, because TLS keeps an encrypted copy.
+  // A caller might never read the response, so free the parsed body now. A long response counts with twice its size
+  // against `OPEN.room`, because TLS keeps an encrypted copy.
   app.addHook("onSend", async (request, reply, payload) => {
     request.body = undefined;
     if (typeof payload === "string" && payload.length > LONG_ANSWER) hold(request, reply, 2 * Buffer.byteLength(payload));

@@ -60,7 +60,10 @@ class Gate {
     };
   }
 
-  /** Takes the length of the body from the parser, so that both agree on where the request ends. */
+  /**
+   * Call this when the parser has read the head of a request. The gate takes the length of the body from the parsed
+   * headers, so that the gate and the parser agree on where the request ends.
+   */
   begin({ headers }: IncomingMessage, response: ServerResponse): void {
     this.#requestsLeft -= 1;
     this.#piecesLeft = PIECES.free;

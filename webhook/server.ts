@@ -39,7 +39,7 @@ export interface WebhookOptions {
   /** for tests; default Date.now */
   readonly now?: () => number;
   /** for tests: how long a slow body may delay others; default 1 s */
-  readonly patienceMs?: number;
+  readonly maxDelayMs?: number;
 }
 
 export interface Webhook {
@@ -51,8 +51,8 @@ export interface Webhook {
   readonly reloadCertificates: (pair: CertificatePair) => void;
   /**
    * Makes every answer close its connection, so that the API server connects to another replica. Resolves when no
-   * caller has connected for `quietMs`, or at the latest after 5 × `quietMs`. Call app.close() afterwards, so that no
-   * connection is closed during a request.
+   * caller has connected for `quietMs`, or at the latest after 5 × `quietMs`. Call app.close() only after that: an
+   * earlier call could close a connection during a request.
    */
   readonly drain: (quietMs: number) => Promise<void>;
 }
@@ -96,7 +96,7 @@ export function createWebhook(options: WebhookOptions): Webhook {
   gateRequests(app.server, { bodies: true });
   const closing = prepareClosing(app.server);
   app.addHook("onRequest", async ({ raw }) => limitTime(raw));
-  readBodies(app, logger, options.patienceMs);
+  readBodies(app, logger, options.maxDelayMs);
 
   const { clientNames } = options;
   if (options.clientCa !== undefined && clientNames !== undefined) {
@@ -190,6 +190,7 @@ function secureOptions({ cert, key }: CertificatePair, clientCa: ClientCa | unde
   if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
     throw new Error("the certificate and the key do not belong together");
   if (clientCa === undefined) return { cert, key, minVersion: "TLSv1.2" };
-  // The check of a client's handshake knows only TLS 1.3, in which a client cannot send certificates a second time.
+  // Require TLS 1.3, because the check of client certificates (client-check.ts) can read only that version. In TLS 1.3
+  // a client also cannot renegotiate, so it cannot send more certificates after the check.
   return { cert, key, minVersion: "TLSv1.3", ca: clientCa.pem, requestCert: true, rejectUnauthorized: true };
 }

@@ -26,11 +26,11 @@ interface Caller {
 
 /**
  * Turns begin while the sum of their bytes is at most `room`. Callers alternate, and so do the namespaces of one
- * caller. The turns of one namespace begin in order of arrival. After `patienceMs` the bytes of a slow turn no longer
+ * caller. The turns of one namespace begin in order of arrival. After `maxDelayMs` the bytes of a slow turn no longer
  * count, so that it does not delay the others.
  * @param share the most bytes for one caller, so that it cannot take all of `room`. A larger turn counts as `share`
  */
-export function createTurns(room: number, patienceMs: number, share: number = room): Turns {
+export function createTurns(room: number, maxDelayMs: number, share: number = room): Turns {
   const callers = new Map<string, Caller>();
   let free = room;
   const moveToEnd = (address: string, caller: Caller): void => {
@@ -56,11 +56,11 @@ export function createTurns(room: number, patienceMs: number, share: number = ro
     const queue = caller.waiting.get(namespace) ?? new Set<Waiting>();
     caller.waiting.set(namespace, queue);
     const { promise, resolve } = Promise.withResolvers<void>();
-    let patience: NodeJS.Timeout | undefined;
+    let timer: NodeJS.Timeout | undefined;
     const giveUpRoom = (): void => {
-      if (patience === undefined) return;
-      clearTimeout(patience);
-      patience = undefined;
+      if (timer === undefined) return;
+      clearTimeout(timer);
+      timer = undefined;
       free += bytes;
       caller.held -= bytes;
       moveToEnd(address, caller);
@@ -74,7 +74,7 @@ export function createTurns(room: number, patienceMs: number, share: number = ro
         if (queue.size > 0) caller.waiting.set(namespace, queue);
         free -= bytes;
         caller.held += bytes;
-        patience = setTimeout(giveUpRoom, patienceMs).unref();
+        timer = setTimeout(giveUpRoom, maxDelayMs).unref();
         resolve();
       },
     };

@@ -1,6 +1,6 @@
 /**
  * Runs one fault under traffic. Measures the steps of the failover, and for each client the lost writes and the gap
- * (the longest time without an acknowledged write). A group is "whole" if it is complete and takes writes.
+ * (the longest time without an acknowledged write). A group is "whole" if it is complete (`Stack.whole`).
  */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import type { Window } from "../../test/e2e/lib/client-pod.ts";

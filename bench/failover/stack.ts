@@ -35,7 +35,7 @@ export interface Stack {
   readonly masterMayReturn: boolean;
   /** the current master, according to the Service or a majority of the sentinels */
   master(): Promise<MasterSeen>;
-  /** throws unless the group is complete (one master, all replicas in sync, all sentinels) and takes writes */
+  /** throws unless the group is complete: one master, all replicas in sync, and all sentinels */
   whole(): Promise<void>;
   /** requests a hand-over */
   handover(): Promise<void>;

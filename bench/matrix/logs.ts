@@ -28,7 +28,7 @@ export class Logs {
     this.#looking = setInterval(() => this.#look(false), LOOK_EVERY_MS);
   }
 
-  /** Stops, and writes the lines to a file if `path` is given: time, pod/container, text. */
+  /** Stops collecting. If `path` is given, writes the log there. Each line has the form `TIME POD/CONTAINER TEXT`. */
   end(path: string | undefined): void {
     clearInterval(this.#looking);
     this.#look(false);

@@ -1,4 +1,4 @@
-/** Runs the program of the image with the handlers only, and reads its state, CPU time and memory. */
+/** Runs the bundled redis-ha program without its webhook, and reads its state, CPU time and memory. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { openSync, readFileSync } from "node:fs";

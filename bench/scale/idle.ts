@@ -31,7 +31,10 @@ export async function measureIdle(
   results.add("idle: requests of both replicas a second", counted(requestsOf(layout, from, from + seconds * 1000), seconds));
 }
 
-/** The handlers read each Secret at least once in this time, in ms (`ROUTINE.secretMs` in model/timing.ts). */
+/**
+ * How long to count rare requests, in ms. This exceeds `ROUTINE.secretMs.most` (model/timing.ts), so the handlers read
+ * each Secret at least once in this time.
+ */
 const SECRETS_MS = 300_000;
 
 /** Waits until 5 minutes after `from` (ms since 1970), and counts the requests that are too rare for `measureIdle`. */

@@ -28,7 +28,10 @@ export class Results {
     this.#file = file;
   }
 
-  /** Prints and stores a result. @param what the result's name, which ends with its unit */
+  /**
+   * Prints and stores a result.
+   * @param what the result's name. If the values have a unit, this name or the keys of `figure` state it
+   */
   add(what: string, figure: Figure): void {
     this.#figures[what] = figure;
     say(`${what} = ${textOf(figure)}`);

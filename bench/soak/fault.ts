@@ -21,7 +21,7 @@ export interface Scene {
 /**
  * Which writes a fault may lose. death: writes that a dying master had not sent.
  * isolated: writes of a master without replicas, until min-replicas-max-lag stops them.
- * late: no writes, but replication falls behind, so a master that dies meanwhile loses more.
+ * late: the fault itself loses nothing. It delays replication, so a master that dies meanwhile loses more writes.
  */
 export type Cost = "none" | "death" | "isolated" | "late";
 

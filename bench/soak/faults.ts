@@ -132,7 +132,7 @@ const GROUP: readonly SoakFault[] = [
   },
   {
     what: "a master stopped for 1 to 9 s",
-    // Sentinel and the handlers treat a long stop as a death.
+    // A long stop causes a failover, which loses the writes that the master has not sent to a replica.
     cost: "death",
     deadly: false,
     scope: "group",

@@ -12,7 +12,7 @@ export interface Row {
   /** admissions per second that one core could answer: 1 / CPU time per admission */
   readonly perCoreSecond: number;
   readonly patchBytes: number;
-  /** the steady rate for the measurement of the delays */
+  /** the requests per second at which the latencies were measured */
   readonly rate: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -26,7 +26,7 @@ export interface Row {
 export interface Memory {
   readonly server: string;
   readonly when: string;
-  /** the largest resident memory so far, in MiB, with the pages of the program's file */
+  /** the highest resident memory so far (VmHWM), in MiB. It includes memory that is mapped from the executable */
   readonly mostMiB: number;
   /** the current private resident memory, in MiB, which counts for a container's limit */
   readonly ownMiB: number;

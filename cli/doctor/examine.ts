@@ -35,7 +35,10 @@ const CHECKS: readonly Check[] = [
 
 export const examine = (facts: Facts): Finding[] => CHECKS.flatMap((check) => check(facts)).sort(bySeverity);
 
-/** 2: something is broken. 1: warnings. Otherwise 0, or 3 if the check is not complete. Hints do not count. */
+/**
+ * Returns 2 if something is broken, else 1 if there is a warning, else 3 if some parts could not be checked, else 0.
+ * Hints do not change the exit code.
+ */
 export function exitCode(findings: readonly Finding[], isComplete: boolean): number {
   if (findings.some(({ level }) => level === "broken")) return EXIT.broken;
   if (findings.some(({ level }) => level === "warning")) return EXIT.findings;

@@ -21,7 +21,8 @@ const TESTED: readonly string[] = ["iptables", "nftables"];
  */
 export async function readProxy(kube: Kube): Promise<string | undefined> {
   const failures: unknown[] = [];
-  // Use `request`, because `get` replaces line breaks (target.ts). Only one word of the text is printed.
+  // Use `request`, because `get` replaces line breaks (target.ts), and the search for the mode needs them. The
+  // unfiltered text is safe here, because only the mode, a single word, is printed.
   const dataOf = async (name: string): Promise<ConfigMap["data"]> =>
     await kube.request<ConfigMap>({ method: "GET", path: `/api/v1/namespaces/kube-system/configmaps/${name}` }).then(
       ({ data }) => data ?? {},

@@ -1,4 +1,4 @@
-/** Doctor's check of Services that are not redis-ha's and lead clients to replicas. Pure. */
+/** Doctor's check for Services that the user created and that can send clients to replicas. Pure. */
 import { selects } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";

@@ -15,7 +15,7 @@ export interface Item {
   readonly object: JsonObject;
   /** `Deployment cache`, for messages */
   readonly what: string;
-  /** undefined: redis-ha does not inject pods of this kind of object (`shapeOf`) */
+  /** undefined: the commands skip this kind of object, for example a Service or a CronJob (`shapeOf`) */
   readonly shape: Shape | undefined;
 }
 

@@ -47,7 +47,7 @@ export function explainObject(object: JsonObject, what: string, shape: Shape, co
 export function explainPod(pod: JsonObject): Explanation {
   const name = `Pod ${String(at(pod, "metadata", "name"))}`;
   const status = stringMap(at(pod, "metadata", "annotations"))[MARK.status];
-  // Leave out the pod's `status` and the fields that the API server adds: the webhook did not inject them.
+  // Keep only the labels, the annotations and the spec. The webhook changes no other part of a pod.
   const shown: JsonObject = {
     metadata: { labels: at(pod, "metadata", "labels"), annotations: at(pod, "metadata", "annotations") },
     spec: at(pod, "spec"),

@@ -55,7 +55,10 @@ const BY_PATH: readonly (readonly [RegExp, Part])[] = [
   [/^\/spec\/imagePullSecrets/, "pull secrets"],
 ];
 
-/** @param operation has a path that is relative to the pod or the pod template, so without /spec/template */
+/**
+ * Returns the part to which an operation belongs. The operation's path must begin at the pod or the pod template:
+ * /spec/volumes, not /spec/template/spec/volumes.
+ */
 export function partOf(operation: Operation): Part {
   if (operation.path.startsWith("/spec/initContainers")) {
     const text = JSON.stringify("value" in operation ? operation.value : {});

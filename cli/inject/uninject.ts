@@ -1,7 +1,7 @@
 /**
- * Computes the operations that remove the injected parts from a file, a template or a running pod. Finds the parts by
- * name. Pure. Image pull Secrets stay, because their names depend on the installation. Exec probes keep the
- * `timeoutSeconds` that the webhook raised.
+ * Computes the operations that remove the injected parts from a file, a template or a running pod. Pure.
+ * The parts are found by name. Two changes are not undone: the added image pull Secrets, whose names depend on the
+ * installation, and the raised `timeoutSeconds` of exec probes.
  */
 import { ENV, IN_SYNC_GATE, INJECTED, LABEL, PREFIX, SENTINEL_PORT } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";

@@ -68,9 +68,9 @@ export function consequences(groups: readonly PrintedGroup[]): string[] {
 }
 
 /**
- * The order of removal. The webhook configuration is first, because requests would fail once the webhook pods are gone.
- * The Deployments go before the roles, because the handlers need their rights to release the Lease. The admission
- * policies limit those rights, so they go after the roles.
+ * The order of removal; other kinds, such as roles, have the rank 2. The webhook configuration is first, because
+ * requests would fail without the webhook pods. The Deployments go before the roles, because the handlers need their
+ * rights to release the Lease. The admission policies limit those rights, so they go after the roles.
  */
 const ORDER: Readonly<Record<string, number>> = {
   MutatingWebhookConfiguration: 0,

@@ -55,7 +55,7 @@ export interface PrintedGroup {
   readonly freshest: string | undefined;
   /** `attached`: the replicas whose link to the master is up; from Kubernetes alone: those whose pods are `ready` */
   readonly replicas: { readonly attached: number; readonly all: number };
-  /** from the master record on the Service. From Kubernetes alone, it can be set even if `master` is undefined */
+  /** from the master record on the Service; with the source `kubernetes`, it can be set while `master` is undefined */
   readonly masterSince: string | undefined;
   readonly masterReason: string | undefined;
   readonly service: string;

@@ -96,9 +96,9 @@ file_times() {
     END { printf "%s:%.0f", newest == "" ? 0 : newest, bytes }'
 }
 
-# snapshot_began SECONDS: prints when the snapshot $rdb began, in ms. SECONDS is the start time from the RDB header,
-# possibly by another node's clock. The file's creation time is more exact, and is used if it matches SECONDS. If not,
-# the modification time is used if SECONDS is 0 or the file is not a full second newer. Otherwise SECONDS is used.
+# snapshot_began SECONDS: prints when the snapshot $rdb began, in ms. SECONDS is the start in the RDB header (0:
+# unknown), possibly by another node's clock. File times are more exact, so the order of preference is: the creation
+# time if it matches SECONDS, the modification time if it is before SECONDS + 1 or SECONDS is 0, and then SECONDS.
 snapshot_began() {
   changed=$(file_times "$rdb")
   changed=${changed%:*}

@@ -208,7 +208,8 @@ failover_is_on() {
 }
 
 # Reads the lines of ask_sentinel; prints `IP PORT EPOCH AGREEING VOTERS` for the highest config-epoch (in a tie, the
-# most frequent answer), or nothing if no sentinel names a master.
+# most frequent answer), or nothing if no sentinel names a master. AGREEING is the number of sentinels that gave this
+# answer. VOTERS is the number of all sentinels: the largest count that a sentinel with this epoch reports.
 best_answer() {
   awk '
     $1 == "none" || NF < 5 { next }

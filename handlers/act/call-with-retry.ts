@@ -1,4 +1,4 @@
-/** Repeats a command until the server confirms it, so that one late answer does no harm. */
+/** Repeats a failed command a limited number of times, so that one late answer does no harm. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { TRANSFER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";

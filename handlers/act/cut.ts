@@ -108,8 +108,8 @@ async function killClients(link: Link): Promise<number> {
 }
 
 /**
- * Disconnects the clients now and again after each of several waits, unless the server is master again. The later
- * repetitions run in the background, and the returned number does not include their connections.
+ * Disconnects the clients several times, unless the server is master again. Returns the number of connections that were
+ * closed at once or after the waits in ROUTING.disconnectAgainMs. Further repetitions run in the background.
  */
 async function cutUnlessMaster(context: ActContext, { link, returned = false }: Former): Promise<number> {
   if (await isMaster(link)) return 0;

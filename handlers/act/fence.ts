@@ -49,7 +49,10 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
   return DONE;
 }
 
-/** Disconnects the clients and lifts the pause, unless a later fence of the same server does that. */
+/**
+ * Disconnects the clients and lifts the pause. If the server is fenced again before the Service has moved, leaves both
+ * steps to the newer call.
+ */
 async function cutFenced(context: ActContext, former: Former): Promise<void> {
   const goesOn = newestLoop(former.link, "fenced");
   const moved = await untilRouted(context, former.to, former.from, { goesOn });

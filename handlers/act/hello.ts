@@ -66,7 +66,7 @@ export async function agrees(
   return await agreesAfter(context, member, master, epoch, []);
 }
 
-/** Sends `commands`, then checks like `agrees`. Uses one write, because each round trip prolongs the outage. */
+/** Sends `commands`, then checks like `agrees`. Uses one pipeline, because each round trip prolongs the outage. */
 async function agreesAfter(
   context: ActContext,
   member: MemberFact,
@@ -88,8 +88,8 @@ async function agreesAfter(
 }
 
 /**
- * Sends hellos to all sentinels until `needed` of them name the master, for up to `withinMs`. Returns how many do. The
- * others receive the new master from their peers, which send a hello every 2 s.
+ * Sends hellos to all sentinels until `needed` of them name the master, for up to `withinMs`. Returns how many
+ * sentinels name the master. The remaining sentinels learn the master from their peers, which send a hello every 2 s.
  */
 export async function makeAgree(
   context: ActContext,

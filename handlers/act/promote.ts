@@ -208,7 +208,7 @@ async function readInfo(link: Link | undefined): Promise<unknown> {
 /** Sends REPLICAOF NO ONE and checks it with ROLE. Returns what went wrong, or undefined. */
 export async function makeMaster({ name, link }: Server): Promise<string | undefined> {
   if (link === undefined) return `${name} is not connected`;
-  // Send both commands in one write, because each round trip prolongs the outage.
+  // Send both commands in one pipeline, because each round trip prolongs the outage.
   const answers = await link.all([["REPLICAOF", "NO", "ONE"], ["ROLE"]]);
   const error = answers.find((answer) => answer instanceof Error);
   if (error !== undefined) return `${name}: ${messageOf(error)}`;

@@ -14,7 +14,7 @@ import { newestLoop } from "./newest-loop.ts";
 
 const FOLLOW_PLACEHOLDER = ["REPLICAOF", PLACEHOLDER.host, String(PLACEHOLDER.port)];
 
-/** Sends the commands in one write. */
+/** Sends the commands in one pipeline. */
 async function send(context: ActContext, member: AttachAction["member"], ...commands: (readonly string[])[]): Promise<ActResult> {
   const link = redisLink(context, member);
   if (link === undefined) return refused(`redis-ha is not connected to ${member.pod.name}`);
@@ -24,7 +24,8 @@ async function send(context: ActContext, member: AttachAction["member"], ...comm
 
 /** Makes a replica follow the master, or connect to the master again. */
 export async function attach(context: ActContext, { member, master, reconnect }: AttachAction): Promise<ActResult> {
-  // Redis ignores REPLICAOF with its present master, and CLIENT KILL finds no link that is not up yet.
+  // To force a new connection, point the replica to the placeholder address first. Redis ignores a REPLICAOF that names
+  // the present master, and CLIENT KILL cannot close a link that is still connecting.
   const first = reconnect ? [FOLLOW_PLACEHOLDER] : [];
   const result = await send(context, member, ...first, ["REPLICAOF", master.ip, String(master.port)]);
   if (result.outcome === "done")
@@ -79,8 +80,8 @@ const ATTACHED_MS = 10_000;
 const ATTACHED_POLL_MS = 50;
 
 /**
- * Resolves true when all replicas that answer have their link to `master` up; false if none answers, after 10 s, or
- * after the next change of master. Only the recorded timeline needs the result.
+ * Returns true when every replica that answers has a working link to `master`. Returns false if no replica answers, if
+ * ATTACHED_MS has passed, or if the master has changed again. Only the recorded timeline needs the result.
  */
 export async function untilAttached(context: ActContext, replicas: readonly Server[], master: Address): Promise<boolean> {
   const goesOn = newestLoop(context.links, "attached");

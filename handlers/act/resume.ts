@@ -1,4 +1,4 @@
-/** Lifts the write pause of the old master after an aborted change of master, unless Sentinel is replacing it. */
+/** Lifts the old master's write pause after an aborted change of master, unless Sentinel is replacing that master. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";
@@ -7,7 +7,7 @@ import type { ActContext } from "./context.ts";
 import { sentinelWasElected } from "./elected-sentinel.ts";
 import { agrees } from "./hello.ts";
 
-/** How often to check a running election, and how old the answer of a sentinel may be, in ms. */
+/** The wait between two tries of `resume`, in ms. Also the age at which `stateOf` asks a sentinel again. */
 const LOOK_MS = 100;
 
 /**

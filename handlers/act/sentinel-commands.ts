@@ -26,8 +26,8 @@ const ANSWER_MS = 1000;
 const notConnected = ({ pod }: MemberFact): ActResult => refused(`redis-ha is not connected to sentinel ${pod.name}`);
 
 /**
- * Makes a sentinel watch the group's master. Sends all commands in one write. Otherwise this process could end between
- * MONITOR and SET, and the sentinel would have no password and would report the master as down.
+ * Makes a sentinel watch the group's master. Sends MONITOR and SET in one pipeline. Otherwise this process could end
+ * between the two commands, and the sentinel would have no password and would report the master as down.
  */
 export async function monitor(context: ActContext, action: MonitorAction): Promise<ActResult> {
   const link = sentinelLink(context, action.member);

@@ -38,7 +38,10 @@ export class CertificateMemory {
     return this.addConnections(0);
   }
 
-  /** See `ConnectionMemory`. Freed bytes stay reserved, so that the group can always connect again. */
+  /**
+   * Counts `bytes` more for connections, or fewer if negative. Returns false if the namespace has no room. Freed bytes
+   * stay reserved while the group has certificates, so that the group can always connect again.
+   */
   addConnections(bytes: number): boolean {
     const { used, reserved } = this.#connections;
     const fits = this.#room.resize(this.#connections, used + bytes, false, this.#hasCertificates ? reserved : 0);

@@ -62,7 +62,10 @@ function missingSecretRight(refused: string, { group, source, handlersNamespace 
   };
 }
 
-/** Returns a client that reports each Secret that it may not read, also if the group reads it in the background. */
+/**
+ * Returns a client that raises a notice when the API server forbids reading a Secret. The notice comes from the client
+ * so that reads in the background are reported too.
+ */
 export function reportingRefusedSecrets(options: GroupOptions, notifier: GroupNotifier): Kube {
   const get = async <T>(path: string, request?: RequestOptions): Promise<T> => {
     try {

@@ -37,7 +37,10 @@ const MOST_REPORTED = 200;
  */
 const RATE = { reports: 100, periodMs: 60_000 } as const;
 
-/** The most objects that get the Event of one report. A tenant can give each pod another owner. */
+/**
+ * The most objects that get the Event of one report. Each workload gets the Event, and a tenant can put every pod of a
+ * group into a different workload.
+ */
 const MOST_INVOLVED = 16;
 
 interface Reported {

@@ -81,8 +81,8 @@ export class GroupObjects {
   }
 
   /**
-   * Called when the group has no pods left. Its namespace may be about to be deleted, so the Secret is read again when
-   * new pods come.
+   * Called when the group has no pods left. The Secrets are read again when new pods come, because the namespace and
+   * its Secrets may have been deleted by then.
    */
   onEmpty(): void {
     const { source } = this.#options;

@@ -41,7 +41,7 @@ class Queue {
 }
 
 export class Schedule {
-  /** for all rounds, also those after an event */
+  /** limits how many rounds start at once; applies to every round, even a round that an event starts */
   readonly batches = new Batches();
   readonly first = new FirstRounds();
   readonly #queues = { calm: new Queue(ROUTINE.everyMs.calm), unsettled: new Queue(ROUTINE.everyMs.unsettled) };

@@ -62,8 +62,8 @@ export class GroupSecret {
   }
 
   /**
-   * Called when the group has no pods left. Its namespace may be about to be deleted, so the Secret is read again when
-   * new pods come.
+   * Called when the group has no pods left. The Secret is read again when new pods come, because the namespace and the
+   * Secret may have been deleted by then.
    */
   onEmpty(): void {
     this.#readAgain = true;

@@ -92,7 +92,7 @@ export class GroupTls {
     return this.#entries.get(secretName)?.client;
   }
 
-  /** The certificate that the group's newest pods should present; undefined: not known, or no TLS. */
+  /** The last usable certificate that was read from this Secret; undefined: not known, or no TLS. */
   certificateOf(secretName: string | undefined): GroupCertificate | undefined {
     return secretName === undefined ? undefined : this.#entries.get(secretName)?.known?.certificate;
   }
@@ -190,7 +190,10 @@ export class GroupTls {
     if (before !== undefined && before.certificate.fingerprint !== usable.fingerprint) this.#shown.renewed();
   }
 
-  /** Gives the entry a client with this identity, and returns the client. undefined: the namespace has no memory. */
+  /**
+   * Gives the entry a client with this identity, and returns the client. undefined: the certificates exceed the memory
+   * that redis-ha allows for the namespace.
+   */
   #keepClient(entry: Entry, identity: Identity): TlsClient | undefined {
     if (isDeepStrictEqual(entry.client?.identity, identity)) return entry.client;
     const { authority, certificate = "" } = identity.material;

@@ -34,7 +34,7 @@ const received = Buffer.allocUnsafeSlow(16 * 1024);
 /** The shortest wait for CPU budget. Many connections may wait for one budget, and each check costs CPU time too. */
 export const SHORTEST_WAIT_MS = 50;
 
-/** Connects without TLS. The socket emits no `data`. */
+/** Connects without TLS. Passes the received bytes to `receive`, so the socket emits no `data` events. */
 export function connectCharged({ host, port, cpu = new CpuBudget() }: Peer, receive: Receiver): Socket {
   let held: Buffer | undefined;
   let timer: NodeJS.Timeout | undefined;

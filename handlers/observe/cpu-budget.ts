@@ -54,7 +54,7 @@ export class CpuBudget {
     return Math.max(0, -this.#left / share);
   }
 
-  /** Whether the bucket is full. A full budget equals a new budget, so the caller may discard it. */
+  /** Whether the bucket is full and no connection is open. Such a budget equals a new one, so it may be discarded. */
   isUnused(): boolean {
     return this.connections === 0 && this.waitMs() === 0 && this.#left === CPU_MS.atOnce;
   }

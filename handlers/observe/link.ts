@@ -1,6 +1,6 @@
 /**
- * The connection to one Redis or Sentinel, which is opened again after each loss: its state, a callback when the state
- * changes, and commands with a time limit.
+ * A Link is the connection to one Redis or Sentinel. It connects again after each loss, reports each change of its
+ * state, and sends commands with a time limit.
  */
 
 import type { Redis } from "ioredis";
@@ -215,8 +215,8 @@ export class Link {
     let wasAccepted = true;
     redis.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "ECONNREFUSED") wasAccepted = false;
-      // Do not count this attempt as a handshake, because many handshakes lead to long pauses (retry-pause.ts). The
-      // server of another namespace may have caused the failure of the TLS process.
+      // Many failed handshakes lead to long pauses (retry-pause.ts). A failure of the TLS process does not count as a
+      // handshake, because a server of another namespace may have caused it. A lack of memory in this namespace counts.
       if (error.code === TLS_ERROR.process) this.#handshake = false;
       if (error.code === TLS_ERROR.memory) this.#handshake = true;
       // The errors that follow only say that the connection is closed.

@@ -26,7 +26,7 @@ export interface Member {
 
 const CONFIG_NAMES = [BOOT_REPORT_PARAMETER, "min-replicas-to-write", "min-replicas-max-lag", ...SAVING];
 
-/** Never rejects. undefined: the pod has no Redis. */
+/** Reads the state of the member's Redis. Returns undefined if the pod has no Redis. Never rejects. */
 export async function readRedis(member: Member, withSettings: boolean): Promise<RedisFact | undefined> {
   const link = member.redis;
   if (link === undefined) return undefined;
@@ -49,7 +49,10 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
   return { ...noteMissed(member, "redis", link), last: member.lastRedis };
 }
 
-/** Never rejects. undefined: the pod has no sentinel. @param name the name of the group in Sentinel */
+/**
+ * Reads the state of the member's sentinel. Returns undefined if the pod has no sentinel. Never rejects.
+ * @param name the name of the group in Sentinel
+ */
 export async function readSentinel(member: Member, name: string): Promise<SentinelFact | undefined> {
   const link = member.sentinel;
   if (link === undefined) return undefined;

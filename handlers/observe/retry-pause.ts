@@ -10,7 +10,10 @@ const INVALID_MS = [5000, 15_000, 60_000];
 /** The pauses after more than MOST_HANDSHAKES TLS handshakes in a row that led to no lasting connection. */
 const HANDSHAKE_MS = [1000, 5000, 15_000];
 const MOST_HANDSHAKES = 20;
-/** How long a connection must have been up before the pauses start again at the first step. */
+/**
+ * How long a connection must have been up before a list of pauses starts again at its first entry. `lost` applies to
+ * RETRY_MS, `handshake` to HANDSHAKE_MS, and `invalid` to INVALID_MS.
+ */
 const GOOD_MS = { lost: 1000, handshake: 60_000, invalid: 120_000 } as const;
 
 const step = (steps: readonly number[], at: number): number => steps[Math.min(at, steps.length - 1)] ?? 0;
@@ -38,7 +41,7 @@ export class RetryPause {
    * Returns the pause before the next attempt, in ms.
    * @param invalid whether the connection ended because of an invalid reply
    * @param upForMs how long the lost connection was up; undefined: it never was
-   * @param handshake whether TLS certificates were exchanged. A hostile server can make that cost much CPU time
+   * @param handshake whether TLS certificates were exchanged. With a hostile server, a handshake can use much CPU time
    */
   next(invalid: boolean, upForMs: number | undefined, handshake = false): number {
     if ((upForMs ?? 0) >= GOOD_MS.handshake) this.#handshakes = 0;

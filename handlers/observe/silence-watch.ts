@@ -43,8 +43,8 @@ export class SilenceWatch {
     this.#unanswered += 1;
     if (this.#unanswered === 1) {
       this.#since = steadyNow();
-      // The server's node may have lost power, and another server may have the address now. TCP alone would report this
-      // only after minutes.
+      // Give up a connection that stays silent. The server's node may have lost power, and another server may have the
+      // address now. TCP alone would report the dead connection only after minutes.
       this.#giveUp = setTimeout(this.#options.onGiveUp, CONNECTION.reopenMs);
       this.#timer = setTimeout(() => this.#trySecond(), CONNECTION.besideMs);
       this.#options.onChange();

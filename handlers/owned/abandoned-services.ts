@@ -101,7 +101,10 @@ export function isOutsider({ metadata, status }: Pod): boolean {
   return status?.phase === "Running" && metadata?.deletionTimestamp === undefined && !keys.some((key) => key.startsWith(PREFIX));
 }
 
-/** Checks regularly while this process leads. stop() resolves when the last check has ended. */
+/**
+ * Regularly looks for master Services whose group has no pods, and restores their selectors. Acts only while this
+ * process is the leader. stop() resolves when the last check has ended.
+ */
 export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<void> } {
   const { kube, log, leading } = options;
   const stopping = new AbortController();
@@ -161,8 +164,8 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     }
     if (outsiders.length === 0) return;
     await promotePlainReplicas(service, record.ip, outsiders);
-    // Conditional on the version that was read: refused if the Service has changed since, for example because the group
-    // has pods and a master again.
+    // The patch contains the resourceVersion. So the API server refuses the patch if the Service has changed meanwhile,
+    // for example because the group has pods and a master again.
     await kube.mergePatch(PATH.services(namespace, name), givenBack(service, originalOf(service), selector));
     const pods = listed(outsiders.map(({ name = "" }) => name));
     options.reporter.report({

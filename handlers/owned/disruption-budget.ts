@@ -21,7 +21,7 @@ export interface BudgetFacts {
   readonly part: BudgetPart;
   /** the name of the budget that redis-ha makes */
   readonly name: string;
-  /** pods of this part that are not being deleted */
+  /** the number of pods of this part that have not ended and are not being deleted */
   readonly pods: number;
   readonly ready: number;
   /** the pods that no Deployment or StatefulSet manages */
@@ -56,8 +56,8 @@ const SENTINELS_AT_A_TIME = 1;
 
 /**
  * The budget's spec. With IfHealthyBudget, a pod that is not Ready may be evicted only while enough other pods are
- * Ready. That is Kubernetes' default, but the spec sets it explicitly: if no pod is Ready, any pod may have the only
- * copy of the data.
+ * Ready. This rule protects the data: if no pod is Ready, any pod may have the only copy. So the spec sets the rule
+ * explicitly, although it is Kubernetes' default.
  */
 export function budgetSpec({ part }: Pick<BudgetFacts, "part">, cluster: string, maxUnavailable: number): object {
   const selector =

@@ -22,8 +22,8 @@ const MOST_LABELS = 16;
 const ANOTHER = `name another Service in ${ANNOTATION.masterService}, or remove the annotation`;
 
 /**
- * The message about a Service that another group already has, or only names in its annotation. Both cases use the same
- * text, because each change of the text would cause one more Event.
+ * The message for two cases: another group already has the Service, or another group has priority for it (`yieldsTo`).
+ * Both cases use the same text, because each change of the text would cause one more Event.
  */
 const usedBy = (cluster: string, remedy: string): string => `the group ${cluster} uses it; ${remedy}`;
 
@@ -101,9 +101,9 @@ export function unusable(service: Service, pods: readonly PodFact[]): string | u
 }
 
 /**
- * Why the group must leave an unused Service to a rival group; undefined: the group may take the Service. A rival has
- * priority if the Service has the default name of the rival's master Service. If this group already has a master
- * Service, every rival has priority, because a rival may have lost the Service only for a moment.
+ * Why the group must leave an unused Service to a rival (another group that may want it); undefined: no rival has
+ * priority. A rival has priority if the Service has the default name of the rival's master Service. If this group
+ * already has a master Service, every rival has priority, because a rival may have lost the Service only for a moment.
  */
 export function yieldsTo(rivals: readonly Rival[], hasMasterService: boolean): string | undefined {
   const rival = rivals.find(({ byDefault }) => byDefault) ?? (hasMasterService ? rivals[0] : undefined);

@@ -47,8 +47,8 @@ export type TakeOverResult = "taken" | "changed" | { readonly refused: string; r
 
 /**
  * Makes an existing Service the master Service of the group, if that is allowed: adds the group's label, and stores the
- * selector to restore it later. `route` changes the selector when there is a master. The write is conditional, so only
- * one of two groups gets the Service.
+ * selector to restore it later. The policy `route` changes the selector when there is a master. The write is
+ * conditional, so if two groups try at the same time, only one gets the Service.
  */
 export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverRequest): Promise<TakeOverResult> {
   const { name, byAnnotation, pods, selectsGroup, former } = wanted;

@@ -36,7 +36,7 @@ export const inherit: Policy = (context): Step => {
   return { actions, memory: { inheritedFor: memory.leadingSince } };
 };
 
-/** Disconnects the clients of the pod that the Service selected until a moment ago. */
+/** Returns the action that disconnects the former master's clients, if the master changed within LATELY_MS. */
 function formerMaster({ facts, found }: Context): Action | undefined {
   const record = facts.masterService?.record;
   const before = facts.masterService?.history[0];

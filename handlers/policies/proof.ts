@@ -43,7 +43,7 @@ function proofOfDeath(
 ): string | undefined {
   const followers = redisUp(facts).filter(({ redis }) => redis.role === "replica" && sameAddress(redis.master, address));
   const lost = followers.find(({ redis }) => !redis.linkUp)?.member.pod.name;
-  // An unfinished promotion is a sign too: the handler that began it had proof.
+  // An unfinished promotion also indicates that the master is dead, because the handler that began it had proof.
   const promoted = begun[0]?.member.pod.name;
   const secondSign =
     lost !== undefined

@@ -35,8 +35,8 @@ export const settings: Policy = ({ facts }) => {
 };
 
 /**
- * The webhook refuses new pods with invalid annotations. A running pod has them if it was annotated while it ran, or if
- * an annotation was forbidden later (`serve --forbid`).
+ * Reports pods with invalid annotations. The webhook refuses such pods at their creation. But a user can annotate a
+ * running pod, and an administrator can forbid an annotation later (`serve --forbid`).
  */
 function invalid({ members }: GroupFacts): Notice | undefined {
   const wrong = members.filter(({ pod }) => living(pod) && pod.settingErrors.length > 0);

@@ -24,8 +24,8 @@ export function stuckReplicas(
 }
 
 /**
- * The replicas of the master that have no link, and that the master does not list. A master lists a replica from PSYNC
- * on.
+ * Returns the master's replicas whose link is down, and that are missing from the master's INFO. A master lists a
+ * replica as soon as the replica has sent PSYNC.
  */
 function unlistedReplicas(facts: GroupFacts, master: RedisMember): RedisMember[] {
   const waiting = redisUp(facts).filter(
@@ -34,6 +34,7 @@ function unlistedReplicas(facts: GroupFacts, master: RedisMember): RedisMember[]
   );
   if (waiting.length === 0 || mayBeReplaced(facts)) return [];
   const listed = master.redis.replicas.map((address) => memberAt(facts, address));
-  // An unknown address may be a waiting replica that announces another address. Its copy must not be interrupted.
+  // If the master lists an address that no member has, a waiting replica may have announced that address. Return no
+  // replica then, because a reconnection would interrupt the replica's full sync.
   return listed.includes(undefined) ? [] : waiting.filter(({ member }) => !listed.includes(member));
 }

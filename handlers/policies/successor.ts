@@ -109,7 +109,7 @@ export function willStay(member: MemberFact): boolean {
   return !member.pod.terminating && !member.pod.orphan && !member.pod.nodeGoing;
 }
 
-/** The pod template to which the workload is moving: that of the newest pod. */
+/** The hash of the newest Redis pod's template. During a roll-out, this is the revision that is being rolled out. */
 export function newestRevision(facts: GroupFacts): string {
   const pods = facts.members.filter(({ pod }) => pod.hasRedis && !pod.orphan).map(({ pod }) => pod);
   return [...pods].sort((a, b) => b.createdAt - a.createdAt || (a.name < b.name ? -1 : 1))[0]?.revision ?? "";
@@ -143,7 +143,8 @@ export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOf
 
 /**
  * Whether a replica has reached the offset of the master at this address, but has no keys while the master has some.
- * Such a replica lacks the data although its link is up. A replica with a lower offset may only be empty for a moment.
+ * Such a replica lacks the data although its link is up. An empty replica with a lower offset does not count, because
+ * the keys may still be on their way.
  */
 export function lacksData(facts: GroupFacts, { redis }: RedisMember, master: Address): boolean {
   if (redis.keys > 0) return false;

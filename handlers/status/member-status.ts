@@ -75,7 +75,10 @@ function sentinelStatus({ sentinel }: MemberFact, facts: GroupFacts): SentinelSt
   };
 }
 
-/** An answer that comes from another pod's server counts as no answer. */
+/**
+ * The status of a server without a usable answer. `fact` has the state `up` only if `ownRedis` has rejected the answer,
+ * because another pod may have this address by now. The status is then `unknown`.
+ */
 function downOf(fact: RedisDown | SentinelDown | { readonly state: "up" } | undefined, { at }: GroupFacts): Down {
   return fact === undefined || fact.state === "up"
     ? { state: "unknown", since: at }

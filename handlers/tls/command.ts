@@ -4,9 +4,9 @@ import { join } from "node:path";
 export const TLS_ARGUMENT = "tls-process";
 
 /**
- * certs/garbage.ts needs `gc`. The heap limit is high, so that watchdog.ts kills the process before the heap is full. A
- * full heap could abort the process while it works for a namespace that is not the cause. A single executable accepts
- * options only in NODE_OPTIONS.
+ * certs/garbage.ts needs `gc`. The heap limit is high, so that watchdog.ts kills the process before the heap is full.
+ * Otherwise Node would abort, and the handlers would blame whichever namespace was being served at that moment. The
+ * options are in NODE_OPTIONS, because a single executable does not accept them as arguments.
  */
 export const NODE_OPTIONS = "--expose-gc --max-semi-space-size=1 --max-old-space-size=4096";
 

@@ -9,8 +9,8 @@ interface Waiting {
   readonly start: () => void;
   readonly since: number;
   /**
-   * Whether the link reconnects after an interruption of TLS. Only such a link can count as late, because a late link
-   * suspends the decisions for its namespace (`TlsSupervisor.isInterrupted`).
+   * Whether the link reconnects after an interruption of TLS. If such a link waits too long, the groups with TLS in its
+   * namespace make no decisions (`TlsSupervisor.isInterrupted`). Other links may wait without this effect.
    */
   readonly isAfterFailure: boolean;
 }

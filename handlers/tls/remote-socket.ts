@@ -74,7 +74,7 @@ export class RemoteSocket extends Duplex {
     if (onTimeout !== undefined) this.#timeout = setTimeout(onTimeout, ms);
   }
 
-  /** The TLS process sets these two options. */
+  /** ioredis calls these two methods. They do nothing, because the TLS process sets both options on the TCP socket. */
   setNoDelay(): void {}
   setKeepAlive(): void {}
 

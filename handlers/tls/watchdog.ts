@@ -6,8 +6,8 @@ import type { Usage } from "./usage.ts";
 export const CHECK_MS = 50;
 /**
  * Limits in calls of `check`, not in ms, so that a suspended machine does not look like a silent process.
- * Without a message: send a ping at `ping`, set `isLate` at `late`, and allow a kill for CPU time from `blocked` on.
- * Without a message and without use of CPU time: kill the process at `stopped`, and blame no namespace.
+ * A silent process gets a ping after `ping` calls, and is late after `late` calls. After `blocked` calls it is killed
+ * if it has used STEP.cpuMs. After `stopped` calls without use of CPU time, it is killed and no namespace is blamed.
  */
 const CHECKS = { ping: 2, late: 5, blocked: 10, stopped: 60 } as const;
 /** The limits of one step: a synchronous piece of work for a namespace. A handshake needs 5 ms and under 1 MiB. */

@@ -16,8 +16,8 @@ export const NO_ADDRESS = "no address yet";
 export const PASSWORDS_VERSION_LENGTH = 16;
 
 /**
- * A tenant can write these annotations, so redis-ha keeps at most this many characters of each. The limit for a request
- * is longer than the longest pod name (253 characters), so a truncated request never matches a pod.
+ * The most characters to keep of a Service's annotations, which a tenant can write. A request (hand-over or promotion)
+ * can name a pod. Its limit exceeds the longest pod name (253 characters), so a truncated request never matches a pod.
  */
 const LONGEST = { request: 254, halted: 4096, record: 4096 } as const;
 

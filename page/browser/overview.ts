@@ -9,7 +9,7 @@ import { dots, glyph } from "./glyphs.ts";
 export const hrefOf = ({ namespace, cluster }: GroupRow): string =>
   `#/${encodeURIComponent(namespace)}/${encodeURIComponent(cluster)}`;
 
-/** From this number of groups on there is a search field. */
+/** The search field appears if there are at least this many groups. */
 const SEARCH_FROM = 6;
 /** The list shows at most this many groups, because it is drawn again every second. */
 const MOST_ROWS = 100;

@@ -51,7 +51,7 @@ const answer = (question: string, value: Piece, detail: string | undefined): Pie
     h("dd", {}, value, detail === undefined || detail === "" ? undefined : h("p", { class: "quiet" }, detail)),
   );
 
-/** What the user should do; if there is nothing to do, it says so. */
+/** The card "What to do", with the group's notes and advice. Shows "Nothing." if there are none. */
 export function todoView({ state, advice, notes }: Verdict): Piece {
   const calm = advice.length === 0 && notes.length === 0;
   return h(

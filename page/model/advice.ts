@@ -9,7 +9,7 @@ export interface Command {
   /** what it does */
   readonly label: string;
   readonly text: string;
-  /** the command can delete data for good; the user should read about it first */
+  /** the command can delete data permanently; the page marks it with "cannot be undone" */
   readonly risky: boolean;
 }
 

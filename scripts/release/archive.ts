@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { run } from "../../test/cluster/process.ts";
 
-/** A file, or without `content` a folder. The default mode is 0644. */
+/** A file in an archive. An entry without `content` is a folder. The default mode is 0644. */
 export interface Entry {
   readonly path: string;
   readonly content?: Buffer | string;
@@ -27,7 +27,7 @@ const FIXED = ["--format=ustar", "--sort=name", "--mtime=@0", "--owner=0", "--gr
 /** An entry with the content of a file on this machine. */
 export const copyOf = (file: string, path: string, mode = 0o644): Entry => ({ path, content: readFileSync(file), mode });
 
-/** An entry below `path` for each file below `folder`, except hidden files. */
+/** Returns an entry for each file in the local `folder`, except hidden files. `path` is their folder in the archive. */
 export const copiesOf = (folder: string, path: string, mode?: number): Entry[] =>
   globSync("**", { cwd: folder })
     .filter((name) => statSync(join(folder, name)).isFile())

@@ -18,8 +18,8 @@ const POSTJECT = {
 };
 
 /**
- * A script that adds the program to Node. The names in it are from Node's documentation, "Single executable
- * applications".
+ * A script that adds the program to the Node executable. The NODE_SEA constants are from Node's documentation, "Single
+ * executable applications".
  */
 const INJECT = `require(process.argv[1]).inject("redis-ha", "NODE_SEA_BLOB", fs.readFileSync("blob"), {
   sentinelFuse: "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2",

@@ -78,8 +78,8 @@ test.concurrent.each([
       await full.call("replicaof", "no", "one");
       await empty.call("replicaof", full.ip, "6379");
       await follows(empty, full);
-      // A killed server can lose its last writes: with `everysec` it writes to the AOF up to 2 s late if the disk is
-      // slow.
+      // Do not expect all 100 keys. With `appendfsync everysec` and a slow disk, Redis writes to the AOF up to 2 s
+      // late, so a killed server can lose its last writes.
       expect(await full.call("dbsize")).not.toEqual(["0"]);
       expect(await empty.call("dbsize")).toEqual(await full.call("dbsize"));
       await until("electable again", async () => (await priority(full)) === "50" && (await priority(empty)) === "100");

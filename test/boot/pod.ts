@@ -25,7 +25,10 @@ export class Pod {
   readonly ip: string;
   readonly home: string;
   readonly uid: string;
-  /** the number that gives the pod's sentinel its identity; handlers.ts reports it to the handlers */
+  /**
+   * the slot that handlers.ts reports to the handlers. The sentinel's identity comes from the slot that `giveSlot`
+   * writes, so a test with handlers must pass the same number there
+   */
   readonly slot: number;
   #redis: Running | undefined;
   #sentinel: Running | undefined;

@@ -42,7 +42,7 @@ beforeAll(async () => {
 /** Runs cert-manager beside the API server while `use` runs. */
 async function withCertManager(k8s: K8s, cluster: string, use: () => Promise<void>): Promise<void> {
   await k8s.kubectl(["apply", "--server-side", "-f", join(programs, "crds")]);
-  // `kubectl wait` fails if the CRD has no conditions yet.
+  // Retry, because `kubectl wait` fails if the CRD has no conditions yet.
   await waitUntil("cert-manager's kinds", 60_000, async () => {
     const kinds = ["crd/certificates.cert-manager.io", "crd/issuers.cert-manager.io"];
     await k8s.kubectl(["wait", "--for=condition=Established", "--timeout=30s", ...kinds]);

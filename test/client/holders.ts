@@ -32,7 +32,7 @@ interface Holder {
  * The time limit of a command. A timeout closes the connection, so the limit is longer than the time for which any
  * test stops a server.
  */
-const PATIENCE_MS = 60_000;
+const MAX_WAIT_MS = 60_000;
 const CONNECT_MS = 1000;
 const READ_PAUSE_MS = 20;
 /** The pause is very short, to test the hardest case: a client reconnects before kube-proxy has moved the Service. */
@@ -68,7 +68,7 @@ export class Holders {
     while (!this.#stopped) {
       let connection: Connection | undefined;
       try {
-        connection = await this.#locator.open(CONNECT_MS, PATIENCE_MS);
+        connection = await this.#locator.open(CONNECT_MS, MAX_WAIT_MS);
         this.#open.add(connection);
         holder.server = await runId(connection);
         await use(connection, holder.kind);

@@ -18,8 +18,8 @@ type Hierarchies = {
   all: string[];
 };
 
-const PATIENCE_MS = 15_000;
-const REAP_PATIENCE_MS = 300;
+const MAX_WAIT_MS = 15_000;
+const REAP_WAIT_MS = 300;
 
 function hierarchies(): Hierarchies {
   const mounts = readFileSync("/proc/self/mountinfo", "utf8")
@@ -105,7 +105,7 @@ function groupsBelow(group: string): string[] {
 export async function killCgroup(cgroup: string): Promise<void> {
   const { tracking, unified } = hierarchies();
   const group = join(tracking, cgroup);
-  const end = performance.now() + PATIENCE_MS;
+  const end = performance.now() + MAX_WAIT_MS;
   const killed = new Set<number>();
   while (processesIn(cgroup).length > 0) {
     if (performance.now() > end) throw new Error(`cannot kill the processes ${processesIn(cgroup).join(", ")} of ${group}`);
@@ -120,7 +120,7 @@ export async function killCgroup(cgroup: string): Promise<void> {
     await sleep(20);
   }
   // The host's init process reaps the killed processes. Wait only briefly, because remaining zombies do no harm.
-  const reapUntil = performance.now() + REAP_PATIENCE_MS;
+  const reapUntil = performance.now() + REAP_WAIT_MS;
   while ([...killed].some((id) => existsSync(`/proc/${id}`)) && performance.now() < reapUntil) await sleep(20);
 }
 
@@ -134,7 +134,7 @@ function killQuietly(id: number): void {
 
 /** Removes a group and all groups below it from every hierarchy. Its processes must have ended. */
 export async function removeCgroup(cgroup: string): Promise<void> {
-  const end = performance.now() + PATIENCE_MS;
+  const end = performance.now() + MAX_WAIT_MS;
   for (const root of hierarchies().all) {
     // A group stays busy for a moment after its last process has ended.
     while (!tryRemove(join(root, cgroup))) {

@@ -139,7 +139,8 @@ export async function startControllers(layout: Layout, binaries: Binaries): Prom
 }
 
 /**
- * The configuration of CoreDNS as kubeadm writes it, but without `forward`: the cluster cannot reach other DNS servers.
+ * Returns a minimal configuration of CoreDNS. Its `kubernetes` and `cache` blocks are modelled on those of kubeadm. It
+ * has no `forward`, because the cluster cannot reach other DNS servers.
  */
 function corefileText(kubeconfig: string): string {
   return `.:53 {

@@ -172,7 +172,7 @@ async function removeLeftovers(name: string): Promise<void> {
   });
 }
 
-/** Ends a cluster and removes everything of it except what is in the cache. */
+/** Stops a cluster and removes its network and files. The cached programs and images stay. */
 export async function down(options: { name?: string } = {}): Promise<void> {
   requireRoot();
   const name = checkName(options.name ?? DEFAULT_NAME);

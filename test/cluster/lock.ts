@@ -4,8 +4,8 @@ import { dirname } from "node:path";
 import { say } from "./progress.ts";
 
 /**
- * Holds a lock on a file while `work` runs. flock(1) keeps the lock until its input closes, so the lock is
- * released even if this process is killed.
+ * Holds a lock on a file while `work` runs. A child process, flock(1), keeps the lock until its standard input closes.
+ * That input also closes if this process is killed, so no stale lock remains.
  */
 export async function withLock<T>(
   file: string,

@@ -88,7 +88,7 @@ export async function isConnected(layout: Layout, machine: Machine): Promise<boo
   return link?.flags.includes("UP") === true;
 }
 
-/** Removes the link to the host and the files of the network namespaces. The cluster's processes must have ended. */
+/** Removes the link to the host and the namespace file of each machine. The cluster's processes must have ended. */
 export async function removeNetwork(layout: Layout): Promise<void> {
   await run("ip", ["link", "delete", layout.hostLink.device], { allowFailure: true, timeoutMs: TIMEOUT_MS });
   for (const machine of [layout.controlPlane, ...layout.nodes]) rmSync(machine.netns, { force: true });

@@ -11,7 +11,10 @@ import { importImages, killNode, startContainerd, startKubelet } from "./node.ts
 import { type RunOptions, type RunResult, run } from "./process.ts";
 import { readRecord, runningLayout } from "./state.ts";
 
-/** With these settings of Go, kubectl needs a third less CPU time to start. Go collects garbage only at the limit. */
+/**
+ * With these Go settings, kubectl needs a third less CPU time to start. Go then collects garbage only when its memory
+ * use nears GOMEMLIMIT.
+ */
 const QUICK_START = { GOMAXPROCS: "1", GOGC: "off", GOMEMLIMIT: "256MiB" };
 
 /** The cluster that a function works on, by its name. Without a name: DEFAULT_NAME. */

@@ -5,7 +5,7 @@ import { type Layout, layoutOf, MAX_CLUSTERS, MAX_NODES } from "./layout.ts";
 import { withLock } from "./lock.ts";
 import { CACHE, STATE } from "./paths.ts";
 
-/** The saved record of a cluster. Everything else is computed from it. */
+/** The saved record of a cluster. `layoutOf` computes the cluster's addresses and folders from this record. */
 export type ClusterRecord = {
   name: string;
   /** the cluster's number on this machine; its addresses on the host depend on it */

@@ -214,8 +214,8 @@ export const sentinel: Script = async (servers) => {
   seen["epochs agree"] = new Set((await all("config-epoch")).split(" ")).size;
   seen["FAILOVER without a good replica"] = await s1.send(`SENTINEL FAILOVER ${GROUP}`);
 
-  // For 5 s a sentinel counts another sentinel's answer that the master is down, even if the master changes meanwhile.
-  // So a sentinel that is alone can still reach the quorum of 2.
+  // A sentinel counts another sentinel's answer "the master is down" for 5 s, even if the master changes meanwhile. So
+  // the leader still reaches the quorum of 2 for the new master, although the other sentinels are frozen.
   const alone = leader === undefined ? undefined : connections[listeners.indexOf(leader)];
   for (const name of ["r1", ...SENTINELS] as const) if (connections[SENTINELS.indexOf(name)] !== alone) servers.freeze(name);
   const flags = alone === undefined ? "(never: no leader)" : await until(servers, /o_down/, () => watched(alone, "flags"));

@@ -38,7 +38,7 @@ export async function simulatedServers(seed: number, password?: string): Promise
   }
   const outside = new Proc(world, "script", { name: "script", clockOffset: 0 });
 
-  // A real server needs about this long to start.
+  // A real server needs about 200 ms to start.
   await world.run(200);
 
   /** Advances the virtual time until the condition is met, at most by `ms`. */

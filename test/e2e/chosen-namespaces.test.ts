@@ -113,7 +113,7 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
     expect(await install(cli), "an upgrade").toContain("only Secrets that you grant by name");
     expect((await cli.run("doctor", "-n", namespace)).stdout).not.toContain("can read Secrets");
 
-    // The same group shows that the pods of groups can start in a dedicated namespace.
+    // Dedicate the namespace (docs/security.md), so that this test also checks that a group's pods can start there.
     await dedicate(k8s, namespace, ["own", TLS_SECRET]);
     const more = [`${ANNOTATION.tls}: secret:${TLS_SECRET}`, `${ANNOTATION.users}: separate`];
     await apply({ yaml: annotatedQuickstart(ANNOTATION.auth, ["secret:own/password", ...more].join("\n        ")) });

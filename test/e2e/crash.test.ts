@@ -35,9 +35,7 @@ const BREAKPOINTS: typeof EVERY = ALL
 
 /** The most writes that a killed master may have acknowledged but not sent to a replica yet. */
 const KILL_LOST = 8;
-/**
- * How often the test tries to set a breakpoint in the leader. A try fails if the Lease changes its holder meanwhile.
- */
+/** The maximum number of tries to set a breakpoint in the leader. A try fails if the Lease gets a new holder. */
 const ARM_TRIES = 5;
 /**
  * Time limit in ms for another replica to get the Lease. The Lease expires after 3 s; a busy machine needs more time.

@@ -1,6 +1,7 @@
 /**
- * What a captured webhook can write into a pod or a master Service of a dedicated namespace (ADR 0104). The policies
- * see only the result, so the tests send that result as a dry run. chosen-namespaces.test.ts runs a group there.
+ * Tests what a compromised webhook can write into a pod or a master Service of a dedicated namespace (ADR 0104). The
+ * admission policies see only the changed object, so the tests send such objects directly, as dry runs.
+ * chosen-namespaces.test.ts runs a real group in a dedicated namespace.
  */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";

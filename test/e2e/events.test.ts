@@ -20,7 +20,7 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const RESTORED_MS = 60_000;
 /** Time limit in ms for the restored NetworkPolicy. The handlers compare it in every round. */
 const POLICY_MS = 30_000;
-/** A start, a failover and a total outage may produce at most this many lines with the same reason. */
+/** The maximum number of Events with the same reason after a start, a failover and a total outage. */
 const MOST_LINES = 12;
 const OF_THE_GROUP: readonly Reason[] = [
   REASON.ServiceCreated,

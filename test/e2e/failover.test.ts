@@ -11,7 +11,7 @@ import { test } from "./lib/scenario.ts";
 import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
-/** The longest allowed gaps in writes. The limits allow for a busy machine; bench/failover measures the exact gaps. */
+/** The longest allowed gaps in writes, in ms. They allow for a busy machine; bench/failover measures exact gaps. */
 const KILL_GAP_MS = 4000;
 const HANDOVER_GAP_MS = 3000;
 /**

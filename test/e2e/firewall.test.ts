@@ -23,8 +23,8 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
   timeout: 300_000,
 }, async ({ k8s, space }) => {
   const group = space.group();
-  // Disable the guard (docs/guard.md). It reports an unreachable master after 0.8 s, possibly before the kubelet does.
-  // The last part of this test needs the kubelet's report to come first.
+  // Disable the guard (docs/guard.md). After 0.8 s it lowers down-after, so the sentinels could report the master as
+  // down before the kubelet does. The last part of this test needs the kubelet's report to come first.
   await space.apply({ yaml: annotatedQuickstart(ANNOTATION.guard, "disabled") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   await space.client.startWriters(await group.throughService());

@@ -1,6 +1,6 @@
 /**
- * The guard on real pods (docs/guard.md). The tests do not measure how fast the guard acts. Instead they choose
- * settings, such as a very long down-after, with which they would fail without the guard.
+ * Tests the guard on real pods (docs/guard.md), without measuring how fast it acts. The tests use settings such as a
+ * very long down-after, so that they can pass only if the guard acts.
  */
 import { expect } from "vitest";
 import { ANNOTATION, GUARD_PORT, masterName, SENTINEL_PORT } from "../../model/names.ts";

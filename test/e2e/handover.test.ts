@@ -137,8 +137,8 @@ describe.each(ALL ? ["store"] : [])("the StatefulSet %s", (name) => {
     const group = space.group(name);
     await space.apply({ file: join(EXAMPLES, "statefulset.yaml") });
     await whole(group);
-    // A StatefulSet replaces its last pod first. If that pod is the master, its successor is replaced later, which
-    // needs a second hand-over.
+    // A StatefulSet replaces its last pod first. If that pod is the master, the roll-out later replaces the new master
+    // too, which needs a second hand-over. So first move the master to pod 0.
     if ((await group.master()).name === `${name}-2`) {
       await ask(group, `${name}-0`);
       await another(group, `${name}-2`);

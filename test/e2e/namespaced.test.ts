@@ -58,7 +58,7 @@ test("overlays/namespaced: a group runs and fails over with Roles only, and othe
   if (!("cluster" in k8s.where)) throw new Error("only a cluster of the cluster tool has an audit log");
   const { namespace } = space;
   const folder = mkdtempSync(join(tmpdir(), "redis-ha-overlay-"));
-  // Otherwise the installation of the other tests would manage the same group.
+  // Disable the cluster-wide installation, which the other tests use. Otherwise it would manage this group too.
   await k8s.kube.mergePatch(`/api/v1/namespaces/${namespace}`, { metadata: { labels: { [LABEL.injection]: "disabled" } } });
   await scaleRedisHa(k8s, 0);
   try {

@@ -1,6 +1,6 @@
 /**
- * No client stays connected to a former master. Open connections (idle, reading and subscribed) are closed within a
- * second after new connections reach the new master, and never earlier.
+ * No client stays connected to a former master. Open connections (idle, reading and subscribed) must stay open until
+ * new connections reach the new master. Then they must be closed within a second.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
@@ -32,7 +32,7 @@ const EACH = 3;
  * was stopped, and the writes that it accepts in the first 0.1 s after it resumes (docs/promise.md).
  */
 const STOPPED_LOST = 20;
-/** The group's down-after. The second test waits that long for Sentinel, so this is the smallest allowed value. */
+/** The group's down-after: the smallest allowed value, to shorten the second test's wait for Sentinel. */
 const DOWN_AFTER = "2s";
 
 async function startGroup(space: Space): Promise<Group> {

@@ -17,7 +17,10 @@ import { waitUntil } from "./lib/wait.ts";
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const SEEN_MS = 30_000;
 
-/** REDIS_HA_SHOTS=FOLDER saves the screenshots of docs/page. docs/page/now.png is a part of group-light.png. */
+/**
+ * Saves a screenshot for docs/page if REDIS_HA_SHOTS names a folder. The test does not write docs/page/now.png, which
+ * is a cropped copy of group-light.png.
+ */
 async function saveScreenshot(page: Page, name: string): Promise<void> {
   const folder = env.REDIS_HA_SHOTS;
   if (folder === undefined) return;

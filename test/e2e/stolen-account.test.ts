@@ -1,6 +1,7 @@
 /**
  * Sends requests with which a thief of redis-ha's ServiceAccount tokens could take over the cluster. The API server
- * must refuse these requests, and still allow what redis-ha needs. All are dry runs, which get the same checks.
+ * must refuse these requests, and still allow what redis-ha needs. The thief's writes are dry runs, which the API
+ * server checks like real requests.
  */
 import { expect } from "vitest";
 import { givenBack, originalOf } from "../../handlers/act/give-back.ts";

@@ -13,7 +13,7 @@ import { waitUntil } from "./lib/wait.ts";
 
 const CLUSTER = `${ANNOTATION.cluster}: cache`;
 const EXPECTED = { replicas: 2, sentinels: 3 };
-/** Image tags as users write them; INFO shows the real version. */
+/** Each image with a tag as users write it, and the version that INFO must report for that image. */
 const SERVERS = [
   ["docker.io/library/redis:7", /^redis_version:7\.0\./m],
   ["docker.io/library/redis:8", /^redis_version:8\.0\./m],

@@ -70,7 +70,8 @@ test("with both replicas dead: un-annotated objects are untouched, annotated pod
 }, 240_000);
 
 /**
- * The node of each pod of a namespace, and the lowest restart count of its containers. A replaced pod has a new uid.
+ * Returns the node of each pod in a namespace, and the lowest restart count of the pod's containers. Includes the pod's
+ * UID, so that the test can tell a restarted pod from a replaced pod.
  */
 async function startsOf(k8s: K8s, namespace: string): Promise<{ uid: string; at: string; starts: number; running: boolean }[]> {
   const { items } = await k8s.kube.list<Pod>(PATH.pods(namespace));

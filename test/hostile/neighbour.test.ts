@@ -38,7 +38,7 @@ async function medianMs(): Promise<number> {
   return took.sort((a, b) => a - b)[CALLS / 2] ?? 0;
 }
 
-/** Starts a group without a password. This process is not the leader, so it writes nothing to the API server. */
+/** Starts a group without a password. This process is not the leader, and every request to the API server fails. */
 function startGroup(pods: readonly PodFact[]): { group: Group; rounds: () => number } {
   const { settings, masterService } = expand({
     redis: { a: "master 1000" },

@@ -24,7 +24,8 @@ export async function chromiumFile(): Promise<string> {
 export async function openBrowser(): Promise<Browser> {
   return await chromium.launch({
     executablePath: await chromiumFile(),
-    // Tests run as root, in containers with a small /dev/shm.
+    // The tests run as root, for which Chromium needs --no-sandbox. They also run in containers, whose /dev/shm is too
+    // small for Chromium.
     args: [
       "--no-sandbox",
       "--disable-dev-shm-usage",

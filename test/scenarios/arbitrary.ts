@@ -163,7 +163,7 @@ function memberOf(name: string): fc.Arbitrary<MemberFact> {
   );
 }
 
-/** An outsider outside the group. A member may replicate from its address. */
+/** An outsider: a Redis of the same workload that runs without redis-ha. A member may replicate from its address. */
 const outsider: fc.Arbitrary<OutsiderFact> = fc.record({
   pod: fc.constant("plain"),
   uid: fc.constant("uid-plain"),

@@ -1,7 +1,7 @@
 /**
- * Arbitrary facts of a group among other applications. x and y are former pods of the group, and their addresses now
- * belong to other applications. Sentinels, replicas and the master record may still name them. p is an outsider of the
- * same workload.
+ * Arbitrary facts of a group among other applications. The pods x and y have left the group, and other applications now
+ * have their addresses. Sentinels, replicas and the master record may still name these addresses. The pod p is an
+ * outsider: a Redis of the same workload that runs without redis-ha.
  */
 import fc from "fast-check";
 import type { GroupFacts } from "../../model/facts.ts";

@@ -3,8 +3,8 @@ import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 
 /**
- * Returns the first three bytes of 254 loopback addresses, such as `127.31.7`. No other caller gets them while this
- * process runs.
+ * Reserves a /24 range of loopback addresses, and returns its prefix, such as `127.31.7`. No other caller gets that
+ * range while this process runs.
  * @param choose for tests: returns the next range to try
  */
 export async function reserveNetwork(choose: () => string = randomNetwork): Promise<string> {

@@ -9,7 +9,7 @@ import type { Answers, Commands } from "./servers/protocol.ts";
 import { End, type Network } from "./world/network.ts";
 import { type Host, Proc, type World } from "./world/world.ts";
 
-const PATIENCE_MS = 1000;
+const MAX_WAIT_MS = 1000;
 const RETRY_MS = 60;
 
 export class Writer {
@@ -50,10 +50,10 @@ export class Writer {
     this.proc.after(RETRY_MS, () => this.#connect());
   }
 
-  /** Runs `late` after PATIENCE_MS, unless the current write or attempt to connect has ended before. */
+  /** Runs `late` after MAX_WAIT_MS, unless the current write or attempt to connect has ended before. */
   #timeLimitMs(late: () => void): void {
     const turn = this.#turn;
-    this.proc.after(PATIENCE_MS, () => {
+    this.proc.after(MAX_WAIT_MS, () => {
       if (turn === this.#turn) late();
     });
   }

@@ -75,7 +75,7 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "leave and return"; readonly ms: number }
   /** the password in the Secret changes, and the pods are restarted one after the other when `ms` is over */
   | { readonly kind: "change password"; readonly ms: number }
-  /** a tool adds a label to the selector of the master Service, repeatedly or once (everyMs 0) */
+  /** a tool adds a label to the selector of the master Service, every `everyMs` for `ms`; once if `everyMs` is 0 */
   | { readonly kind: "merge selector"; readonly everyMs: number; readonly ms: number }
 );
 

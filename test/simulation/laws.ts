@@ -157,7 +157,7 @@ export class Laws {
       this.#broken("VOTES", `${server.name} was promoted by the handlers with ${votes} votes, ${needed} are a majority`);
   }
 
-  /** With the guards, a cut of the network never leads to two writable servers. */
+  /** Checks the law FENCED: if the guards are armed, a single cut of the network never causes two writable servers. */
   #fenced(): void {
     const writable = this.#onlyCut ? this.#group.running.filter((server) => server.writable) : [];
     if (writable.length > 1) this.#broken("FENCED", `${writable.map(({ name }) => name).join(" and ")} are both writable`);
@@ -203,7 +203,10 @@ export class Laws {
     });
   }
 
-  /** No server stays paused for longer than MAX_PAUSE_MS. A changed selector is repaired within ASTRAY_MS. */
+  /**
+   * Checks three laws every LOOK_MS. PAUSE: no server stays paused for longer than MAX_PAUSE_MS. ROUTED: the handlers
+   * repair a changed selector within ASTRAY_MS. FENCED: see `#fenced`.
+   */
   #look(): void {
     const { world, running } = this.#group;
     for (const server of running) {

@@ -60,7 +60,7 @@ export class PodFaults {
     pod?.deleteByForce();
   }
 
-  /** Stops all pods and handlers on the host for `ms`. */
+  /** Stops all pods on the host for `ms`. Handlers on the host stay down for 2 s longer. */
   powerOff(host: Host | undefined, ms: number): void {
     const { off, all, handlers, neighbour } = this.#group;
     if (host === undefined || off.has(host)) return;
@@ -90,8 +90,8 @@ export class PodFaults {
   }
 
   /**
-   * Simulates a new pod template: replaces the Redis pods one at a time, and waits for a healthy group after each.
-   * Separate sentinel pods are not replaced.
+   * Simulates a new pod template: replaces the Redis pods one at a time. After each pod, waits until every Redis is a
+   * master or a connected replica. Separate sentinel pods are not replaced.
    */
   rollout(): void {
     const workloads = this.#group.workloads.filter(({ part }) => part.redis);

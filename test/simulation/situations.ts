@@ -159,7 +159,10 @@ const mergedSelector: Situation = (random) => {
   return random.chance(0.5) ? [merged] : [merged, wanted(random, at + round(random.between(0, 4000)))];
 };
 
-/** These situations are drawn apart from `drawSituation`, so that the other seeds keep their plans (`drawPlan`). */
+/**
+ * Draws a situation with lost commands or with a changed selector. Adding these situations to `SITUATIONS` would change
+ * the plans of the other seeds (see `drawPlan`).
+ */
 export function drawLostCommandOrMergedSelector(random: Random): Fault[] {
   return random.pick([lostCommand, lostCommand, mergedSelector])(random);
 }

@@ -117,9 +117,9 @@ export class Ledger {
   }
 
   /**
-   * Whether redis-ha could have seen that `holder` has a write from time `at` that `promoted` lacks. If `holder` has
-   * not restarted since the write, redis-ha sees this. After a restart, redis-ha compares the times of data files. That
-   * works only if `promoted` restarted too, both clocks agree, and `#appendedLate` is false for `promoted`.
+   * Whether redis-ha could tell that `holder` has newer data than `promoted`. Always true if `holder` has not restarted
+   * since the write at time `at`. After a restart, redis-ha compares the times of the data files. That comparison works
+   * only if `promoted` restarted too, both clocks agree, and `#appendedLate` is false for `promoted`.
    */
   #comparable(holder: RedisServer, promoted: RedisServer, at: number): boolean {
     const started = (server: RedisServer): number => this.#startedAt.get(server) ?? 0;

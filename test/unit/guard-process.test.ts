@@ -35,7 +35,8 @@ test.each([
   const cwd = mkdtempSync(join(root, "pod-"));
   writeFileSync(join(cwd, "stat"), `1 (redis-server) ${state}`);
   writeFileSync(join(cwd, "task"), script(failing), { mode: 0o755 });
-  // The guard reads /proc/SERVER_PID/stat. With `self/cwd` as the PID, that is the file above.
+  // The guard reads /proc/SERVER_PID/stat. With `self/cwd` as the PID, that path leads to the fake file `stat` in the
+  // guard's working directory.
   const guard = spawn(program, ["self/cwd", "127.0.0.1", "0", "./task"], { cwd });
   const closed = once(guard, "close");
   let log = "";

@@ -32,8 +32,8 @@ function checkHost(pod: JsonObject): string[] {
 }
 
 /**
- * Finds containers that use the port of the sentinel or of the guard (docs/guard.md). That process could not start, and
- * the group would not be protected.
+ * Finds containers that use the port of the sentinel or of the guard (docs/guard.md). The sentinel or the guard could
+ * then not start, and the group would not be protected.
  */
 function checkPorts(pod: JsonObject, settings: GroupSettings, target: string | undefined): string[] {
   if (settings.sentinel !== "sidecar" && settings.role !== "sentinel") return [];

@@ -70,8 +70,8 @@ export function groupEnv(view: PodView): JsonObject[] {
 /** Sets variables of a container by name. All other variables and their order stay. */
 export function injectEnv(view: PodView, patch: Patch, container: JsonObject, path: Path, wanted: readonly JsonObject[]): void {
   const list = field(container, "env");
-  // The pod's template can be a copy of an injected pod that had other settings. So empty the variables that this pod
-  // does not need.
+  // The pod's template can be a copy of an injected pod that had other settings. So set each optional variable that
+  // this pod does not need to "".
   for (const name of OPTIONAL) {
     const stale = view.fresh && named(wanted, name) === undefined ? named(list, name) : undefined;
     if (stale !== undefined && field(stale.object, "value") !== "") patch.replace([...path, "env", stale.index], text(name, ""));

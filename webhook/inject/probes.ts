@@ -47,8 +47,8 @@ const COMMAND_TIMEOUT_S = 5;
 
 /**
  * Wraps the user's exec probe in the script docker/boot/alive, so that the probe fails only if the server does not
- * reply. Usual probes, such as `redis-cli ping | grep PONG`, would also restart a replica that copies data. Probes of
- * some charts also fail while another pod is down.
+ * reply. Otherwise a probe such as `redis-cli ping | grep PONG` would restart a healthy replica while it copies data.
+ * Probes of some charts also fail while another pod is down.
  */
 function restartOnlySilentServer(container: JsonObject, index: number, name: string, port: number, patch: Patch): void {
   const command = strings(at(container, name, "exec", "command")) ?? [];
@@ -64,8 +64,8 @@ export const aliveProbe = (port: number): JsonObject => ({ exec: { command: [INJ
 
 /**
  * With TLS the server logs a warning for each plain connection. So these probes start redis-cli or valkey-cli, and run
- * less often (ADR 0034). No liveness probe is added: it would restart a server that stalls for a minute, and the
- * kubelet restarts an ended process anyway.
+ * less often (ADR 0034). No liveness probe is added: unlike a TCP probe, it would restart a server that is only stalled
+ * for a minute. The kubelet restarts an ended process anyway.
  */
 function injectTlsProbes(object: JsonObject, index: number, port: number, patch: Patch, warnings: string[]): void {
   const wanted: Readonly<Record<string, Json>> = {

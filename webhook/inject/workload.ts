@@ -30,7 +30,8 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
     const errors = checkRunning(old, templatePod(workload, {}, []));
     return errors.length === 0 ? skip("not-annotated") : { ...skip("not-annotated"), errors };
   }
-  // An object that is being deleted only loses its finalizers, and such an update must never be refused.
+  // Never refuse an update of an object that is being deleted. Such an update usually removes a finalizer, so a refusal
+  // would block the deletion.
   if (at(workload, "metadata", "deletionTimestamp") !== undefined) return skip("being-deleted");
 
   const warnings: string[] = [];

@@ -54,7 +54,10 @@ async function untilKilledForMemory({ stack, pod, note }: Scene, container: stri
     );
 }
 
-/** Stops the master with SIGSTOP. After a long stop another server is promoted, and unsent writes are lost. */
+/**
+ * Stops the master with SIGSTOP. A stop of more than `GUARD.stoppedMs` can cause a failover, which loses the writes
+ * that the master has not sent to a replica.
+ */
 function stopped(stopS: number): MatrixFault {
   return {
     what: `SIGSTOP of the master for ${stopS} s`,

@@ -61,7 +61,7 @@ export async function others({ stack, pod }: Scene): Promise<Pod[]> {
 
 export const nameOf = (pod: Pod | undefined): string => pod?.metadata?.name ?? "";
 
-/** The processes of the handlers, the leading one first. */
+/** Returns the process IDs of the handlers. The replica that holds the Lease comes first. */
 export async function handlerPids({ stack }: Pick<Scene, "stack">): Promise<number[]> {
   const { k8s } = stack;
   const leases = await k8s.kube.list<Lease>(PATH.leases(SYSTEM));

@@ -1,5 +1,6 @@
 // A minimal injector on controller-runtime, written in the usual way: decode, change the typed object, marshal, and let
-// the library make the patch. It makes the same changes to a pod as redis-ha does, so that the two can be compared.
+// the library make the patch. The injector makes nearly the same changes to a pod as redis-ha does, so that the two can
+// be compared.
 package main
 
 import (

@@ -17,7 +17,8 @@ export async function beforeInstall(kube: Kube, json: boolean): Promise<number> 
   const colors = colorsFor();
   if (json) print(JSON.stringify({ ...verdict, notLookedAt: facts.unread, installs: plan }, null, 2));
   else print([...renderPlan(plan, colors), ...renderVerdict(verdict, facts.unread, colors)]);
-  // An unknown network does not count: many clusters have no ConfigMap that names it, and it can only give a hint.
+  // The check is complete even if `facts.proxy` is unknown. Many clusters have no ConfigMap that names their proxy, and
+  // the check of the proxy gives at most a hint.
   const isComplete = [facts.nodes, facts.missingKinds, facts.missingRights].every((part) => part !== undefined);
   return exitCode(verdict.findings, isComplete);
 }

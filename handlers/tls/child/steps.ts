@@ -1,13 +1,17 @@
 /**
- * Tells the handlers for which namespace this process works. A step is one synchronous piece of work. A marker is
- * written before the step begins, so the handlers have the marker even if the step never ends.
+ * Reports each step of the TLS process to the handlers, so that they can blame a namespace if the process fails. A step
+ * is one synchronous piece of work for one namespace. The message `enter` is written before the step begins, so the
+ * handlers know the namespace even if the step never ends.
  */
 import { createHook, executionAsyncResource } from "node:async_hooks";
 import { writeSync } from "node:fs";
 import { encode, type Report } from "../messages.ts";
 
 const STDOUT = 1;
-/** How long to cache the measured memory, in ms. Most steps take less time, and so cannot allocate much memory. */
+/**
+ * How long to reuse a measurement of the process's memory, in ms. A step that is shorter than this cannot allocate much
+ * memory, so it needs no new measurement.
+ */
 const MEASURED_MS = 2;
 
 /** The namespace of the step that created a socket, a timer or another source of callbacks. */

@@ -61,8 +61,8 @@ function readSections(program: Buffer): Section[] {
 }
 
 /**
- * Patches the server below a root folder, starts it, and checks the result. In Debian's packages the server and
- * check-rdb are the same program.
+ * Turns off protected-mode in the server below `root`, and starts the server to check the result. The patched file is
+ * check-rdb, because Debian's server is only a link to that program.
  */
 export async function disableProtectedMode(root: string, flavour: string, log: string): Promise<void> {
   const program = join(root, "usr/bin", `${flavour}-check-rdb`);

@@ -11,7 +11,7 @@ import { sha256 } from "./archive.ts";
 
 /** How many sets of images the cache keeps. */
 const KEPT = 3;
-const PATIENCE_MS = 30_000;
+const MAX_WAIT_MS = 30_000;
 
 /**
  * Returns the folder of a containerd store that contains these images, unpacked. `copyStore` copies it to each node:
@@ -57,7 +57,7 @@ async function fillStore(binaries: Binaries, archives: readonly string[], target
   });
   try {
     const what = "the containerd that unpacks images";
-    await waitFor({ what, timeoutMs: PATIENCE_MS, everyMs: 50, log }, async () => await containerdAnswers(binaries, socket));
+    await waitFor({ what, timeoutMs: MAX_WAIT_MS, everyMs: 50, log }, async () => await containerdAnswers(binaries, socket));
     for (const archive of archives) await ctr(binaries, socket, ["images", "import", archive]);
   } finally {
     daemon.kill("SIGTERM");

@@ -15,8 +15,8 @@ async function scaledToOne(space: Space): Promise<Group> {
     expect([await monitored(group, A, "quorum"), await monitored(group, A, "parallel-syncs")]).toEqual(["2", "2"]);
   });
   await group.k8s.kubectl(["-n", space.namespace, "scale", "statefulset", "store", "--replicas=1"]);
-  // redis-ha computes parallel-syncs and the quorum together. So parallel-syncs 1 shows that redis-ha has also computed
-  // the quorum since a pod was deleted.
+  // redis-ha computes parallel-syncs and the quorum together. So parallel-syncs 1 shows that redis-ha has seen the
+  // deletion of a pod, and has computed the quorum again.
   await waitUntil("redis-ha to configure the smaller group", 30_000, async () => {
     for (const pod of [B, C]) expect((await podNamed(group, pod)).metadata?.deletionTimestamp).toBeDefined();
     expect(await monitored(group, A, "parallel-syncs")).toBe("1");

@@ -12,8 +12,8 @@ import { crash, release, shell, signalAll, untilConfigured } from "./lib/faults.
 import { expectChosenBy, expectKept, expectStale, KEYS, save, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, startStore, untilWhole } from "./lib/store.ts";
 
-/** Longer than PENDING_PATIENCE_MS in handlers/policies/recover.ts, in seconds. */
-const PATIENCE_S = 9;
+/** A time in seconds that is longer than PENDING_WAIT_MS in handlers/policies/recover.ts. */
+const PENDING_WAIT_S = 9;
 
 test("the recorded master's append-only file loses if Sentinel replaced that master", async ({ k8s, space }) => {
   const group = await startStore(space, { files: "aof", volumes: true });
@@ -53,7 +53,7 @@ test("an empty last master waits for a pod that has files but no volume", async 
   for (const pod of [A, B]) expect(await keysOf(group, pod)).toBe(0);
   await untilWaiting(group, `not up yet: ${C}`);
   await waitUntil("the end of the short wait for missing pods", 30_000, async () => {
-    expect(Number(await info(group, B, "uptime_in_seconds"))).toBeGreaterThan(PATIENCE_S);
+    expect(Number(await info(group, B, "uptime_in_seconds"))).toBeGreaterThan(PENDING_WAIT_S);
   });
   expect(await masters(group)).toEqual([]);
 

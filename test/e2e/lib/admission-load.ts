@@ -1,7 +1,7 @@
 /**
- * Creates pods at a steady rate as a dry run, so that only admission happens, and checks that each pod comes back
- * injected. To save CPU for the API server, connections stay open, all requests have the same text without field
- * validation, and no answer is parsed.
+ * Creates pods at a steady rate as dry runs, so that only admission happens. Checks that each pod comes back injected.
+ * To leave CPU time for the API server, the generator reuses its connections and one request body. It also turns off
+ * field validation, and parses no answer.
  */
 import { Agent, request } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -65,7 +65,8 @@ async function openSpace(k8s: K8s): Promise<OpenSpace> {
 
 /**
  * A test chooses between two fixtures. `space` is a new, empty namespace. `sharedGroup` is the whole group of the
- * quickstart, which all tests of the file use in turn. Such a test must leave three pods, and stop its writers.
+ * quickstart, which all tests of the file use in turn. A test that uses `sharedGroup` must stop its writers at the end,
+ * and the group must have three pods again.
  */
 export const test = base.extend<Fixtures>({
   k8s: [

@@ -1,4 +1,4 @@
-/** Waits until the sentinels of a group can detect a fault. In TILT mode they do not act on one. */
+/** Waits until the sentinels of a group can detect a fault. A sentinel in TILT mode does not act on faults. */
 import type { Expected, Group } from "./group.ts";
 import { waitUntil } from "./wait.ts";
 

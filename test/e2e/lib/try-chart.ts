@@ -1,6 +1,6 @@
 /**
- * Installs a chart, then upgrades and rolls it back while clients write through its own Service, and at the end removes
- * and installs it again.
+ * Installs a chart, upgrades it and rolls it back, while clients write through the chart's Service. At the end,
+ * uninstalls the chart and installs it again.
  */
 import { env } from "node:process";
 import { expect } from "vitest";
@@ -58,7 +58,7 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
     ...[folder, ...(chart.args ?? [])],
     ...chart.podAnnotations.flatMap((key) => ["--set-string", `${key}=${value}`]),
   ];
-  /** Takes a step, waits until the group has settled, and checks the keys. */
+  /** Runs `work`, and waits until the group is whole. Then checks the gap in writes and the keys. */
   const step = async (what: string, work: () => Promise<unknown>): Promise<void> => {
     await client.calm();
     await client.window(true);

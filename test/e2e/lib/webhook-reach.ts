@@ -13,7 +13,7 @@ const GROUP = { [ANNOTATION.cluster]: "probe" };
  */
 const INVALID = { ...GROUP, [ANNOTATION.quorum]: "many" };
 
-/** A pod with these annotations; `container` has more fields of its only container. */
+/** Returns a pod with these annotations. The fields of `container` are added to the pod's only container. */
 export const podWith = (annotations: object, container: object = {}) => ({
   apiVersion: "v1",
   kind: "Pod",

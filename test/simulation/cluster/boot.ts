@@ -52,8 +52,8 @@ export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number
 }
 
 /**
- * watch.sh: makes the server follow the master that a majority of the sentinels has named for 3 s. Requests a failover
- * if the handlers do not act.
+ * Models watch.sh: makes the server follow the master that a majority of the sentinels has named for 3 s. Requests a
+ * failover if the server has restarted as a replica, and the sentinels still name it as the master after down-after.
  */
 export class Watcher {
   readonly #pod: Pod;
@@ -167,7 +167,8 @@ export class Watcher {
     const top = this.#words.filter(({ epoch }) => epoch === this.#best?.epoch);
     const sentinel = (top.find(({ from }) => from !== pod.ip) ?? top[0])?.from;
     if (sentinel === undefined || !(await this.#failoverIsSafe(sentinel))) return;
-    // The checks took a while: Sentinel's own election may have begun or ended.
+    // The checks took a while. If Sentinel's own election has begun or ended, a second failover would replace its new
+    // master.
     if (await this.#failoverIsOn()) return;
     const [word] = await askSentinels(pod, [sentinel]);
     if (word === undefined || word.epoch !== this.#best.epoch || word.ip !== pod.ip) return;

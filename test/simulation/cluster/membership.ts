@@ -11,7 +11,7 @@ import { CLUSTER } from "./pod-object.ts";
 import type { Workload } from "./workload.ts";
 
 const LOOK_MS = 300;
-const PATIENCE_MS = 20_000;
+const MAX_WAIT_MS = 20_000;
 /** The user annotates the Deployment after this time, in ms. */
 const JOIN_MS = 3000;
 
@@ -37,7 +37,7 @@ export class Membership {
     options.world.schedule(JOIN_MS, () => this.#join());
   }
 
-  /** Goes back to one plain Redis, and joins the group again after `ms`. */
+  /** Goes back to one plain Redis. Joins the group again `ms` after the plain Redis has taken over. */
   leave(ms: number): void {
     const { workload, world } = this.#options;
     if (!this.complete) return;
@@ -123,11 +123,11 @@ export class Membership {
     this.#rollOut();
   }
 
-  /** Calls `then` as soon as the API server is up and the condition is met, or `late` after PATIENCE_MS. */
+  /** Calls `then` as soon as the API server is up and the condition is met, or `late` after MAX_WAIT_MS. */
   #when(condition: () => boolean, then: () => void, late?: () => void, waitedMs = 0): void {
     const { world, api } = this.#options;
     if (api.state === "well" && condition()) then();
-    else if (late !== undefined && waitedMs > PATIENCE_MS) late();
+    else if (late !== undefined && waitedMs > MAX_WAIT_MS) late();
     else world.schedule(LOOK_MS, () => this.#when(condition, then, late, waitedMs + LOOK_MS));
   }
 

@@ -138,7 +138,8 @@ export class SimPod implements PodState {
   }
 
   /**
-   * The node has power again. The pod gets a new sandbox with another address. Its volume keeps what was on the disk.
+   * The node has power again. The pod gets a new sandbox, usually with another address. Without a volume, the data is
+   * lost.
    */
   powerOn(): void {
     this.#powerless = false;

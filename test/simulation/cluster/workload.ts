@@ -30,7 +30,7 @@ export class Workload {
   readonly #volumes = new Map<string, Disk>();
   #made = 0;
   replicas: number;
-  /** pods of a Deployment that run without redis-ha */
+  /** the desired number of plain Redis pods, which run without redis-ha; only a Deployment has such pods */
   plainReplicas = 0;
   revision = "rev-1";
 

@@ -29,7 +29,7 @@ export class Followers {
     return this.#all.size;
   }
 
-  /** the number of replicas that have their copy */
+  /** the number of replicas that have finished their synchronization (`state=online` in INFO) */
   get online(): number {
     return [...this.#all.values()].filter(({ online }) => online).length;
   }

@@ -118,7 +118,7 @@ export abstract class RedisProcess extends Server {
     return this.proc.alive && !this.proc.frozen && this.isMaster && !this.loading && !this.paused && this.followers.enough;
   }
 
-  /** Whether the server is a replica that must not answer because the link to its master is down. */
+  /** Whether the server answers PING with MASTERDOWN: its replication link is down, and it serves no stale data. */
   get stale(): boolean {
     return !this.isMaster && !this.following.up && this.parameters.get("replica-serve-stale-data") === "no";
   }

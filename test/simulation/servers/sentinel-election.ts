@@ -96,7 +96,7 @@ export class Election {
         peer.leader = String(reply[1]);
         peer.leaderEpoch = Number(reply[2]);
       });
-      // The real sentinel asks again at every tick until it gets an answer. For the model fewer requests are enough.
+      // A real sentinel asks again at every tick until it gets an answer. The model asks again after 200 ms.
       peer.lastMasterDownReplyTime = Math.max(peer.lastMasterDownReplyTime, this.#now - PERIOD.ask + 200);
     }
   }

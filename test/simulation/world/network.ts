@@ -30,8 +30,8 @@ export class End {
   }
 
   /**
-   * Call this when the process dies. If a process has unread input, its kernel sends a TCP reset. The other side then
-   * discards the data that is still in transit.
+   * Call this when the process dies. A real kernel sends a TCP reset if the process has unread input. The model resets
+   * a random share of the connections instead (`RESET`). After a reset, the other side discards the data in transit.
    */
   die(): void {
     if (!this.closed && this.peer !== undefined && this.network.resets()) this.peer.wasReset = true;
@@ -84,7 +84,10 @@ interface Stalled {
   readonly since: number;
 }
 
-/** The longest delay of a retransmission after a path has healed, in ms (the interval doubles each time). */
+/**
+ * The longest delay of a retransmission after a path has healed, in ms. TCP doubles its retry interval during a cut, so
+ * the model chooses a random delay of at most the time that the message has waited.
+ */
 const RETRANSMIT_MS = 3000;
 
 /**

@@ -1,4 +1,4 @@
-/** Tests the dashboard with a fake API server. Its pod proxy forwards requests to real servers of the page. */
+/** Tests the dashboard with a fake API server, whose pod proxy forwards to real HTTP servers that serve the page. */
 import { createServer, request, type Server } from "node:http";
 import fastify, { type FastifyInstance } from "fastify";
 import { afterEach, beforeEach, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** Doctor names a network with which redis-ha was not tested. */
+/** `redis-ha doctor` reports a network setup with which redis-ha was not tested, such as IPVS, Cilium or IPv6. */
 import { expect, test } from "vitest";
 import { examine } from "../../../cli/doctor/examine.ts";
 import { gather } from "../../../cli/doctor/gather.ts";

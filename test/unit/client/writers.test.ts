@@ -1,4 +1,4 @@
-/** The test client reports for how much of a gap in writes its own process was stalled. */
+/** The test client measures gaps between writes. It also reports how long its own process was stalled during a gap. */
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";

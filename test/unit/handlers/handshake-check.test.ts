@@ -34,7 +34,7 @@ function serve(chain: string, options: TlsOptions): Promise<number> {
   return listen(server);
 }
 
-/** Starts a proxy that passes on the bytes of the server in pieces of three. */
+/** Starts a proxy that forwards the server's data three bytes at a time. */
 function inPieces(port: number): Promise<number> {
   const proxy = createServer({ noDelay: true }, async (client) => {
     const server = connect(port, "127.0.0.1");

@@ -39,7 +39,9 @@ const other = (name: string, spec: object): NetworkPolicy =>
 const asMap = (policies: readonly NetworkPolicy[]) => new Map(policies.map((one) => [`shop/${one.metadata?.name}`, one]));
 
 /**
- * The ports that `from` can reach if the group's annotation has the value `policy` and the namespace also has `others`.
+ * Returns those of `ports` that `from` can reach on a pod of the group.
+ * @param policy the value of the group's annotation `network-policy`
+ * @param others the NetworkPolicies that exist besides the group's own
  */
 function reached(policy: string, others: readonly NetworkPolicy[], from: End, ports = ALL): number[] {
   const isolated = networkPolicyFacts(GROUP, PODS, asMap(others)).isolated();

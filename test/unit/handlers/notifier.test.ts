@@ -1,4 +1,4 @@
-/** The notices of a group, and which replica writes them as Events. */
+/** When a group's notices are reported, and which process of redis-ha writes them as Events. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";

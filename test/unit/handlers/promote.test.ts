@@ -22,7 +22,10 @@ interface World {
   masterAnswers: boolean;
 }
 
-/** Carries out the promotion that the policies plan. Returns the commands that change a server or a sentinel. */
+/**
+ * Carries out the promotion that the policies plan. Returns the commands REPLICAOF, SENTINEL REMOVE and SENTINEL
+ * MONITOR that were sent.
+ */
 async function promotion(situation: Situation, duringVotes?: (world: World) => unknown): Promise<string[]> {
   const facts = expand(situation);
   const world: World = { term: 1, masterAnswers: false };

@@ -1,4 +1,7 @@
-/** A replica that waits on a dead connection to its master. test/scenarios/attach.yaml has the other decisions. */
+/**
+ * Tests a replica that waits on a dead connection to its master. test/scenarios/attach.yaml has more cases in which
+ * redis-ha decides whether a replica must connect again.
+ */
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -1,6 +1,6 @@
 /**
- * The chart is generated from the base. `npm run test:chart` checks that helm renders the same objects as kustomize.
- * With a cluster it also installs the chart.
+ * The Helm chart is generated from manifests/base. `npm run test:chart` checks that helm renders the same objects as
+ * kustomize. With a cluster, that command also installs the chart.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

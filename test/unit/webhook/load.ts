@@ -1,6 +1,6 @@
 /**
- * Sends admissions at a steady rate and records all failures. Like an API server, it keeps connections alive, and uses
- * new ones for each caBundle.
+ * Sends admission requests at a steady rate and records all failures. Like an API server, this client keeps its
+ * connections alive, and opens new connections when the caBundle changes.
  */
 import { Agent, request } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,6 +1,6 @@
 /**
- * A flood of reviews from one namespace must not harm other namespaces. The caller's address cannot tell them apart,
- * because all reviews come from the API server.
+ * A flood of reviews from one namespace must not harm other namespaces. The webhook cannot tell the namespaces apart by
+ * the caller's address, because all reviews come from the API server.
  */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
@@ -19,8 +19,8 @@ const POD = "127.0.0.2";
 let served: Served;
 const sockets: TLSSocket[] = [];
 beforeEach(async () => {
-  // With this long `patienceMs`, an unfinished body keeps its reserved memory until the test closes the connection.
-  served = await startServed({ patienceMs: 600_000 });
+  // With this long `maxDelayMs`, an unfinished body keeps its reserved memory until the test closes the connection.
+  served = await startServed({ maxDelayMs: 600_000 });
 });
 afterEach(async () => {
   for (const socket of sockets.splice(0)) socket.destroy();
@@ -39,7 +39,10 @@ interface Call {
   readonly answer: Promise<string>;
 }
 
-/** Announces `bytes` bytes, and sends `sent` of them. Resolves when the webhook has the request. */
+/**
+ * Sends a request with the Content-Length `bytes`, and `body` padded to `sent` bytes. Resolves when the webhook has
+ * received the headers.
+ */
 async function send(body: string, bytes: number, { sent = bytes, from = API_SERVER } = {}): Promise<Call> {
   const { server } = served.webhook.app;
   const { port } = server.address() as AddressInfo;

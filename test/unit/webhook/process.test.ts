@@ -1,6 +1,6 @@
 /**
- * Two server processes over real TLS, under load like that of an API server: certificate rotations, and the end of each
- * process in turn.
+ * Runs two webhook processes with real TLS, under a load like that of an API server. No admission may fail while the
+ * certificates rotate, or while the processes shut down one after the other.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

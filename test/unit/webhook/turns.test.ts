@@ -14,20 +14,20 @@ import { review } from "./review.ts";
 import { type Served, startServed } from "./served.ts";
 import { redisPod } from "./support.ts";
 
-/** A request asks for its turn only after this much of its body. */
+/** The beginning of a body. The webhook reads this many bytes, to find the namespace, before it queues the request. */
 const BEGINNING = "{".padEnd(FIRST_BYTES);
 
 describe("turns", () => {
   beforeEach(() => void vi.useFakeTimers());
   afterEach(() => void vi.useRealTimers());
 
-  const PATIENCE_MS = 1000;
+  const MAX_DELAY_MS = 1000;
   /**
    * Requests one turn for each size in bytes, and records the order in which the turns begin. `room` limits the bytes
    * of all callers, and `share` those of one caller. Each character of `addresses` is the caller of one turn.
    */
   function taken(room: number, sizes: readonly number[], addresses = "", share = room): { begun: number[]; turns: Turn[] } {
-    const take = createTurns(room, PATIENCE_MS, share);
+    const take = createTurns(room, MAX_DELAY_MS, share);
     const begun: number[] = [];
     const turns = sizes.map((bytes, index) => {
       const turn = take(bytes, addresses[index] ?? "", "shop");
@@ -82,7 +82,7 @@ describe("turns", () => {
   });
 
   test("a namespace whose only request gives up waiting does not block the other namespaces", async () => {
-    const take = createTurns(10, PATIENCE_MS);
+    const take = createTurns(10, MAX_DELAY_MS);
     const [first, gone, last] = ["shop", "blog", "shop"].map((namespace) => take(10, "a", namespace));
     gone?.end();
     first?.end();
@@ -97,9 +97,9 @@ describe("turns", () => {
     expect(begun).toEqual([0, 2]);
   });
 
-  test("a slow request delays the others no longer than the patience, and its end does not free the room again", async () => {
+  test("a slow request delays the others no longer than the limit, and its end does not free the room again", async () => {
     const { begun, turns } = taken(10, [10, 10, 10]);
-    await vi.advanceTimersByTimeAsync(PATIENCE_MS);
+    await vi.advanceTimersByTimeAsync(MAX_DELAY_MS);
     expect(begun).toEqual([0, 1]);
     turns[0]?.end();
     await vi.advanceTimersByTimeAsync(0);
@@ -109,7 +109,7 @@ describe("turns", () => {
 
 /** Any pod can open idle connections that announce a large body. Such connections must not block other callers. */
 test("a usual review is answered beside many connections of another address that never send their whole body", async () => {
-  const { webhook, authority, client, close } = await startServed({ patienceMs: 600_000 });
+  const { webhook, authority, client, close } = await startServed({ maxDelayMs: 600_000 });
   const { port } = webhook.app.server.address() as AddressInfo;
   const idle = Array.from({ length: 40 }, () =>
     connectTls({ host: "localhost", port, ca: authority.ca, localAddress: "127.0.0.2", family: 4 } as ConnectionOptions),
@@ -181,23 +181,23 @@ describe("large reviews", () => {
     slow.destroy();
   });
 
-  describe("with a very long patience, so that a turn that is never ended would block the server", () => {
-    let patient: Served;
+  describe("with a very long limit, so that a turn that is never ended would block the server", () => {
+    let unhurried: Served;
     beforeEach(async () => {
-      patient = await startServed({ patienceMs: 600_000 });
+      unhurried = await startServed({ maxDelayMs: 600_000 });
     });
-    afterEach(async () => await patient.close());
+    afterEach(async () => await unhurried.close());
 
     test("a caller that disconnects during reading or waiting frees its turn", async () => {
-      const gone = [await begin(patient), await begin(patient), await begin(patient)];
+      const gone = [await begin(unhurried), await begin(unhurried), await begin(unhurried)];
       for (const socket of gone) socket.destroy();
-      expect((await patient.client.post("/mutate/pods", largeReview())).status).toBe(200);
+      expect((await unhurried.client.post("/mutate/pods", largeReview())).status).toBe(200);
     });
 
     test("refused requests free their turn", async () => {
       for (let time = 0; time < 3; time += 1)
-        expect((await patient.client.post("/mutate/pods", "{".repeat(1.5 * MIB))).status).toBe(400);
-      expect((await patient.client.post("/mutate/pods", largeReview())).status).toBe(200);
+        expect((await unhurried.client.post("/mutate/pods", "{".repeat(1.5 * MIB))).status).toBe(400);
+      expect((await unhurried.client.post("/mutate/pods", largeReview())).status).toBe(200);
     });
   });
 });
