@@ -275,7 +275,8 @@ export function sentinelFact(
       ? []
       : mastersOf(infos)
           .filter((one) => one.name !== name)
-          .slice(0, MOST.masters);
+          .slice(0, MOST.masters)
+          .map((one) => ({ name: kept(one.name), ip: keptId(one.ip) }));
   const [pingPeriodMs, infoPeriodMs] = [periods.get("ping-period"), periods.get("info-period")];
   return {
     state: "up",

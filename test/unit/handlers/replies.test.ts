@@ -233,3 +233,10 @@ test("of a thousand peers with long IDs, only short IDs of a few are kept, and t
   expect(living?.ip).toBe("10.0.0.2");
   expect([myId, dead?.runId, dead?.ip]).toEqual(Array(3).fill("x".repeat(64)));
 });
+
+test("the names and addresses of a sentinel's other masters are printable and short", () => {
+  const info = `master0:name=\u001b${"n".repeat(100)},status=ok,address=${"1".repeat(500)}:6379`;
+  const [other] = sentinelFact("id-a", info, new Error("ERR"), [], [], [], undefined, "shop.cache").others ?? [];
+  expect(other?.ip).toHaveLength(64);
+  expect(other?.name).not.toContain("\u001b");
+});
