@@ -3,6 +3,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import type { GroupSource } from "../../handlers/group/source.ts";
 import { Group, type GroupOptions } from "../../handlers/group.ts";
 import { Link } from "../../handlers/observe/link.ts";
 import type { PodFact } from "../../model/facts.ts";
@@ -46,17 +47,23 @@ function startGroup(pods: readonly PodFact[]): { group: Group; rounds: () => num
     service: { selects: "a", record: "a epoch 7" },
   });
   let rounds = 0;
-  const source = {
+  const source: GroupSource = {
     pods: () => {
       rounds += 1;
       return [...pods];
     },
     masterService: () => masterService,
-    serviceExists: () => true,
+    service: () => undefined,
+    formerMasterServices: () => [],
+    rivals: () => [],
+    selectsPod: () => false,
+    learnService: () => undefined,
+    term: () => 0,
+    networkPolicies: () => ({ managed: undefined, taken: false, isolated: () => false }),
     outsiders: async () => ({ pods: [], selector: undefined }),
     settings: () => ({ ...settings, auth: { kind: "none" } }),
     leading: () => false,
-    endpoints: { pods: () => [], addresses: () => undefined },
+    endpoints: { pods: () => [], addresses: () => undefined, until: async () => false },
     askEndpoints: () => undefined,
     budgets: () => [],
     proxiesFreeInMs: () => 0,
