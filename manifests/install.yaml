@@ -1179,9 +1179,12 @@ spec:
     - expression: request.resource.resource != 'services' || !(request.namespace == 'default' && request.name == 'kubernetes') && (object.spec.?externalIPs.orValue([]) == [] || oldObject != null && object.spec.?externalIPs == oldObject.spec.?externalIPs)
       reason: Forbidden
       message: The handlers of redis-ha cannot change the externalIPs of a Service, or the Service of the Kubernetes API.
-    - expression: request.resource.resource != 'pods' || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({}) && object.status.?podIP == oldObject.status.?podIP && object.status.?podIPs == oldObject.status.?podIPs
+    - expression: request.resource.resource != 'pods' || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({})
       reason: Forbidden
-      message: The handlers of redis-ha can change only pods of groups, and not their addresses.
+      message: The handlers of redis-ha can change only pods of groups.
+    - expression: request.resource.resource != 'pods' || [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' || field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) && dyn(object).status.?conditions.orValue([]).filter(one, one.type != 'redis-ha.io/in-sync') == dyn(oldObject).status.?conditions.orValue([]).filter(one, one.type != 'redis-ha.io/in-sync')
+      reason: Forbidden
+      message: In the status of a pod, the handlers of redis-ha can change only the condition redis-ha.io/in-sync.
     - expression: request.resource.resource != 'secrets' || object.metadata.name.matches('-redis-ha(-key|-system)?$')
       reason: Forbidden
       message: The handlers of redis-ha can write only the Secrets of groups.
@@ -1215,7 +1218,7 @@ spec:
     - expression: request.resource.resource != 'services' || oldObject == null || 'redis-ha.io/cluster' in variables.selector || object.spec.type == 'ClusterIP' && object.spec.?externalIPs.orValue([]) == [] || variables.changesOnlyPods && (variables.selector == variables.oldSelector || variables.restoresOriginal)
       reason: Forbidden
       message: An exposed Service can select only pods of a group, or get its original selector back.
-    - expression: request.resource.resource != 'services' || oldObject == null || variables.changesOnlyPods || object.spec.type != 'ExternalName' && object.spec.?loadBalancerIP == oldObject.spec.?loadBalancerIP
+    - expression: "request.resource.resource != 'services' || (oldObject == null ? !has(object.spec.loadBalancerIP) : variables.changesOnlyPods || object.spec.type != 'ExternalName' && object.spec.?loadBalancerIP == oldObject.spec.?loadBalancerIP)"
       reason: Forbidden
       message: The handlers of redis-ha cannot set the externalName or the loadBalancerIP of a Service.
     - expression: variables.foreignKeys.size() == 0
@@ -1275,7 +1278,20 @@ spec:
       expression: "object.spec.?imagePullSecrets.orValue([]).map(one, one.?name.orValue('')) .filter(name, name != '' && !(name in variables.allowedPullSecrets)) .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')"
     - name: refusedFields
       expression: "(variables.volumes.map(volume, dyn(volume).filter(field, !(field in ['name', 'emptyDir', 'configMap', 'downwardAPI', 'secret', 'projected', 'persistentVolumeClaim', 'ephemeral', 'image'])).join(',')) + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, dyn(one).filter(field, !(field in ['configMap', 'downwardAPI', 'secret', 'serviceAccountToken', 'clusterTrustBundle'])).join(',')).join(',')) + variables.containers.map(container, (container.?env.orValue([]).filter(one, has(one.valueFrom)).map(one, one.valueFrom) + container.?envFrom.orValue([])) .map(one, dyn(one).filter(field, !(field in ['fieldRef', 'resourceFieldRef', 'fileKeyRef', 'configMapKeyRef', 'secretKeyRef', 'prefix', 'configMapRef', 'secretRef'])) .join(',')).join(',')) + (has(object.spec.resourceClaims) ? ['resourceClaims'] : [])) .join(',').split(',').filter(field, field != '')"
+    - name: priority
+      expression: object.spec.?priority.orValue(0)
+    - name: highestPriority
+      expression: "variables.annotations[?'redis-ha.io/highest-priority'].orValue('').matches('^-?[0-9]{1,10}$') ? int(variables.annotations['redis-ha.io/highest-priority']) : 0"
   validations:
+    - expression: variables.priority <= 1000000000 && !object.spec.?priorityClassName.orValue('').startsWith('system-') && !object.metadata.?annotations.orValue({}).exists(key, key.startsWith('kubernetes.io/config.'))
+      reason: Forbidden
+      message: This namespace is dedicated to redis-ha, and its pods cannot be critical pods. Use no system PriorityClass, no priority above 1000000000 and no annotation kubernetes.io/config.*.
+    - expression: variables.priority <= variables.highestPriority
+      reason: Forbidden
+      messageExpression: "'This namespace is dedicated to redis-ha, and its pods cannot have the priority ' + string(variables.priority) + ', which can evict other pods. An administrator can allow it: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/highest-priority=' + string(variables.priority)"
+    - expression: object.spec.?nodeName.orValue('') == ''
+      reason: Forbidden
+      message: This namespace is dedicated to redis-ha, and its pods cannot bypass the scheduler with nodeName. Use a nodeSelector.
     - expression: variables.account in variables.allowedAccounts
       reason: Forbidden
       messageExpression: "'This namespace is dedicated to redis-ha, and its pods cannot use the ServiceAccount ' + variables.account + '. An administrator can allow it: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/allowed-service-accounts=' + (variables.allowedAccounts + [variables.account]).join(',')"

@@ -146,10 +146,19 @@ spec:
       reason: Forbidden
       message: The handlers of redis-ha cannot change the externalIPs of a Service, or the Service of the Kubernetes API.
     - expression: >-
-        request.resource.resource != 'pods' || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({}) &&
-        object.status.?podIP == oldObject.status.?podIP && object.status.?podIPs == oldObject.status.?podIPs
+        request.resource.resource != 'pods' || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({})
       reason: Forbidden
-      message: The handlers of redis-ha can change only pods of groups, and not their addresses.
+      message: The handlers of redis-ha can change only pods of groups.
+    # Kubernetes trusts the status of a pod: Services use its addresses, and the scheduler and quotas use its resources.
+    # The condition is IN_SYNC_GATE in model/names.ts.
+    - expression: >-
+        request.resource.resource != 'pods' ||
+        [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' ||
+        field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) &&
+        dyn(object).status.?conditions.orValue([]).filter(one, one.type != 'redis-ha.io/in-sync') ==
+        dyn(oldObject).status.?conditions.orValue([]).filter(one, one.type != 'redis-ha.io/in-sync')
+      reason: Forbidden
+      message: In the status of a pod, the handlers of redis-ha can change only the condition redis-ha.io/in-sync.
     - expression: request.resource.resource != 'secrets' || object.metadata.name.matches('-redis-ha(-key|-system)?$')
       reason: Forbidden
       message: The handlers of redis-ha can write only the Secrets of groups.
@@ -218,8 +227,9 @@ spec:
       reason: Forbidden
       message: An exposed Service can select only pods of a group, or get its original selector back.
     - expression: >-
-        request.resource.resource != 'services' || oldObject == null || variables.changesOnlyPods ||
-        object.spec.type != 'ExternalName' && object.spec.?loadBalancerIP == oldObject.spec.?loadBalancerIP
+        request.resource.resource != 'services' ||
+        (oldObject == null ? !has(object.spec.loadBalancerIP) : variables.changesOnlyPods ||
+        object.spec.type != 'ExternalName' && object.spec.?loadBalancerIP == oldObject.spec.?loadBalancerIP)
       reason: Forbidden
       message: The handlers of redis-ha cannot set the externalName or the loadBalancerIP of a Service.
     # Other programs select objects by label or annotation, and act with their own rights: Helm, Argo CD, external-dns.

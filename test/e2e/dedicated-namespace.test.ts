@@ -43,11 +43,63 @@ const REFUSED_FIELDS = {
 };
 
 /** Sends a pod without any label or annotation of redis-ha. Returns ADMITTED, or the message of the refusal. */
-async function tryPod(k8s: K8s, namespace: string, spec: object): Promise<string> {
-  const body = { metadata: { name: "probe" }, spec: { containers: [container({}, "first")], ...spec } };
+async function tryPod(k8s: K8s, namespace: string, spec: object, annotations: object = {}): Promise<string> {
+  const body = { metadata: { name: "probe", annotations }, spec: { containers: [container({}, "first")], ...spec } };
   const request = k8s.kube.request({ method: "POST", path: PATH.pods(namespace), query: { dryRun: "All" }, body });
   return await request.then(() => ADMITTED, messageOf);
 }
+
+/** Runs the command in the refusal of this pod, and waits until the API server admits the pod. */
+async function allowPod(k8s: K8s, namespace: string, spec: object): Promise<void> {
+  const refusal = await tryPod(k8s, namespace, spec);
+  expect(refusal).toContain("This namespace is dedicated to redis-ha");
+  await k8s.kubectl((/: kubectl (.+)/.exec(refusal)?.[1] ?? "").split(" "));
+  await waitUntil("the command to apply", 30_000, async () => expect(await tryPod(k8s, namespace, spec)).toBe(ADMITTED));
+}
+
+/**
+ * Runs `work` with a PriorityClass of each value. A request cannot carry a forged priority, because the Priority
+ * admission plugin refuses it before the webhook runs.
+ */
+async function withClasses(k8s: K8s, values: Record<string, number>, work: () => Promise<void>): Promise<void> {
+  try {
+    for (const [name, value] of Object.entries(values))
+      await k8s.kube.create("/apis/scheduling.k8s.io/v1/priorityclasses", { metadata: { name }, value });
+    await work();
+  } finally {
+    await k8s.kubectl(["delete", "priorityclass", ...Object.keys(values), "--ignore-not-found"]);
+  }
+}
+
+test("a pod of a dedicated namespace cannot evict other pods or bypass the scheduler", async ({ k8s }) => {
+  await inOtherNamespace(k8s, async (namespace) => {
+    const attempt = (spec: object, annotations?: object): Promise<string> => tryPod(k8s, namespace, spec, annotations);
+    const limit = (text: string) =>
+      k8s.kubectl(["annotate", "namespace", namespace, "--overwrite", `redis-ha.io/highest-priority=${text}`]);
+    const ofClass = (priorityClassName: string) => ({ priorityClassName });
+    const [low, high] = [`${namespace}-low`, `${namespace}-high`];
+    const system = ["system-node-critical", "system-cluster-critical"].map(ofClass);
+    const onNode = { nodeName: "control-plane" };
+    await withClasses(k8s, { [low]: 1, [high]: 1_000_000_000 }, async () => {
+      for (const spec of [...system, onNode, ofClass(low), ofClass(high)])
+        await waitUntil("the pod to be admitted", 30_000, async () => expect(await attempt(spec)).toBe(ADMITTED));
+      await dedicate(k8s, namespace);
+
+      expect(await attempt({})).toBe(ADMITTED);
+      expect(await attempt(onNode)).toContain("cannot bypass the scheduler");
+      expect(await attempt({}, { "kubernetes.io/config.source": "file" })).toContain("cannot be critical pods");
+      await allowPod(k8s, namespace, ofClass(low));
+      expect(await attempt(ofClass(high))).toContain("cannot have the priority 1000000000,");
+
+      await limit("2147483647");
+      await waitUntil("the higher limit", 30_000, async () => expect(await attempt(ofClass(high))).toBe(ADMITTED));
+      for (const spec of system) expect(await attempt(spec)).toContain("cannot be critical pods");
+      await limit("high");
+      await waitUntil("the default limit", 30_000, async () => expect(await attempt(ofClass(low))).toContain("the priority 1,"));
+      expect(await attempt({})).toBe(ADMITTED);
+    });
+  });
+});
 
 test("a pod of a dedicated namespace gets only allowed credentials, and each refusal has a command", async ({ k8s }) => {
   await inOtherNamespace(k8s, async (namespace) => {
@@ -55,12 +107,7 @@ test("a pod of a dedicated namespace gets only allowed credentials, and each ref
     const expectAll = async (specs: readonly object[], text: string): Promise<void> => {
       for (const spec of specs) expect(await attempt(spec), JSON.stringify(spec).slice(0, 300)).toContain(text);
     };
-    const allow = async (spec: object): Promise<void> => {
-      const refusal = await attempt(spec);
-      expect(refusal).toContain("This namespace is dedicated to redis-ha");
-      await k8s.kubectl((/: kubectl (.+)/.exec(refusal)?.[1] ?? "").split(" "));
-      await waitUntil("the command to apply", 30_000, async () => expect(await attempt(spec)).toBe(ADMITTED));
-    };
+    const allow = (spec: object): Promise<void> => allowPod(k8s, namespace, spec);
     await k8s.kube.create(`/api/v1/namespaces/${namespace}/serviceaccounts`, { metadata: { name: "deployer" } });
     await expectAll([...waysTo("release"), ...Object.values(REFUSED_FIELDS)], ADMITTED);
     await dedicate(k8s, namespace);

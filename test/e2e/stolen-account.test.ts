@@ -10,8 +10,8 @@ import { secretsBinding } from "../../handlers/owned/secret-rights.ts";
 import { serviceSpecs } from "../../handlers/owned/service-specs.ts";
 import { PATH } from "../../kube/paths.ts";
 import { createTransport } from "../../kube/transport.ts";
-import type { Service } from "../../kube/types.ts";
-import { LABEL, LEASE, MANAGED_BY, MARK, REQUEST } from "../../model/names.ts";
+import type { Pod, Service } from "../../kube/types.ts";
+import { IN_SYNC_GATE, LABEL, LEASE, MANAGED_BY, MARK, REQUEST } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
 import { accessOf, type K8s, SYSTEM } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
@@ -299,6 +299,31 @@ test("the handlers can write only their own labels and annotations, on each kind
   );
 });
 
+test("the handlers can change only their own condition in the status of a pod", async ({ k8s, space: { namespace } }) => {
+  const path = PATH.pods(namespace, "waiting", "status");
+  // The scheduling gate keeps the scheduler and the kubelet from changing the status during the test.
+  const { status: before } = await k8s.kube.create<Pod>(PATH.pods(namespace), {
+    metadata: { name: "waiting", labels: { [LABEL.instance]: "i" } },
+    spec: { schedulingGates: [{ name: "example.org/wait" }], containers: [{ name: "a", image: "docker.io/library/redis:7" }] },
+  });
+  await k8s.kube.mergePatch(path, { status: { message: "of the kubelet" } });
+  const adding = (type: string) => ({ conditions: [...(before?.conditions ?? []), { type, status: "True" }] });
+  const resources = { allocatedResources: { cpu: "999" }, resources: { requests: { cpu: "999" } } };
+
+  expect(await patchedByHandlers(k8s, path, { status: adding(IN_SYNC_GATE) })).toContain('"kind":"Pod"');
+  for (const status of [
+    { containerStatuses: [{ name: "a", ...resources }] },
+    { phase: "Failed" },
+    { podIP: "192.0.2.1", podIPs: [{ ip: "192.0.2.1" }] },
+    { nominatedNodeName: "control-plane" },
+    { message: null },
+    { conditions: null },
+    adding("Ready"),
+    adding("DisruptionTarget"),
+  ])
+    expect(await patchedByHandlers(k8s, path, { status }), JSON.stringify(status)).toContain("can change only the condition");
+});
+
 test("a new Service of the handlers leads only to pods of groups, inside the cluster", async ({ k8s, space: { namespace } }) => {
   const create = (spec: object, metadata: object = { name: "new-master" }): Promise<string> =>
     as(
@@ -310,6 +335,7 @@ test("a new Service of the handlers leads only to pods of groups, inside the clu
   const specs = serviceSpecs("probe", 6379);
   for (const { spec, name } of Object.values(specs)) expect(await create(spec, { name })).toContain("created (server dry run)");
   expect(await create(specs.master.spec, { name: "database" })).toContain("only the three Services of a group");
+  expect(await create({ ...specs.master.spec, loadBalancerIP: "192.0.2.1" })).toContain("or the loadBalancerIP");
   const forged = { name: "new-master", annotations: { [MARK.originalSelector]: '{"app":"database"}' } };
   expect(await create(specs.master.spec, forged)).toContain("can record only the present selector");
   for (const changed of [

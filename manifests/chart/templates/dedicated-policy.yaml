@@ -70,7 +70,33 @@ spec:
         .join(',')).join(',')) +
         (has(object.spec.resourceClaims) ? ['resourceClaims'] : []))
         .join(',').split(',').filter(field, field != '')
+    # The Priority admission plugin does not run again after the last call of the webhook. So the priority of a pod can
+    # differ from the value of its class.
+    - name: priority
+      expression: object.spec.?priority.orValue(0)
+    - name: highestPriority
+      expression: >-
+        variables.annotations[?'redis-ha.io/highest-priority'].orValue('').matches('^-?[0-9]{1,10}$') ?
+        int(variables.annotations['redis-ha.io/highest-priority']) : 0
   validations:
+    # The kubelet evicts other pods to admit a critical pod. It also treats mirror pods and static pods as critical.
+    - expression: >-
+        variables.priority <= 1000000000 && !object.spec.?priorityClassName.orValue('').startsWith('system-') &&
+        !object.metadata.?annotations.orValue({}).exists(key, key.startsWith('kubernetes.io/config.'))
+      reason: Forbidden
+      message: >-
+        This namespace is dedicated to redis-ha, and its pods cannot be critical pods. Use no system PriorityClass,
+        no priority above 1000000000 and no annotation kubernetes.io/config.*.
+    - expression: variables.priority <= variables.highestPriority
+      reason: Forbidden
+      messageExpression: >-
+        'This namespace is dedicated to redis-ha, and its pods cannot have the priority ' + string(variables.priority) +
+        ', which can evict other pods. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
+        ' --overwrite redis-ha.io/highest-priority=' + string(variables.priority)
+    # The scheduler sets the node later, through the subresource pods/binding.
+    - expression: object.spec.?nodeName.orValue('') == ''
+      reason: Forbidden
+      message: This namespace is dedicated to redis-ha, and its pods cannot bypass the scheduler with nodeName. Use a nodeSelector.
     - expression: variables.account in variables.allowedAccounts
       reason: Forbidden
       messageExpression: >-
