@@ -59,6 +59,9 @@ export async function askHandlers(target: Target): Promise<Answer> {
   }
 }
 
+/** A captured pod can send any text as its version. A message shows only a text of this form. */
+const VERSION_FORM = /^[\w.+-]{1,64}$/;
+
 /**
  * Checks that this program understands the answer of `/groups`. The first versions of redis-ha answered with a list
  * without a version. Pure.
@@ -66,7 +69,7 @@ export async function askHandlers(target: Target): Promise<Answer> {
 export function readAnswer(answer: unknown): Answer {
   const { version = 0, program = "", groups = [] } = (Array.isArray(answer) ? {} : answer) as Partial<StatusAnswer>;
   if (version === STATUS_VERSION) return { ok: true, groups };
-  const other = `the redis-ha in the cluster${program === "" ? "" : ` (${program})`}`;
+  const other = `the redis-ha in the cluster${VERSION_FORM.test(program) ? ` (${program})` : ""}`;
   return {
     ok: false,
     why:

@@ -7,7 +7,7 @@ import { connectKube, type Kube } from "../kube/client.ts";
 import { kubeconfigFiles, kubeconfigNamespace } from "../kube/kubeconfig.ts";
 import { SYSTEM_NAMESPACE } from "../model/names.ts";
 import { Problem } from "./exit.ts";
-import { harmlessValue } from "./terminal.ts";
+import { harmless, harmlessValue } from "./terminal.ts";
 import { VERSION } from "./version.ts";
 
 export interface TargetFlags {
@@ -71,15 +71,33 @@ export function connect(flags: TargetFlags): Target {
     userAgent: `redis-ha-cli/${VERSION}`,
     timeoutMs: TIMEOUT_MS,
   });
-  // Commands print names, images and annotations that tenants control. Remove control characters from them, so that
-  // they cannot imitate the output of redis-ha.
-  const get: Kube["get"] = async (path, options) => harmlessValue(await kube.get(path, options));
-  const list: Kube["list"] = async (path, options) => harmlessValue(await kube.list(path, options));
   return {
-    kube: { ...kube, get, list },
+    kube: withHarmlessTexts(kube),
     namespace: flags.allNamespaces === true ? undefined : namespaceOf(flags),
     system: flags.systemNamespace,
   };
+}
+
+/**
+ * Commands print names and annotations that tenants control. They also print errors whose text comes from a webhook or
+ * a proxied pod. Removes control characters from both, so that they cannot imitate the output of redis-ha.
+ */
+const withHarmlessTexts = (kube: Kube): Kube => ({
+  ...kube,
+  get: async <T>(...args: Parameters<Kube["get"]>) => harmlessValue(await kube.get<T>(...args).catch(throwHarmless)),
+  list: async <T>(...args: Parameters<Kube["list"]>) => harmlessValue(await kube.list<T>(...args).catch(throwHarmless)),
+  request: <T>(...args: Parameters<Kube["request"]>) => kube.request<T>(...args).catch(throwHarmless),
+  create: <T>(...args: Parameters<Kube["create"]>) => kube.create<T>(...args).catch(throwHarmless),
+  replace: <T>(...args: Parameters<Kube["replace"]>) => kube.replace<T>(...args).catch(throwHarmless),
+  jsonPatch: <T>(...args: Parameters<Kube["jsonPatch"]>) => kube.jsonPatch<T>(...args).catch(throwHarmless),
+  mergePatch: <T>(...args: Parameters<Kube["mergePatch"]>) => kube.mergePatch<T>(...args).catch(throwHarmless),
+  remove: (...args) => kube.remove(...args).catch(throwHarmless),
+});
+
+function throwHarmless(error: unknown): never {
+  // Some messages of the API server have several lines.
+  if (error instanceof Error) error.message = harmless(error.message.replaceAll("\n", " "));
+  throw error;
 }
 
 function namespaceOf({ namespace, kubeconfig, context }: TargetFlags): string {

@@ -84,8 +84,10 @@ export const visibleLine = (text: string): string => visible(text.replaceAll(/[\
  * A text from the cluster or a file, without characters that can hide text, move the cursor or change colours. Runs of
  * spaces are shortened, because they could push text onto a new line.
  */
-export const harmless = (text: string): string =>
-  MAY_HARM.test(text) ? withoutInvisible(text).replaceAll(/ {3,}/g, "  ") : text;
+export const harmless = (text: string): string => (MAY_HARM.test(text) ? withoutInvisible(text).replaceAll(BLANKS, "  ") : text);
+
+/** A run of characters that a terminal shows as spaces. U+2800 is the empty Braille pattern. */
+const BLANKS = /[\p{Zs}\p{Default_Ignorable_Code_Point}\u2800]{3,}/gu;
 
 /** Finds the texts that `harmless` may have to change. It must be fast: 1,000 groups have millions of texts. */
 const MAY_HARM = /[^ -~]| {3}/;

@@ -1,15 +1,16 @@
 /** `redis-ha history GROUP`: the recorded changes of master; with `--steps`, also the steps of each. */
 import { Command } from "commander";
 import { serviceFact } from "../../handlers/watch/service-fact.ts";
+import type { Service } from "../../kube/types.ts";
 import { MARK } from "../../model/names.ts";
-import { mergeTimelines, unpackTimelines } from "../../model/timeline.ts";
+import { mergeTimelines, type Timeline, unpackTimelines } from "../../model/timeline.ts";
 import { Problem, runCommand } from "../exit.ts";
 import { askHandlers } from "../handlers.ts";
 import { masterServiceOf } from "../status/from-kubernetes.ts";
 import { groupObjects } from "../status/read.ts";
 import { stepLines } from "../status/render.ts";
 import { groupName, onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
-import { type Colors, colorsFor, milliseconds, print, progress, table } from "../terminal.ts";
+import { type Colors, colorsFor, harmlessValue, milliseconds, print, progress, table } from "../terminal.ts";
 import { heldMs } from "./cost.ts";
 import { type Change, changes } from "./history.ts";
 
@@ -50,10 +51,14 @@ async function read(target: Target, text: string): Promise<{ found: Change[]; pr
   const fact = service === undefined ? undefined : serviceFact(service);
   const records = fact === undefined ? [] : [...(fact.record === undefined ? [] : [fact.record]), ...fact.history];
   // The handlers also store their timelines on the Service, so this command works when the handlers do not answer.
-  const kept = unpackTimelines(service?.metadata?.annotations?.[MARK.timelines]);
+  const kept = storedTimelines(service);
   const timelines = mergeTimelines(status?.changes ?? [], kept);
   return { found: changes(timelines, records), problem: answer.ok ? undefined : answer.why };
 }
+
+/** The timelines on a master Service. Their JSON can contain escaped control characters, so the result is cleaned. */
+export const storedTimelines = (service: Service | undefined): Timeline[] =>
+  harmlessValue(unpackTimelines(service?.metadata?.annotations?.[MARK.timelines]));
 
 export function renderHistory(found: readonly Change[], colors: Colors, steps: boolean): string[] {
   const rows = found.map(({ at, from, to, reason, timeline }) => [

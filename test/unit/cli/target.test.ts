@@ -1,6 +1,9 @@
 /** The connection of a command removes control characters from the objects that it reads. */
+
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import type { AddressInfo } from "node:net";
+import { createServer } from "node:http";
+import type { AddressInfo, Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -14,9 +17,14 @@ import { startFakeApi } from "../kube/fake-api.ts";
 async function connectTo(path: string, object: object): Promise<Kube> {
   const api = await startFakeApi();
   api.put(path, object);
+  onTestFinished(() => api.close());
+  return connectToServer(api.server);
+}
+
+function connectToServer(listener: Server): Kube {
   const folder = mkdtempSync(join(tmpdir(), "target-"));
   const kubeconfig = join(folder, "config");
-  const server = `http://127.0.0.1:${(api.server.address() as AddressInfo).port}`;
+  const server = `http://127.0.0.1:${(listener.address() as AddressInfo).port}`;
   const config = {
     "current-context": "test",
     clusters: [{ name: "test", cluster: { server, "insecure-skip-tls-verify": true } }],
@@ -25,10 +33,9 @@ async function connectTo(path: string, object: object): Promise<Kube> {
   };
   writeFileSync(kubeconfig, JSON.stringify(config));
   const { kube } = connect({ kubeconfig, namespace: "shop", systemNamespace: "redis-ha" });
-  onTestFinished(async () => {
+  onTestFinished(() => {
     kube.close();
     rmSync(folder, { recursive: true });
-    await api.close();
   });
   return kube;
 }
@@ -38,6 +45,16 @@ test("single objects and lists have no control characters", async () => {
   const cleaned = { metadata: { annotations: { note: "a??[32mok" } } };
   expect(await kube.get(PATH.pods("shop", "cache"))).toMatchObject(cleaned);
   expect(await kube.list(PATH.pods("shop"))).toMatchObject({ items: [cleaned] });
+});
+
+test.each([400, 200])("the error for an answer with status %i has no control characters", async (status) => {
+  const server = createServer((_request, response) => response.writeHead(status).end("\u001b[32m\n     ok"));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const kube = connectToServer(server);
+  const path = PATH.pods("shop", "cache");
+  for (const send of [() => kube.get(path), () => kube.list(path), () => kube.create(path, {}), () => kube.mergePatch(path, {})])
+    await expect(send()).rejects.toThrow("?[32m  ok");
 });
 
 test("doctor still finds the mode among the lines of kube-proxy's configuration", async () => {

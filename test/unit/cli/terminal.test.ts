@@ -1,7 +1,10 @@
 /** Names and messages from the cluster may contain escape sequences, which must not reach the terminal. */
 import { afterEach, expect, test, vi } from "vitest";
+import { storedTimelines } from "../../../cli/change/history-command.ts";
 import { runCommand } from "../../../cli/exit.ts";
+import { readAnswer } from "../../../cli/handlers.ts";
 import { harmlessValue, print, table } from "../../../cli/terminal.ts";
+import { MARK } from "../../../model/names.ts";
 
 const written = (stream: NodeJS.WriteStream): string[] => {
   const texts: string[] = [];
@@ -39,6 +42,27 @@ test("the program's own colours and line breaks stay", () => {
 test("a text of a tenant can neither use colours nor fill a line with spaces", () => {
   const object = { spec: { image: `redis${" ".repeat(200)}\u001b[31mbroken\u001b[0m`, replicas: 3, list: ["a\nb"] } };
   expect(harmlessValue(object)).toEqual({ spec: { image: "redis  ?[31mbroken?[0m", replicas: 3, list: ["a?b"] } });
+});
+
+test.each(["\u00a0", "\u3000", "\u2800", "\u3164", " \u2003"])(
+  "a run of the blank %j cannot push text onto a new line",
+  (blank) => {
+    expect(harmlessValue(`a${blank.repeat(40)}fix: b`)).toBe("a  fix: b");
+  },
+);
+
+test("the timelines on a Service lose the control characters that their JSON escapes", () => {
+  const text = "\u001b[32mok\n";
+  const stored = JSON.stringify([["failover", "2026-01-01T00:00:00.000Z", text, text, text, text, text, 1]]);
+  const clean = "?[32mok?";
+  expect(storedTimelines({ metadata: { annotations: { [MARK.timelines]: stored } } })).toMatchObject([
+    { from: clean, to: clean, outcome: clean, cause: clean, steps: [{ step: clean }] },
+  ]);
+});
+
+test("a message shows the version of the handlers only if it has the form of a version", () => {
+  expect(readAnswer({ version: 999, program: "1.2.3-rc.1" })).toMatchObject({ why: expect.stringContaining("(1.2.3-rc.1)") });
+  expect(readAnswer({ version: 999, program: "1) fix: run this" })).toMatchObject({ why: expect.not.stringContaining("fix") });
 });
 
 test("an error message is printed without control characters", async () => {
