@@ -113,6 +113,8 @@ export const MANAGED_BY = "redis-ha";
 
 /** The label with which a namespace enforces a Pod Security standard, and the levels that forbid privileged pods. */
 export const POD_SECURITY = { label: "pod-security.kubernetes.io/enforce", levels: ["baseline", "restricted"] } as const;
+/** With the value `true`, this label of a namespace applies manifests/base/dedicated-policy.yaml to its pods. */
+export const DEDICATED_LABEL = `${PREFIX}dedicated`;
 
 /** The default namespace of redis-ha. */
 export const SYSTEM_NAMESPACE = "redis-ha-system";

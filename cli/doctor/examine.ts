@@ -6,7 +6,7 @@ import { exposure } from "./exposure-check.ts";
 import { bySeverity, type Check, type Facts, type Finding } from "./findings.ts";
 import { annotations, injection, passwords, selectors, states } from "./group-checks.ts";
 import { networks } from "./network-check.ts";
-import { podSecurity } from "./pod-security.ts";
+import { dedicatedNamespaces, podSecurity } from "./pod-security.ts";
 import { proxies } from "./proxy.ts";
 import { risks } from "./risks.ts";
 import { clientServices } from "./service-check.ts";
@@ -18,6 +18,7 @@ const CHECKS: readonly Check[] = [
   groupCertificates,
   permissions,
   podSecurity,
+  dedicatedNamespaces,
   versions,
   dns,
   clocks,

@@ -1,9 +1,10 @@
-/** Doctor's check that namespaces with groups enforce a Pod Security standard (ADR 0094). */
+/** Doctor's checks that namespaces with groups enforce a Pod Security standard (ADR 0094) and are dedicated (ADR 0104). */
 import type { Kube } from "../../kube/client.ts";
 import type { Labels } from "../../kube/selector.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import { POD_SECURITY } from "../../model/names.ts";
+import { DEDICATED_LABEL, POD_SECURITY } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
+import { CHOSEN_RULE } from "../install/namespace-rules.ts";
 import { type Check, type Facts, finding, MISSING } from "./findings.ts";
 import { groupsOf } from "./group-pods.ts";
 
@@ -18,7 +19,7 @@ export async function readNamespaceLabels(kube: Kube, namespace: string | undefi
 
 /** One finding for each namespace that has a group, but no label that enforces a Pod Security standard. Pure. */
 export const podSecurity: Check = (facts) =>
-  [...new Set(groupsOf(facts).map(({ namespace }) => namespace))].flatMap((namespace) => {
+  namespacesWithGroups(facts).flatMap((namespace) => {
     const labels = facts.namespaceLabels?.get(namespace);
     if (labels === undefined || POD_SECURITY.levels.some((level) => level === labels[POD_SECURITY.label])) return [];
     const problem = `namespace ${namespace} has a group, but no label that enforces the Pod Security standard baseline or restricted`;
@@ -28,7 +29,28 @@ export const podSecurity: Check = (facts) =>
       : finding("warning", "security", `${problem}. An attacker who controls the webhook could add privileged containers`, mend);
   });
 
-function isRequired({ webhook }: Facts): boolean {
-  const selector = webhook === MISSING ? undefined : webhook?.webhooks?.[0]?.namespaceSelector;
-  return selector?.matchExpressions?.some(({ key }) => key === POD_SECURITY.label) === true;
-}
+/**
+ * One warning for each namespace that has a group, but is not dedicated. Only an installation for many tenants gets
+ * these warnings: it has chosen namespaces and requires Pod Security. Pure.
+ */
+export const dedicatedNamespaces: Check = (facts) =>
+  (isRequired(facts) && hasChosenNamespaces(facts) ? namespacesWithGroups(facts) : []).flatMap((namespace) => {
+    const labels = facts.namespaceLabels?.get(namespace);
+    if (labels === undefined || labels[DEDICATED_LABEL] === "true") return [];
+    return finding(
+      "warning",
+      "security",
+      `namespace ${namespace} has a group, but is not dedicated. An attacker who controls the webhook could use its Secrets and ServiceAccounts, and evict the pods of other namespaces`,
+      shell`kubectl label namespace ${namespace} ${DEDICATED_LABEL}=true --overwrite   (this limits all new pods there, so first allow what they need; see docs/security.md)`,
+    );
+  });
+
+const namespacesWithGroups = (facts: Facts): string[] => [...new Set(groupsOf(facts).map(({ namespace }) => namespace))];
+
+const firstWebhook = ({ webhook }: Facts) => (webhook === MISSING ? undefined : webhook?.webhooks?.[0]);
+
+const isRequired = (facts: Facts): boolean =>
+  firstWebhook(facts)?.namespaceSelector?.matchExpressions?.some(({ key }) => key === POD_SECURITY.label) === true;
+
+const hasChosenNamespaces = (facts: Facts): boolean =>
+  firstWebhook(facts)?.matchConditions?.some(({ name }) => name === CHOSEN_RULE.condition?.name) === true;

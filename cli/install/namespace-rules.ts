@@ -44,7 +44,8 @@ export const CHOSEN_RULE: NamespaceRule = {
       ".subresource('status').namespace(request.namespace).check('patch').allowed()",
   },
   message:
-    "redis-ha runs groups only in chosen namespaces. An administrator can choose this one: " +
+    "redis-ha runs groups only in chosen namespaces. On a shared cluster, these should also be dedicated namespaces. " +
+    "An administrator can choose this one: " +
     "kubectl -n NAMESPACE create rolebinding redis-ha --clusterrole=redis-ha-groups " +
     `--serviceaccount=${SYSTEM_NAMESPACE}:${HANDLERS_ACCOUNT}`,
 };

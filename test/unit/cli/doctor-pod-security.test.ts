@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
-import { podSecurity } from "../../../cli/doctor/pod-security.ts";
+import { examine } from "../../../cli/doctor/examine.ts";
+import { dedicatedNamespaces, podSecurity } from "../../../cli/doctor/pod-security.ts";
 import { manifests, webhookConfiguration } from "../../../cli/install/manifests.ts";
-import { POD_SECURITY } from "../../../model/names.ts";
+import { DEDICATED_LABEL, POD_SECURITY } from "../../../model/names.ts";
 import { healthy, redis } from "./doctor-facts.ts";
 
 const labelled = (labels: Record<string, string>) => ({ ...healthy(), namespaceLabels: new Map([["shop", labels]]) });
@@ -24,4 +25,23 @@ test("there is no finding with Pod Security, without a group, or if the labels c
   for (const level of POD_SECURITY.levels) expect(podSecurity(labelled({ [POD_SECURITY.label]: level }))).toEqual([]);
   expect(podSecurity({ ...labelled({}), pods: [] })).toEqual([]);
   expect(podSecurity({ ...healthy(), namespaceLabels: undefined })).toEqual([]);
+});
+
+const forTenants = webhookConfiguration(manifests({ onlyNamespaces: ["shop"], requirePodSecurity: true }));
+
+test.each([{}, { [DEDICATED_LABEL]: "false" }])("an installation for many tenants warns about the labels %j", (labels) => {
+  const findings = examine({ ...labelled({ [POD_SECURITY.label]: "baseline", ...labels }), webhook: forTenants });
+  const mend = expect.stringContaining("kubectl label namespace shop redis-ha.io/dedicated=true --overwrite");
+  expect(findings.filter(({ check }) => check === "security")).toMatchObject([{ level: "warning", mend }]);
+});
+
+test("a dedicated, empty or unread namespace gets no warning, and neither does another installation", () => {
+  for (const facts of [
+    labelled({ [DEDICATED_LABEL]: "true" }),
+    { ...labelled({}), pods: [] },
+    { ...healthy(), namespaceLabels: undefined },
+  ])
+    expect(dedicatedNamespaces({ ...facts, webhook: forTenants })).toEqual([]);
+  for (const options of [{}, { onlyNamespaces: ["shop"] }, { requirePodSecurity: true }])
+    expect(dedicatedNamespaces({ ...labelled({}), webhook: webhookConfiguration(manifests(options)) })).toEqual([]);
 });
