@@ -59,7 +59,7 @@ export async function askHandlers(target: Target): Promise<Answer> {
   }
 }
 
-/** A captured pod can send any text as its version. A message shows only a text of this form. */
+/** A compromised handlers pod can send any text as its version, so print the version only if it has this form. */
 const VERSION_FORM = /^[\w.+-]{1,64}$/;
 
 /**

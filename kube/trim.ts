@@ -14,9 +14,9 @@ const LONGEST_TEXT = 4096;
 const MOST_VALUES = 10_000;
 
 /**
- * Trims the object in place: keeps only annotations of redis-ha, and managed fields only on request. Empties texts over
- * LONGEST_TEXT, and lists and maps beyond MOST_VALUES. An emptied selector matches every pod. That is safe: redis-ha
- * then adds no PodDisruptionBudget, and opens no ports that the user's NetworkPolicy closes.
+ * Trims in place: drops foreign annotations and (by default) managed fields, and empties texts over LONGEST_TEXT and
+ * lists and maps beyond MOST_VALUES. If this empties the selector of a user's PodDisruptionBudget or NetworkPolicy, it
+ * seems to select every pod. That is safe: redis-ha then adds no budget, and opens no ports that the policy closes.
  */
 export function trim(object: KubeObject, { keepManagedFields }: { readonly keepManagedFields: boolean }): void {
   const { metadata } = object;

@@ -222,9 +222,9 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * For how many ms enough servers have answered for redis-ha to choose a new master (`Memory.ableToChoose`). The time
- * restarts after a gap of FAILOVER.majorityGapMs in the answers. Returns 0 if the group has a master, or if too few
- * servers have answered since the master was lost.
+ * How long redis-ha has been able to choose a new master, in ms: the time since enough servers began to answer
+ * (`Memory.ableToChoose`). It restarts after a gap of FAILOVER.majorityGapMs in the answers. Returns 0 if the group has
+ * a master, or if too few servers have answered since the master was lost.
  */
 export const couldChooseForMs = (facts: GroupFacts, { ableToChoose }: Memory): number =>
   facts.at - (ableToChoose?.since ?? facts.at);

@@ -37,8 +37,8 @@ export interface GroupSummary extends GroupId {
   /** `up`: servers that answer. `attached`: replicas whose link to their master is up */
   readonly redis: { readonly up: number; readonly all: number; readonly attached: number };
   /**
-   * `up`: sentinels that answer, except those that monitor the group and are in TILT mode.
-   * `watching`: sentinels that are up and monitor the group. These sentinels can vote.
+   * `watching`: sentinels that answer, monitor the group, and are not in TILT mode.
+   * `up`: those in `watching`, plus sentinels that answer but monitor no master yet.
    * `needed`: the number of votes that elect a master, which is a majority of all voters.
    */
   readonly sentinels: { readonly up: number; readonly all: number; readonly watching: number; readonly needed: number };

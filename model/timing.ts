@@ -113,8 +113,8 @@ export const REPLICATION = {
 
 /**
  * A planned change of master: hand-over, adoption and release (ADR 0005, ADR 0068). The waits of a hand-over, in order:
- * `PROXIES.waitMs`, `equalMs`, `FAILOVER.voteMs`, `FAILOVER.agreeMs`, `demoteMs`, `ROUTING`. Writes are paused from
- * `equalMs` on. If every step reaches its limit, one try takes about 45 s, of which `ROUTING.patchMs` is 31 s.
+ * `PROXIES.waitMs`, `equalMs`, `FAILOVER.voteMs`, `equalMs` again, `FAILOVER.agreeMs`, `demoteMs`, `ROUTING.patchMs`
+ * (31 s) and `ROUTING.waitMs`. Together they take at most about 45 s. Writes are paused from the first `equalMs` on.
  */
 export const TRANSFER = {
   /**

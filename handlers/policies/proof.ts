@@ -1,5 +1,5 @@
 /**
- * Finds the reason why the master that the sentinels name may be replaced: its process has ended, a majority of the
+ * Decides whether the sentinels' current master may be replaced, and why: its process has ended, a majority of the
  * sentinels reports it as down, or it has handed over (docs/architecture.md, "The master's process dies"). Pure.
  * A timeout that only redis-ha sees is not enough.
  */
@@ -30,7 +30,7 @@ export function reasonToReplace(
 }
 
 /**
- * Returns the proof that the master's process is dead, if any. Two facts suffice alone: the kubelet reports an ended
+ * Returns the proof that the master's process is dead, if any. Either of these is enough: the kubelet reports an ended
  * container (unless the connection timed out), or a new process at the address waits for a master. Weaker facts, such
  * as a refused connection or a missing pod, count only if a replica has also lost its link or was promoted.
  * @param begun servers with the lost master's data that report the role of a master: a promotion was begun

@@ -82,8 +82,8 @@ export const loading: Script = async (servers) => {
   const replica = await servers.connection("r2");
   await replica.send(`REPLICAOF ${servers.ip("r1")} ${REDIS_PORT}`);
   seen["a replica, so that the file names the history"] = await until(servers, "up", () => info(replica, "master_link_status"));
-  // A loading server answers commands only after each KiB of its file. These values cannot be compressed, so the file
-  // is large enough for many answers.
+  // In this test, a loading server answers commands once for each KiB that it reads (LOAD_SLOWLY in real.ts). These
+  // values cannot be compressed, so the file is large enough for many answers.
   const value = (key: number): string => createHash("sha512").update(String(key)).digest("hex");
   for (let key = 0; key < keys; key += 1) await before.send(`SET key:${key} ${value(key)}`);
   const [history, offset] = [await info(before, "master_replid"), await info(before, "master_repl_offset")];

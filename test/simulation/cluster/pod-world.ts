@@ -30,7 +30,7 @@ export interface PodWorld {
   readonly network: Network;
   readonly api: ApiServer;
   readonly settings: PodSettings;
-  /** labels and owner of the pods of a workload that can leave the group */
+  /** the pods' labels and owner references; set only in runs in which the workload can leave the group */
   readonly workload?: Pick<Meta, "labels" | "ownerReferences"> | undefined;
   /** the password in the Secret now; a container gets it when it starts */
   password(): string;
