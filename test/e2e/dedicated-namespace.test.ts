@@ -71,7 +71,7 @@ async function withClasses(k8s: K8s, values: Record<string, number>, work: () =>
   }
 }
 
-test("a pod of a dedicated namespace cannot evict other pods or bypass the scheduler", async ({ k8s }) => {
+test("a pod of a dedicated namespace cannot evict or block other pods, or run on the control plane", async ({ k8s }) => {
   await inOtherNamespace(k8s, async (namespace) => {
     const attempt = (spec: object, annotations?: object): Promise<string> => tryPod(k8s, namespace, spec, annotations);
     const limit = (text: string) =>
@@ -80,12 +80,22 @@ test("a pod of a dedicated namespace cannot evict other pods or bypass the sched
     const [low, high] = [`${namespace}-low`, `${namespace}-high`];
     const system = ["system-node-critical", "system-cluster-critical"].map(ofClass);
     const onNode = { nodeName: "control-plane" };
+    const tolerating = (key: string) => ({ tolerations: [{ key, operator: "Exists" }] });
+    const onControlPlane = ["", "node-role.kubernetes.io/control-plane"].map(tolerating);
+    const avoiding = (scope: object) => {
+      const term = { labelSelector: {}, topologyKey: "kubernetes.io/os", ...scope };
+      return { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
+    };
+    const blocking = [{ namespaceSelector: {} }, { namespaces: [namespace, "default"] }].map(avoiding);
     await withClasses(k8s, { [low]: 1, [high]: 1_000_000_000 }, async () => {
-      for (const spec of [...system, onNode, ofClass(low), ofClass(high)])
+      for (const spec of [...system, ...onControlPlane, ...blocking, onNode, ofClass(low), ofClass(high)])
         await waitUntil("the pod to be admitted", 30_000, async () => expect(await attempt(spec)).toBe(ADMITTED));
       await dedicate(k8s, namespace);
 
-      expect(await attempt({})).toBe(ADMITTED);
+      for (const spec of [{}, tolerating("pool"), avoiding({}), avoiding({ namespaces: [namespace] })])
+        expect(await attempt(spec)).toBe(ADMITTED);
+      for (const spec of onControlPlane) expect(await attempt(spec)).toContain("the taint of the control plane");
+      for (const spec of blocking) expect(await attempt(spec)).toContain("the pods of other namespaces");
       expect(await attempt(onNode)).toContain("cannot bypass the scheduler");
       expect(await attempt({}, { "kubernetes.io/config.source": "file" })).toContain("cannot be critical pods");
       await allowPod(k8s, namespace, ofClass(low));
@@ -101,7 +111,7 @@ test("a pod of a dedicated namespace cannot evict other pods or bypass the sched
   });
 });
 
-test("a pod of a dedicated namespace gets only allowed credentials, and each refusal has a command", async ({ k8s }) => {
+test("a pod of a dedicated namespace gets only allowed credentials, and a command can allow more", async ({ k8s }) => {
   await inOtherNamespace(k8s, async (namespace) => {
     const attempt = (spec: object): Promise<string> => tryPod(k8s, namespace, spec);
     const expectAll = async (specs: readonly object[], text: string): Promise<void> => {
@@ -128,7 +138,6 @@ test("a pod of a dedicated namespace gets only allowed credentials, and each ref
     await expectAll(waysTo("registry"), "cannot use the Secret registry.");
     for (const secretName of ["own", "tls"]) await allow(volume({ secret: { secretName } }));
     await expectAll(waysTo("own"), ADMITTED);
-    await allow(REFUSED_FIELDS.csi);
   });
 });
 

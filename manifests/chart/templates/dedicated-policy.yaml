@@ -97,6 +97,22 @@ spec:
     - expression: object.spec.?nodeName.orValue('') == ''
       reason: Forbidden
       message: This namespace is dedicated to redis-ha, and its pods cannot bypass the scheduler with nodeName. Use a nodeSelector.
+    # A toleration without a key matches each taint.
+    - expression: >-
+        object.spec.?tolerations.orValue([]).all(one,
+        !(one.?key.orValue('') in ['', 'node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master']))
+      reason: Forbidden
+      message: >-
+        This namespace is dedicated to redis-ha, and its pods cannot tolerate the taint of the control plane.
+        Give each toleration the key of another taint.
+    # The scheduler also applies the anti-affinity of a running pod to new pods.
+    - expression: >-
+        object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).all(term,
+        !has(term.namespaceSelector) && term.?namespaces.orValue([]).all(name, name == request.namespace))
+      reason: Forbidden
+      message: >-
+        This namespace is dedicated to redis-ha, and its pods cannot keep the pods of other namespaces off a node.
+        Remove namespaces and namespaceSelector from the required podAntiAffinity.
     - expression: variables.account in variables.allowedAccounts
       reason: Forbidden
       messageExpression: >-
@@ -119,8 +135,7 @@ spec:
       reason: Forbidden
       messageExpression: >-
         'This namespace is dedicated to redis-ha, and its pods cannot use ' + variables.refusedFields[0] +
-        ', which could reach other credentials. Use a PersistentVolumeClaim or an allowed Secret. ' +
-        'An administrator can remove all limits: kubectl label namespace ' + request.namespace + ' redis-ha.io/dedicated-'
+        ', which could reach other credentials. Use a PersistentVolumeClaim or an allowed Secret.'
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -161,10 +176,9 @@ spec:
         object.spec.?externalIPs.orValue([]).all(address, address in oldObject.spec.?externalIPs.orValue([])) &&
         (object.spec.type != 'ExternalName' || object.spec == oldObject.spec)
       reason: Forbidden
-      messageExpression: >-
-        'This namespace is dedicated to redis-ha, and its master Services cannot get externalIPs or an external name. ' +
-        'Create another Service. An administrator can remove all limits: kubectl label namespace ' + request.namespace +
-        ' redis-ha.io/dedicated-'
+      message: >-
+        This namespace is dedicated to redis-ha, and its master Services cannot get externalIPs or an external name.
+        Create another Service.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
