@@ -1,6 +1,6 @@
 /** What the groups of one namespace can ask of the TLS process. */
 import type { Socket } from "node:net";
-import { MOST_BASE64 } from "../../certs/costs.ts";
+import { MOST_BASE64, memoryOfPem } from "../../certs/costs.ts";
 import type { InspectedCertificate } from "../../certs/group-certificate.ts";
 import { TLS_FILES } from "../../model/names.ts";
 import type { Peer, Receiver, TlsConnector } from "../observe/charged-socket.ts";
@@ -68,6 +68,9 @@ export class TlsClient implements TlsConnector {
   readonly #namespace: string;
   readonly #memory: ConnectionMemory | undefined;
   readonly #id = ++lastId;
+  readonly #sockets = new Set<RemoteSocket>();
+  /** the bytes that are counted for the identity after `release` */
+  #keptBytes = 0;
 
   constructor(supervisor: TlsSupervisor, namespace: string, identity: Identity, memory?: ConnectionMemory) {
     this.#memory = memory;
@@ -96,8 +99,15 @@ export class TlsClient implements TlsConnector {
     });
   }
 
-  /** Frees the memory of the identity in the TLS process. Open connections stay open. */
+  /**
+   * Frees the memory of the identity in the TLS process. Each open connection keeps the identity in memory, so the
+   * identity counts until the last connection closes. If the namespace has no room for that, the connections end.
+   */
   release(): void {
+    const { authority, certificate = "" } = this.identity.material;
+    const bytes = memoryOfPem(authority.length + certificate.length);
+    if (this.#sockets.size > 0 && this.#memory?.addConnections(bytes) !== false) this.#keptBytes += bytes;
+    else for (const socket of this.#sockets) socket.failForMemory();
     const process = this.#supervisor.running;
     if (process?.loaded.delete(this.#id)) process.send({ kind: "unload", id: this.#id });
   }
@@ -111,9 +121,18 @@ export class TlsClient implements TlsConnector {
       setImmediate(() => (process === undefined ? socket.hear(undefined) : socket.failForMemory()));
       return socket;
     }
+    this.#sockets.add(socket);
+    socket.once("close", () => this.#closed(socket));
     if (!process.loaded.has(identity)) process.send({ kind: "load", id: identity, ...this.identity });
     process.loaded.add(identity);
     process.send({ kind: "connect", id, namespace, host, port, identity, onlyFingerprint }, (answer) => socket.hear(answer));
     return socket;
+  }
+
+  #closed(socket: RemoteSocket): void {
+    this.#sockets.delete(socket);
+    if (this.#sockets.size > 0 || this.#keptBytes === 0) return;
+    this.#memory?.addConnections(-this.#keptBytes);
+    this.#keptBytes = 0;
   }
 }

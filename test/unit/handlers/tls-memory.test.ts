@@ -4,6 +4,7 @@ import type { AddressInfo, Socket } from "node:net";
 import { createServer, type TlsOptions } from "node:tls";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
+import { memoryOfPem } from "../../../certs/costs.ts";
 import { CertificateMemory } from "../../../handlers/group/certificate-memory.ts";
 import { MemoryRoom } from "../../../model/memory-room.ts";
 import { bareCertificate, ecPair, sequence, toPem } from "../certs/bare-certificate.ts";
@@ -53,6 +54,36 @@ test("large certificates of a server count too", async () => {
   const { open } = await fill(memory, { cert: `${leaf.cert}\n${large.repeat(7)}` });
   expect(open.length).toBeGreaterThan(0);
   expect(open.length).toBeLessThan(8);
+});
+
+/** Opens one connection with a new client, and releases the client. */
+async function releasedClient(addConnections: (bytes: number) => boolean): Promise<Socket> {
+  const server = createServer(leaf, (socket) => socket.on("error", () => undefined));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const client = tls.client({ material: { authority: authority.cert }, names: ["cache"] }, { addConnections });
+  const socket = client.connect({ host: "127.0.0.1", port: (server.address() as AddressInfo).port }, () => 0);
+  onTestFinished(() => {
+    socket.destroy();
+    server.close();
+  });
+  await once(socket, "connect");
+  socket.on("error", () => undefined);
+  client.release();
+  return socket;
+}
+
+const IDENTITY_BYTES = memoryOfPem(authority.cert.length);
+
+test("a replaced certificate counts until its last connection closes", async () => {
+  const counted: number[] = [];
+  const socket = await releasedClient((bytes) => counted.push(bytes) > 0);
+  expect([counted.at(-1), socket.destroyed]).toEqual([IDENTITY_BYTES, false]);
+  await once(socket.destroy(), "close");
+  expect(counted.reduce((sum, bytes) => sum + bytes)).toBe(0);
+});
+
+test("the connections of a replaced certificate end if the namespace has no memory for that certificate", async () => {
+  expect((await releasedClient((bytes) => bytes !== IDENTITY_BYTES)).destroyed).toBe(true);
 });
 
 test("a group keeps the memory of its closed connections until it has no certificates", () => {
