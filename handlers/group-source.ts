@@ -23,6 +23,7 @@ import type { GroupSource } from "./group/source.ts";
 import { budgetFacts } from "./owned/budget-facts.ts";
 import { masterServiceNames } from "./owned/master-service.ts";
 import { networkPolicyFacts } from "./owned/network-policy.ts";
+import { addressState } from "./watch/address-state.ts";
 import { askSlices, EndpointsView } from "./watch/endpoints-view.ts";
 import type { Indexes } from "./watch/indexes.ts";
 import { podFact } from "./watch/pod-fact.ts";
@@ -127,6 +128,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
   );
   return {
     pods: facts,
+    addressState: (pod) => addressState(pods, namespace, pod),
     settings,
     leading,
     term,

@@ -61,6 +61,7 @@ export class Group {
       masterName: masterName(options.group.namespace, options.group.cluster),
       cpu: options.cpu,
       replies: options.replies,
+      addressState: (pod) => options.source.addressState(pod),
       wake: () => this.wake(),
       onEvent: (event) => {
         this.#hints.add(event, this.#links.masterName);

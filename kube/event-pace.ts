@@ -20,6 +20,8 @@ export interface PacedEvent {
   readonly line: string;
   /** parses and applies the line; must not throw */
   readonly apply: (line: string) => void;
+  /** true: the event is cheap and never waits. It discards the waiting event of its object */
+  readonly isUrgent?: boolean;
 }
 
 interface Queue {
@@ -31,7 +33,7 @@ interface Queue {
 /**
  * Returns a function that applies an event now or later. A newer event replaces the waiting event of its object. If the
  * waiting events exceed MOST_WAITING, the largest queue drops its oldest event. The watch's next list request repairs
- * that loss.
+ * that loss. Until then the object counts as outdated (outdated.ts).
  */
 export function paceEvents(budgetOf: (namespace: string) => Budget): (event: PacedEvent) => void {
   const queues = new Map<string, Queue>();
@@ -40,11 +42,12 @@ export function paceEvents(budgetOf: (namespace: string) => Budget): (event: Pac
     queue.characters += more;
     characters += more;
   };
-  const takeOldest = (queue: Queue): PacedEvent | undefined => {
-    const [oldest] = queue.events.values();
-    if (oldest !== undefined && queue.events.delete(oldest.key)) count(queue, -oldest.line.length);
-    return oldest;
+  const take = (queue: Queue | undefined, key: string): PacedEvent | undefined => {
+    const event = queue?.events.get(key);
+    if (event !== undefined && queue?.events.delete(key)) count(queue, -event.line.length);
+    return event;
   };
+  const takeOldest = (queue: Queue): PacedEvent | undefined => take(queue, queue.events.keys().next().value ?? "");
   const drainLater = (namespace: string, queue: Queue): void => {
     const applyOldest = (): void => {
       const oldest = takeOldest(queue);
@@ -58,7 +61,8 @@ export function paceEvents(budgetOf: (namespace: string) => Budget): (event: Pac
   return (event) => {
     const { namespace, key, line, apply } = event;
     const budget = budgetOf(namespace);
-    if (!queues.has(namespace) && budget.waitMs() === 0) return budget.charge(() => apply(line));
+    if (event.isUrgent) take(queues.get(namespace), key);
+    if (event.isUrgent || (!queues.has(namespace) && budget.waitMs() === 0)) return budget.charge(() => apply(line));
     const queue = queues.get(namespace) ?? { characters: 0, events: new Map() };
     if (!queues.has(namespace)) drainLater(namespace, queue);
     queues.set(namespace, queue);

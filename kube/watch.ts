@@ -10,6 +10,7 @@ import { type Kube, type Query, queryString } from "./client.ts";
 import { isGone, KubeError } from "./error.ts";
 import { identityOf, type PacedEvent } from "./event-pace.ts";
 import type { MemoryBudget } from "./memory-budget.ts";
+import { OutdatedObjects } from "./outdated.ts";
 import { pagesOf } from "./pages.ts";
 import { parseObject } from "./parse.ts";
 import { type Change, createStore, type Store, versionOf } from "./store.ts";
@@ -67,6 +68,8 @@ export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
    * Updates a stored object from the response to a write, without waiting for the watch event. Never adds an object.
    */
   learn(object: T): void;
+  /** How long a newer event of this object has been waiting or lost, in ms; 0: the stored object is up to date. */
+  outdatedForMs(key: string): number;
   /** Resolves after the first list, or after stop(). */
   readonly synced: Promise<void>;
   /** When this watch last received data, by performance.now(); 0: never. */
@@ -103,6 +106,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     changes += 1;
     guarded(() => options.onEvent?.(type, object));
   });
+  const outdated = new OutdatedObjects(store.items);
   const slim = options.identityOnly === true;
 
   /** An error in a callback must not end the watch. */
@@ -168,14 +172,21 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       return;
     }
     resourceVersion = metadata.resourceVersion;
+    const isUrgent = line.startsWith('{"type":"DELETED"');
     // Create the callback in another function. A closure in this scope could keep `line` in memory.
-    const apply = applyUnlessOutdated(freshStarts);
-    options.pace?.({
-      namespace: metadata.namespace,
-      key: `${path} ${selectors.labelSelector} ${keyOf({ metadata })}`,
-      line,
-      apply,
-    });
+    const apply = isUrgent ? applyDeletion({ metadata }) : applyUnlessOutdated(freshStarts);
+    const key = `${path} ${selectors.labelSelector} ${keyOf({ metadata })}`;
+    options.pace?.({ namespace: metadata.namespace, key, line, apply, isUrgent });
+    outdated.note({ metadata });
+  }
+
+  /** Returns a callback that deletes an object without parsing the event. `onEvent` gets the stored object. */
+  function applyDeletion(event: KubeObject): () => void {
+    return () => {
+      const known = store.items.get(keyOf(event));
+      account?.release(keyOf(event));
+      store.apply("DELETED", { ...known, metadata: { ...known?.metadata, ...event.metadata } } as T);
+    };
   }
 
   /**
@@ -220,7 +231,9 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     for (;;) {
       await sleep(relistMs * (0.9 + Math.random() * 0.2), undefined, { ref: false, signal: stopping.signal });
       if (resourceVersion === undefined) continue;
-      await list(true).catch((error: unknown) => log.debug({ err: error, path }, "a periodic list failed"));
+      await outdated
+        .during(() => list(true))
+        .catch((error: unknown) => log.debug({ err: error, path }, "a periodic list failed"));
     }
   }
 
@@ -230,7 +243,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       const startedAt = performance.now();
       let failure: unknown;
       try {
-        if (resourceVersion === undefined) await list(false);
+        if (resourceVersion === undefined) await outdated.during(() => list(false));
         await stream();
       } catch (error) {
         failure = error;
@@ -257,6 +270,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     },
     items: () => store.items,
     indexBy: store.indexBy,
+    outdatedForMs: (key) => outdated.forMs(key),
     learn: (object) => {
       const known = store.items.get(keyOf(object));
       if (known !== undefined && known.metadata?.uid === object.metadata?.uid) store.learn(keep(object) ?? known);

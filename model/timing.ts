@@ -289,3 +289,11 @@ export const CERTIFICATES = {
    */
   formerMs: 1_800_000,
 } as const;
+
+/** How long the handlers open connections to an address that may no longer belong to its pod, in ms (ADR 0103). */
+export const ADDRESS = {
+  /** after an event of the pod began to wait, and after the loss of a connection */
+  doubtMs: 2000,
+  /** after the start of the last list that had the outsider; a list of 1,000 pods takes 10 s */
+  listedMs: 15_000,
+} as const;

@@ -1,4 +1,6 @@
-/** Doctor's checks that namespaces with groups enforce a Pod Security standard (ADR 0094) and are dedicated (ADR 0104). */
+/**
+ * Doctor's checks that namespaces with groups enforce a Pod Security standard (ADR 0094) and are dedicated (ADR 0104).
+ */
 import type { Kube } from "../../kube/client.ts";
 import type { Labels } from "../../kube/selector.ts";
 import type { KubeObject } from "../../kube/types.ts";

@@ -9,6 +9,7 @@ import { redisFact } from "../observe/replies.ts";
 
 /** The limits on the CPU time and the memory that replies from the servers of one namespace may use. */
 export type Budgets = Pick<LinkOptions, "cpu" | "replies">;
+type Limits = Budgets & Pick<LinkOptions, "owner">;
 
 /** How long to wait for the connection, in ms. */
 const CONNECT_MS = 2000;
@@ -26,12 +27,12 @@ export async function promotePlainReplica(
   lastMaster: string,
   passwords: readonly string[],
   leading: () => boolean,
-  budgets: Budgets,
+  limits: Limits,
 ): Promise<boolean> {
-  const link = await connected(ip, port, passwords, budgets);
+  const link = await connected(ip, port, passwords, limits);
   try {
     const info = await link.call(["INFO"]).catch(() => undefined);
-    const redis = parseCharged(budgets.cpu, () => redisFact(info, []));
+    const redis = parseCharged(limits.cpu, () => redisFact(info, []));
     if (redis?.role !== "replica" || !leading()) return false;
     if ((redis.linkUp || redis.syncing) && redis.master?.ip !== lastMaster) return false;
     await link.call(["REPLICAOF", "NO", "ONE"]);
@@ -42,13 +43,19 @@ export async function promotePlainReplica(
 }
 
 /** Resolves when the connection is open, or after CONNECT_MS. */
-async function connected(host: string, port: number, passwords: readonly string[], { cpu, replies }: Budgets): Promise<Link> {
+async function connected(
+  host: string,
+  port: number,
+  passwords: readonly string[],
+  { cpu, replies, owner }: Limits,
+): Promise<Link> {
   return await new Promise((resolve) => {
     const link: Link = new Link({
       host,
       port,
       cpu,
       replies,
+      owner,
       passwords: () => passwords,
       name: "redis-ha",
       onChange: () => {

@@ -8,6 +8,7 @@ import { isClaim } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import { hasOwnData, mayBeOutside } from "../policies/adopt.ts";
+import type { OutsiderPods } from "../watch/workloads.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
 
@@ -44,9 +45,9 @@ export class Outsiders {
     const allTerminating = redis.length > 0 && redis.every(({ terminating }) => terminating);
     const matters = record === undefined || isClaim(record) || allTerminating || wouldStartEmpty(record, before);
     try {
-      const found =
+      const found: OutsiderPods =
         matters && redis.length > 0 ? await source.outsiders(this.#stopped.signal) : { pods: [], selector: undefined };
-      const outsiders = await this.#links.readOutsiders(found.pods);
+      const outsiders = await this.#links.readOutsiders(found.pods, found.listedAt);
       return { outsiders, outsiderSelector: found.selector, outsidersUnread: !matters || found.isOneStarting === true };
     } catch (error) {
       if (this.#stopped.signal.aborted) return undefined;

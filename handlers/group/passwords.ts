@@ -107,8 +107,8 @@ export class GroupPasswords {
 
   /**
    * Records the value of the group's Secret (undefined: no password), and returns the password that the group should
-   * have. An empty value is reported and not used. A value with control characters is reported and not used if the group
-   * already has a password. Rejects if the stored passwords cannot be read.
+   * have. An empty value is reported and not used. A value with control characters is reported and not used if the
+   * group already has a password. Rejects if the stored passwords cannot be read.
    */
   async take(value: string | undefined): Promise<string | undefined> {
     if (value === undefined) {

@@ -9,6 +9,7 @@ import type { Timeline } from "../../model/timeline.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
 import type { Reporter } from "../../report/report.ts";
+import type { AddressState } from "../observe/address-owner.ts";
 import type { CpuBudget } from "../observe/cpu-budget.ts";
 import type { ReplyMemory } from "../observe/reply-memory.ts";
 import type { BudgetFacts } from "../owned/disruption-budget.ts";
@@ -23,6 +24,8 @@ import type { Schedule } from "./schedule.ts";
 /** What the group's loop reads from the watches. */
 export interface GroupSource {
   pods(): readonly PodFact[];
+  /** whether the pod still has the address in this fact, according to the newest data of the watch */
+  addressState(pod: PodFact): AddressState;
   /** a Service of the group; undefined: there is none with this name, or it is not the group's */
   service(name: string): Service | undefined;
   /** the same Service as `service` returns for this name, as a fact */

@@ -4,6 +4,7 @@ import { steadyNow } from "../../model/clock.ts";
 import type { Address, MemberFact, OutsiderFact, PodFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
+import { type AddressState, listedOwner } from "./address-owner.ts";
 import type { TlsConnector } from "./charged-socket.ts";
 import { parseCharged } from "./cpu-budget.ts";
 import { Link, type LinkOptions } from "./link.ts";
@@ -21,6 +22,8 @@ interface Outsider {
   readonly link: Link;
   /** the server accepts commands without a password */
   open: boolean;
+  /** when the last list that had this pod began; an object, because the link reads it */
+  readonly listed: { at: number };
 }
 
 /**
@@ -33,6 +36,8 @@ const ORPHAN_MS = 60_000;
 interface Options extends Pick<LinkOptions, "cpu" | "replies"> {
   /** the default name of the group in Sentinel; the annotation `master-name` overrides it */
   readonly masterName: string;
+  /** whether the pod still has the address in this fact; default: always */
+  readonly addressState?: (pod: PodFact) => AddressState;
   readonly wake: () => void;
   readonly onEvent: (event: SentinelEvent) => void;
   /** the TLS connector for a server with the certificate of this Secret; undefined: not known yet */
@@ -122,8 +127,11 @@ export class GroupLinks {
     return [...linked, ...withoutLinks];
   }
 
-  /** Reads the outsiders, and opens and closes their links. Rejects if the namespace has no memory for a link. */
-  async readOutsiders(pods: readonly OutsiderPod[]): Promise<OutsiderFact[]> {
+  /**
+   * Reads the outsiders, and opens and closes their links. Rejects if the namespace has no memory for a link.
+   * @param listedAt when the list of these pods began
+   */
+  async readOutsiders(pods: readonly OutsiderPod[], listedAt = steadyNow()): Promise<OutsiderFact[]> {
     if (this.#closed) return [];
     // A pod gets another address when its node restarts.
     const present = new Map(pods.map(({ uid, address }) => [uid, address]));
@@ -139,7 +147,9 @@ export class GroupLinks {
           const { ip, port } = pod.address;
           const { cpu, replies, wake } = this.#options;
           const budgets = { cpu, memory: replies?.().ofOutsider() };
+          const listed = { at: listedAt };
           const link = new Link({
+            owner: listedOwner(pod.uid, () => listed.at),
             host: ip,
             port,
             ...budgets,
@@ -147,9 +157,10 @@ export class GroupLinks {
             name: "redis-ha",
             onChange: wake,
           });
-          outsider = { address: pod.address, link, open: this.#password === undefined };
+          outsider = { address: pod.address, link, listed, open: this.#password === undefined };
           this.#outsiders.set(pod.uid, outsider);
         }
+        outsider.listed.at = listedAt;
         const { link } = outsider;
         const [info, config] = await link.all([["INFO"], ["CONFIG", "GET", "requirepass"]]);
         const redis = info instanceof Error ? undefined : parseCharged(this.#options.cpu, () => redisFact(info, []));
@@ -235,11 +246,14 @@ export class GroupLinks {
       return settings.users === undefined ? this.#passwords : this.#own;
     };
     const { cpu, replies, wake } = this.#options;
-    const common = { host: ip, passwords, cpu, replies, onChange: wake, ...tls };
+    const owner = { state: () => this.#options.addressState?.(pod) ?? "held" };
+    const common = { host: ip, owner, passwords, cpu, replies, onChange: wake, ...tls };
     return {
       pod,
       ip,
-      redis: pod.hasRedis ? new Link({ ...common, port: pod.port, name: "redis-ha" }) : undefined,
+      redis: pod.hasRedis
+        ? new Link({ ...common, owner: { ...owner, uid: pod.uid }, port: pod.port, name: "redis-ha" })
+        : undefined,
       sentinel: pod.hasSentinel ? new Link({ ...common, port: SENTINEL_PORT, name: "redis-ha" }) : undefined,
       events: pod.hasSentinel ? listen({ ...common, port: SENTINEL_PORT, onEvent: this.#options.onEvent }) : undefined,
       settings: new SettingsReader(),

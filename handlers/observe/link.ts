@@ -6,10 +6,12 @@
 import type { Redis } from "ioredis";
 import { steadyNow } from "../../model/clock.ts";
 import { CONNECTION } from "../../model/timing.ts";
+import { greet, mayConnect, maySend } from "./address-owner.ts";
 import { callAll, LinkError } from "./calls.ts";
 import type { TlsConnector } from "./charged-socket.ts";
 import { type ConnectionFault, faultOf, replyMeansUp, TLS_ERROR } from "./connection-error.ts";
-import { type Credential, type Endpoint, newClient, timeLimitMs } from "./redis-client.ts";
+import { PasswordChoice } from "./password-choice.ts";
+import { type Endpoint, newClient, timeLimitMs } from "./redis-client.ts";
 import type { ReplyMemory } from "./reply-memory.ts";
 import { RetryPause } from "./retry-pause.ts";
 import { SilenceWatch } from "./silence-watch.ts";
@@ -44,9 +46,7 @@ export class Link {
    * gets one such retry each time it comes up
    */
   #mayTryAgain = false;
-  /** the password of the newest connection, and the passwords refused since the server last accepted one */
-  #password: Credential | undefined;
-  readonly #refused = new Set<Credential>();
+  readonly #passwords = new PasswordChoice(() => this.options.passwords?.() ?? []);
   /** the TLS connector of the newest connection; undefined: without TLS, or not known yet */
   #tls: TlsConnector | undefined;
   /** the newest connection has exchanged certificates */
@@ -100,6 +100,8 @@ export class Link {
     const redis = this.#redis;
     if (redis === undefined || this.#state !== "up")
       return commands.map(() => new LinkError(`${this.#label()}: not connected (${this.#state})`));
+    if (!maySend(redis, this.options.owner, commands))
+      return commands.map(() => new LinkError(`${this.#label()}: the server may belong to another pod`));
     if (commands.length === 0) return [];
     return callAll(redis, { commands, withinMs, server: this.#label(), onLate: (answer) => this.#silence?.noteLate(answer) });
   }
@@ -124,7 +126,7 @@ export class Link {
     this.#redis = redis;
     this.#silence = new SilenceWatch({
       endpoint: this.options,
-      password: this.#password,
+      password: this.#passwords.last,
       onChange: () => this.#changed(),
       onGiveUp: () => this.#giveUp(redis, "timeout"),
       onReplace: (second) => this.#replace(redis, second),
@@ -158,14 +160,17 @@ export class Link {
 
   #open(): void {
     if (this.#closed) return;
-    this.#password = this.#nextPassword();
+    const password = this.#passwords.next();
     const tls = this.options.tls?.();
     if (tls !== this.#tls) this.#pause.renewed();
     this.#tls = tls;
     this.#handshake = false;
-    const redis = newClient(this.options, CONNECT_TIMEOUT_MS, this.#password);
+    const lostForMs = this.#everUp && this.#state === "connecting" ? this.forMs : undefined;
+    const isAllowed = mayConnect(this.options, password !== undefined, lostForMs);
+    const redis = isAllowed ? newClient(this.options, CONNECT_TIMEOUT_MS, password) : undefined;
     if (redis === undefined) {
-      this.#lost("timeout");
+      // A refusal stays true for a pod that has left its address. Any other server may have started again.
+      this.#lost(this.#state === "refused" && this.options.owner?.state() === "left" ? "refused" : "timeout");
       return;
     }
     this.#use(redis);
@@ -183,30 +188,11 @@ export class Link {
         else if (faultOf(error) === "denied") this.#giveUp(redis, "denied");
         else redis.disconnect(); // the connection is lost; the handler of "end" reports it
       };
-      redis.call("PING").then(() => answered(), answered);
+      greet(redis, this.options.owner).then(() => answered(), answered);
     });
     redis.connect().catch(() => {
       // reported by "error" and "end"
     });
-  }
-
-  /**
-   * The password of the last connection, unless the server refused it or the group no longer has it. Otherwise the
-   * first password that was not refused.
-   */
-  #nextPassword(): Credential | undefined {
-    const passwords = this.options.passwords?.() ?? [];
-    const last = this.#password;
-    if (last !== undefined && passwords.includes(last) && !this.#refused.has(last)) return last;
-    return passwords.find((one) => !this.#refused.has(one)) ?? passwords[0];
-  }
-
-  /** Notes that the password of this connection was refused. Returns whether there is another one to try. */
-  #anotherPassword(): boolean {
-    if (this.#password !== undefined) this.#refused.add(this.#password);
-    if (this.options.passwords?.().some((one) => !this.#refused.has(one)) === true) return true;
-    this.#refused.clear();
-    return false;
   }
 
   /** Reports the end of the present connection, with its cause. */
@@ -245,7 +231,7 @@ export class Link {
     this.#pause.answered();
     this.#everUp = true;
     this.#mayTryAgain = true;
-    this.#refused.clear();
+    this.#passwords.accepted();
     this.options.onUp?.(redis);
     this.#set("up");
   }
@@ -267,7 +253,7 @@ export class Link {
     const upForMs = this.#state === "up" ? steadyNow() - this.#since : undefined;
     this.#drop();
     // A server counts as denied only if it refuses every password of the group.
-    if (outcome === "denied" && this.#anotherPassword()) {
+    if (outcome === "denied" && this.#passwords.refused()) {
       this.#reconnect();
       return;
     }

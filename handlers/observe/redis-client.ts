@@ -4,6 +4,7 @@
  */
 
 import { Redis } from "ioredis";
+import type { AddressOwner } from "./address-owner.ts";
 import { KEEP_ALIVE_MS, type Peer, type TlsConnector } from "./charged-socket.ts";
 import { checkedConnector } from "./checked-connection.ts";
 import type { ReplyMemory } from "./reply-memory.ts";
@@ -29,6 +30,8 @@ export interface Endpoint extends Peer {
   readonly tls?: () => TlsConnector | undefined;
   /** counts the large replies of the server; absent: no limit */
   readonly memory?: ReplyMemory | undefined;
+  /** the pod that should have the address; absent: no checks */
+  readonly owner?: AddressOwner | undefined;
   /** shown in CLIENT LIST */
   readonly name: string;
 }

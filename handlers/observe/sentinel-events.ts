@@ -39,7 +39,7 @@ export function epochOf(event: SentinelEvent): number | undefined {
 export function listen({
   onEvent,
   ...options
-}: Pick<LinkOptions, "host" | "port" | "cpu" | "replies" | "passwords" | "tls" | "onChange"> & {
+}: Pick<LinkOptions, "host" | "port" | "cpu" | "replies" | "passwords" | "tls" | "owner" | "onChange"> & {
   onEvent: (event: SentinelEvent) => void;
 }): Link {
   return new Link({

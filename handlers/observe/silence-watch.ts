@@ -2,6 +2,7 @@
 import type { Redis } from "ioredis";
 import { steadyNow } from "../../model/clock.ts";
 import { CONNECTION } from "../../model/timing.ts";
+import { greet, mayConnect } from "./address-owner.ts";
 import { replyMeansUp } from "./connection-error.ts";
 import { type Credential, type Endpoint, newClient, timeLimitMs } from "./redis-client.ts";
 
@@ -74,6 +75,7 @@ export class SilenceWatch {
    */
   #trySecond(): void {
     const { endpoint, password, onReplace } = this.#options;
+    if (!mayConnect(endpoint, password !== undefined)) return;
     const second = newClient(endpoint, CONNECTION.besideOpenMs, password);
     if (second === undefined) return;
     this.#second = second;
@@ -91,7 +93,7 @@ export class SilenceWatch {
         this.#second = undefined;
         onReplace(second);
       };
-      second.call("PING").then(() => answered(), answered);
+      greet(second, endpoint.owner).then(() => answered(), answered);
     });
     second.connect().catch(() => undefined);
   }

@@ -10,6 +10,7 @@ import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
 import type { Deployment, ObjectRef, Pod, Service } from "../../kube/types.ts";
+import { steadyNow } from "../../model/clock.ts";
 import { readOnce } from "../../model/derived.ts";
 import type { Address } from "../../model/facts.ts";
 import { LABEL, PREFIX } from "../../model/names.ts";
@@ -20,6 +21,7 @@ import type { Reporter } from "../../report/report.ts";
 import { givenBack, originalOf } from "../act/give-back.ts";
 import { type Budgets, promotePlainReplica } from "../act/left-replica.ts";
 import { passwordsOn } from "../group/kept-passwords.ts";
+import { type AddressOwner, listedOwner } from "../observe/address-owner.ts";
 import { masterRecord } from "../watch/service-fact.ts";
 import { outsiderOf } from "../watch/workloads.ts";
 
@@ -56,6 +58,7 @@ type Labels = Readonly<Record<string, string>>;
 interface ListedOutsider {
   readonly name: string | undefined;
   readonly address: Address | undefined;
+  readonly owner: AddressOwner;
 }
 
 /**
@@ -99,6 +102,11 @@ export function selectorBack(service: Service, deployment: Deployment): Labels |
 export function isOutsider({ metadata, status }: Pod): boolean {
   const keys = [...Object.keys(metadata?.annotations ?? {}), ...Object.keys(metadata?.labels ?? {})];
   return status?.phase === "Running" && metadata?.deletionTimestamp === undefined && !keys.some((key) => key.startsWith(PREFIX));
+}
+
+function listedOutsider(pod: Pod, listedAt: number): ListedOutsider {
+  const { name, uid = "" } = pod.metadata ?? {};
+  return { name, address: outsiderOf(pod)?.address, owner: listedOwner(uid, () => listedAt) };
 }
 
 /**
@@ -158,8 +166,9 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     if (selector === undefined) return;
     const labelSelector = selectorText({ matchLabels: selector });
     const outsiders: ListedOutsider[] = [];
+    const listedAt = steadyNow();
     for await (const { items } of pagesOf<Pod>(kube, PATH.pods(namespace), PAGE, { query: { labelSelector } })) {
-      outsiders.push(...items.filter(isOutsider).map((pod) => ({ name: pod.metadata?.name, address: outsiderOf(pod)?.address })));
+      outsiders.push(...items.filter(isOutsider).map((pod) => listedOutsider(pod, listedAt)));
       if (outsiders.length >= MOST_OUTSIDERS) break;
     }
     if (outsiders.length === 0) return;
@@ -185,9 +194,9 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     const passwords = await passwordsOn(kube, { namespace, cluster: labels[LABEL.cluster] ?? "" }, service);
     const budgets = options.budgetsOf(namespace);
     await Promise.all(
-      outsiders.map(async ({ name, address }) => {
+      outsiders.map(async ({ name, address, owner }) => {
         if (address === undefined) return;
-        await promotePlainReplica(address, lastMaster, passwords, leading, budgets).catch((error: unknown) => {
+        await promotePlainReplica(address, lastMaster, passwords, leading, { ...budgets, owner }).catch((error: unknown) => {
           log.warn({ err: error, pod: name }, "a Redis without redis-ha could not be promoted");
         });
       }),

@@ -27,7 +27,6 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
   const status = pod.status?.containerStatuses?.find((one) => one.name === redis?.name);
   const gate = pod.status?.conditions?.find((condition) => condition.type === IN_SYNC_GATE);
   const slot = Number.parseInt(annotations[MARK.sentinelSlot] ?? "", 10);
-  const phase = pod.status?.phase;
   const node = pod.spec?.nodeName;
   return {
     name,
@@ -46,7 +45,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     revision: labels["pod-template-hash"] ?? labels["controller-revision-hash"] ?? "",
     terminating: pod.metadata?.deletionTimestamp !== undefined,
     graceMs: (pod.metadata?.deletionGracePeriodSeconds ?? pod.spec?.terminationGracePeriodSeconds ?? 30) * 1000,
-    ended: phase === "Succeeded" || phase === "Failed",
+    ended: hasEnded(pod),
     orphan: false,
     started: [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])].some(
       (one) =>
@@ -71,6 +70,9 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     ...(forbidden?.has(ANNOTATION.tls) ? { tlsForbidden: true } : {}),
   };
 }
+
+/** Whether the pod's containers have ended and will not start again. */
+export const hasEnded = ({ status }: Pod): boolean => status?.phase === "Succeeded" || status?.phase === "Failed";
 
 /**
  * The container's last message if it exited with an error, otherwise "". A process that was killed by a signal (exit

@@ -10,6 +10,7 @@ import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
 import type { Deployment, ObjectRef, Pod, ReplicaSet, Service } from "../../kube/types.ts";
+import { steadyNow } from "../../model/clock.ts";
 import { LABEL, LONGEST_NAME, REDIS_PORT } from "../../model/names.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import { serviceFact } from "./service-fact.ts";
@@ -38,6 +39,8 @@ export interface OutsiderPods {
   readonly selector: Labels | undefined;
   /** true: another outsider is starting, and the Service may send clients to it at any moment */
   readonly isOneStarting?: boolean;
+  /** when the first list that had an outsider began, by `steadyNow`; all pages of a list show the pods of that time */
+  readonly listedAt?: number | undefined;
 }
 
 interface Owner {
@@ -119,8 +122,10 @@ export class WorkloadRefs {
     selectors.delete("");
     const found = new Map<string, OutsiderPod>();
     let isOneStarting = false;
-    const add = (pod: Pod): void => {
+    let listedAt: number | undefined;
+    const add = (pod: Pod, at: number): void => {
       const outsider = outsiderOf(pod);
+      if (outsider !== undefined) listedAt ??= at;
       if (outsider !== undefined) found.set(outsider.uid, outsider);
       isOneStarting ||= isStartingPlain(pod);
     };
@@ -128,12 +133,13 @@ export class WorkloadRefs {
       const options = { query: { labelSelector }, ...(signal === undefined ? {} : { signal }) };
       await this.#inTurn(namespace, () => this.#eachPod(namespace, options, add), { what: "the list of plain pods", signal });
     }
-    return { pods: [...found.values()], selector: own, isOneStarting };
+    return { pods: [...found.values()], selector: own, isOneStarting, listedAt };
   }
 
-  async #eachPod(namespace: string, options: RequestOptions, visit: (pod: Pod) => void): Promise<void> {
+  async #eachPod(namespace: string, options: RequestOptions, visit: (pod: Pod, listedAt: number) => void): Promise<void> {
+    const listedAt = steadyNow();
     for await (const { items, metadata } of pagesOf<Pod>(this.#kube, PATH.pods(namespace), PAGE.size, options)) {
-      for (const pod of items) visit(pod);
+      for (const pod of items) visit(pod, listedAt);
       if (metadata?.continue) await sleep(PAGE.pauseMs);
     }
   }

@@ -158,6 +158,7 @@ export class Handlers {
     const selected = (): Pod[] => (this.master === undefined ? [] : [this.master]);
     return {
       pods: () => this.pods.map(factOf),
+      addressState: () => "held",
       masterService: () => {
         const service = this.#service();
         return service === undefined ? undefined : serviceFact(service);

@@ -59,6 +59,7 @@ function startGroup(pods: readonly PodFact[]): { group: Group; rounds: () => num
     selectsPod: () => false,
     learnService: () => undefined,
     term: () => 0,
+    addressState: () => "held",
     networkPolicies: () => ({ managed: undefined, taken: false, isolated: () => false }),
     outsiders: async () => ({ pods: [], selector: undefined }),
     settings: () => ({ ...settings, auth: { kind: "none" } }),

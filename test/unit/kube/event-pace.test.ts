@@ -42,11 +42,9 @@ async function startWatch() {
   });
   await vi.waitFor(() => expect(api.watches()).toBe(1));
   let version = 200;
-  const send = (type: string, namespace: string, name: string): void =>
-    api.sendLine(
-      JSON.stringify({ type, object: { metadata: { name, namespace, resourceVersion: String(++version) }, spec: {} } }),
-    );
-  return { api, events, send, ...rest };
+  const send = (type: string, namespace: string, name: string, spec = {}): void =>
+    api.sendLine(JSON.stringify({ type, object: { metadata: { name, namespace, resourceVersion: String(++version) }, spec } }));
+  return { api, watch, events, send, ...rest };
 }
 
 test("a later event of another namespace comes first, and only the newest event of an object is parsed", async () => {
@@ -60,7 +58,39 @@ test("a later event of another namespace comes first, and only the newest event 
   await vi.waitFor(() => expect(events).toEqual(["ADDED calm/c 206"]));
   drain();
   expect(events.slice(1)).toEqual(["ADDED busy/a 204", "ADDED busy/b 202"]);
-  expect(charged).toEqual(["calm", "busy", "busy", "busy"]);
+  expect(charged).toEqual(["busy", "calm", "busy", "busy"]);
+});
+
+test("a deletion does not wait, and discards the waiting event of its object", async () => {
+  const { watch, events, send, drain } = await startWatch();
+  send("ADDED", "busy", "a");
+  send("ADDED", "calm", "c");
+  await vi.waitFor(() => expect(events).toHaveLength(1));
+  drain();
+  send("MODIFIED", "busy", "a");
+  send("DELETED", "busy", "a");
+  await vi.waitFor(() => expect(events.at(-1)).toBe("DELETED busy/a 204"));
+  drain();
+  expect([...watch.items().keys()]).toEqual(["calm/c"]);
+});
+
+test("an object whose event was dropped is outdated until a list replaces it", async () => {
+  const { api, watch, events, send, drain } = await startWatch();
+  send("ADDED", "busy", "a");
+  send("ADDED", "calm", "c");
+  await vi.waitFor(() => expect(events).toHaveLength(1));
+  drain();
+  expect(watch.outdatedForMs("busy/a")).toBe(0);
+  send("MODIFIED", "busy", "a", { large: "x".repeat(MOST_WAITING) });
+  send("MODIFIED", "calm", "c");
+  await vi.waitFor(() => expect(events).toHaveLength(3), 5000);
+  drain();
+  await vi.waitFor(() => expect(watch.outdatedForMs("busy/a")).toBeGreaterThan(0));
+  expect(watch.outdatedForMs("calm/c")).toBe(0);
+  api.objects.set(`${PATH.pods()}/a`, { metadata: { namespace: "busy", name: "a", resourceVersion: "203" } });
+  api.sendLine(JSON.stringify({ type: "ERROR", object: { code: 410, reason: "Expired" } }));
+  await vi.waitFor(() => expect(events).toContain("MODIFIED busy/a 203"));
+  expect(watch.outdatedForMs("busy/a")).toBe(0);
 });
 
 test("an event that has waited since before a new list does not add a deleted object", async () => {

@@ -1,0 +1,20 @@
+/** Tells from the watch of pods whether a pod still has its address. */
+import type { Pod } from "../../kube/types.ts";
+import type { ObjectWatch } from "../../kube/watch.ts";
+import type { PodFact } from "../../model/facts.ts";
+import { ADDRESS } from "../../model/timing.ts";
+import type { AddressState } from "../observe/address-owner.ts";
+import { hasEnded } from "./pod-fact.ts";
+
+/** The present state of the address that the pod had in this fact. */
+export function addressState(
+  pods: Pick<ObjectWatch<Pod>, "items" | "outdatedForMs">,
+  namespace: string,
+  { name, uid, ip }: Pick<PodFact, "name" | "uid" | "ip">,
+): AddressState {
+  const key = `${namespace}/${name}`;
+  const pod = pods.items().get(key);
+  if (pod?.metadata?.uid !== uid || hasEnded(pod)) return "left";
+  if (pods.outdatedForMs(key) > ADDRESS.doubtMs) return "unknown";
+  return pod.status?.podIP === ip ? "held" : "left";
+}

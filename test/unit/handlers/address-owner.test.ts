@@ -1,0 +1,95 @@
+/** The next owner of a pod's address gets no changing command, and soon no connection. */
+import { expect, onTestFinished, test, vi } from "vitest";
+import { type AddressState, mayConnect } from "../../../handlers/observe/address-owner.ts";
+import { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import type { Link } from "../../../handlers/observe/link.ts";
+import { addressState } from "../../../handlers/watch/address-state.ts";
+import type { Pod } from "../../../kube/types.ts";
+import { steadyNow } from "../../../model/clock.ts";
+import type { PodFact } from "../../../model/facts.ts";
+import { ADDRESS } from "../../../model/timing.ts";
+import { expand } from "../../scenarios/expand.ts";
+import { freePort, redisServer, startServer } from "./server.ts";
+
+const binary = await redisServer();
+const CHANGE = ["ACL", "SETUSER", "intruder", "on"];
+
+/** Starts a server with this `syslog-ident`. The test can change `address.state` without a round. */
+async function setUp(ident: string, state: AddressState) {
+  const port = await freePort();
+  const server = await startServer(binary, port, ["--syslog-ident", ident]);
+  const address = { state };
+  const links = new GroupLinks({ masterName: "shop.cache", wake: vi.fn(), onEvent: vi.fn(), addressState: () => address.state });
+  onTestFinished(() => {
+    links.close();
+    server.stop();
+  });
+  const [member] = expand({ redis: { a: "master 1000" } }).members;
+  const pod = { ...member?.pod, uid: "own", ip: "127.0.0.1", port, hasSentinel: false } as PodFact;
+  const connect = (password?: string): Link | undefined => {
+    links.sync([pod], password);
+    return links.redisLink(pod.uid);
+  };
+  return { links, port, address, connect };
+}
+
+const reaches = (link: Link | undefined, state: string): Promise<void> => vi.waitFor(() => expect(link?.state).toBe(state), 5000);
+
+test.each([
+  ["redis-ha uid=own", "held", true],
+  ["redis-ha uid=own", "left", true],
+  ["redis-ha uid=other", "held", false],
+  ["redis", "held", true],
+  ["redis", "left", false],
+] as const)("a server with the ident '%s' at an address that is %s gets changing commands: %s", async (ident, state, gets) => {
+  const link = (await setUp(ident, state)).connect();
+  await reaches(link, "up");
+  expect(await link?.call(["ROLE"])).toContain("master");
+  expect(await link?.call(CHANGE).catch(() => "refused")).toBe(gets ? "OK" : "refused");
+});
+
+test("a link does not connect to an outdated pod, and connects when the pod is up to date", async () => {
+  const { address, connect } = await setUp("redis", "unknown");
+  const link = connect();
+  expect(link?.state).toBe("timeout");
+  address.state = "held";
+  await reaches(link, "up");
+});
+
+test("an open connection to an outdated pod keeps working; the next connection only reads until the pod is up to date", async () => {
+  const { address, connect } = await setUp("redis", "held");
+  const link = connect();
+  await reaches(link, "up");
+  address.state = "unknown";
+  expect(await link?.call(["CLIENT", "KILL", "TYPE", "normal", "SKIPME", "no"])).toBe(1);
+  await vi.waitFor(() => expect(link?.call(CHANGE)).rejects.toThrow("another pod"), 5000);
+  address.state = "held";
+  expect(await link?.call(CHANGE)).toBe("OK");
+});
+
+test("a password goes to a former address only right after a lost connection", () => {
+  const endpoint = { owner: { state: (): AddressState => "left" } };
+  expect([0, ADDRESS.doubtMs, undefined].map((ms) => mayConnect(endpoint, true, ms))).toEqual([true, false, false]);
+});
+
+test("a link to an outsider connects only while its list is recent", async () => {
+  const { links, port } = await setUp("redis", "held");
+  const outsider = { pod: "plain", uid: "plain", address: { ip: "127.0.0.1", port }, createdAt: 0, terminating: false };
+  await links.readOutsiders([outsider], steadyNow() - ADDRESS.listedMs - 1);
+  const link = links.outsiderLinkAt(outsider.address)?.link;
+  expect(link?.state).toBe("timeout");
+  await links.readOutsiders([outsider]);
+  await reaches(link, "up");
+});
+
+test.each([
+  ["runs", "own", "Running", "10.0.0.1", ADDRESS.doubtMs, "held"],
+  ["is outdated", "own", "Running", "10.0.0.1", ADDRESS.doubtMs + 1, "unknown"],
+  ["has ended", "own", "Failed", "10.0.0.1", 0, "left"],
+  ["has moved", "own", "Running", "10.0.0.2", 0, "left"],
+  ["was replaced", "other", "Running", "10.0.0.1", 0, "left"],
+])("the state of the address of a pod that %s", (_, uid, phase, podIP, outdatedMs, expected) => {
+  const items = new Map([["shop/a", { metadata: { uid }, status: { phase, podIP } } as Pod]]);
+  const pods = { items: () => items, outdatedForMs: () => outdatedMs };
+  expect(addressState(pods, "shop", { name: "a", uid: "own", ip: "10.0.0.1" })).toBe(expected);
+});
