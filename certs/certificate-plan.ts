@@ -2,7 +2,7 @@
  * Plans the next step for the certificates. Pure.
  *
  * A CA is replaced in steps, so that the API server always trusts the certificate of every process:
- *   1. the new CA is added to the Secret, before the old one; the serving certificate is still the old CA's
+ *   1. the new CA becomes the first CA in the Secret; the serving certificate from the old CA stays in use
  *   2. both CAs are published in the caBundle
  *   3. when all API servers know the new CA, it issues a new serving certificate
  *   4. the old CA is removed from the caBundle when it has expired, or after SWITCH_MS if it would outlast a new CA
@@ -42,8 +42,8 @@ export type SecretPlan =
   /** Write nothing before `atMs` (wall clock). */
   | { kind: "keep"; atMs: number }
   /**
-   * Write the Secret with a new or the present CA, a new or the present serving certificate, and the CAs that stay
-   * trusted.
+   * Write the Secret. `authority` and `leaf` say whether to replace the CA and the serving certificate. `trusted` lists
+   * the CAs that stay trusted.
    */
   | { kind: "write"; authority: "new" | "keep"; leaf: "new" | "keep"; trusted: Authority[]; reason: Reason; why: string };
 

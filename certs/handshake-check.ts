@@ -23,7 +23,10 @@ const MESSAGE = {
   compressed: 25,
 } as const;
 const MOST = {
-  /** The size of a record, a ClientHello or a Certificate message. A group's chain has at most 24 KiB. */
+  /**
+   * The size of a record, a ClientHello or a Certificate message. A group's chain fits: the limit for its PEM file
+   * (MOST_KIB in costs.ts) corresponds to 24 KiB of DER.
+   */
   bytes: 32 * 1024,
   /** The size of any other handshake message. */
   otherBytes: 4096,

@@ -53,7 +53,10 @@ export class HandshakeKeys {
   }
 }
 
-/** HKDF-Expand-Label without a context (7.1), for at most one block. Node's `hkdf` cannot skip the extract step. */
+/**
+ * Computes HKDF-Expand-Label (7.1) with an empty context. `bytes` must not exceed the size of one hash.
+ * Node's `hkdf` is not usable here, because it always runs HKDF-Extract first.
+ */
 function expandLabel(hash: string, secret: Buffer, label: string, bytes: number): Buffer {
   const name = Buffer.from(`tls13 ${label}`);
   const info = Buffer.from([0, bytes, name.length, ...name, 0]);

@@ -25,9 +25,7 @@ const FORMS = [
   ],
 ] as const;
 
-/**
- * The OID 1.2.840.10045.1, with which the parameters of an explicit curve name their type of field (RFC 3279, 2.3.5).
- */
+/** The OID 1.2.840.10045.1 (field type). The parameters of every explicit curve contain it (RFC 3279, 2.3.5). */
 const FIELD_TYPE = Buffer.from("2a8648ce3d01", "hex");
 
 /**
@@ -56,7 +54,7 @@ export function readPrivateKey(pem: string): KeyObject | "missing" | "damaged" |
   }
 }
 
-/** Whether the bytes are one complete DER sequence, as each form of a key is (X.690, 8.1.3). */
+/** Whether the bytes are exactly one complete DER sequence (X.690, 8.1.3). Every key format is such a sequence. */
 function isSequence(der: Buffer): boolean {
   const [tag, length = 0] = der;
   const more = Math.max(0, length - 0x80);

@@ -79,8 +79,8 @@ export function connect(flags: TargetFlags): Target {
 }
 
 /**
- * Commands print names and annotations that tenants control. They also print errors whose text comes from a webhook or
- * a proxied pod. Removes control characters from both, so that they cannot imitate the output of redis-ha.
+ * Replaces control characters in error messages and in the results of `get` and `list`. Commands print these texts, and
+ * tenants, webhooks or proxied pods control them. Control characters would let an attacker fake output of redis-ha.
  */
 const withHarmlessTexts = (kube: Kube): Kube => ({
   ...kube,

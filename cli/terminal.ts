@@ -81,8 +81,8 @@ export const visible = (text: string): string =>
 export const visibleLine = (text: string): string => visible(text.replaceAll(/[\n\t]/g, "?"));
 
 /**
- * A text from the cluster or a file, without characters that can hide text, move the cursor or change colours. Runs of
- * spaces are shortened, because they could push text onto a new line.
+ * Makes a text from the cluster or a file safe to print. Replaces characters that can hide text, move the cursor or
+ * change colours. Shortens runs of spaces, because a long run could wrap and imitate a new line of output.
  */
 export const harmless = (text: string): string => (MAY_HARM.test(text) ? withoutInvisible(text).replaceAll(BLANKS, "  ") : text);
 

@@ -38,7 +38,10 @@ export function fromCache(name: string): Way {
   });
 }
 
-/** The way that uses official binaries. Its check downloads them, and throws if a checksum is wrong. */
+/**
+ * Returns the `Way` that uses the official Kubernetes binaries. Its `check` already downloads the binaries, and throws
+ * if a checksum is wrong.
+ */
 export function fromDownload(name: string): Way {
   return asRoot("download", async () => {
     try {

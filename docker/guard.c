@@ -196,8 +196,9 @@ static int check_server(int stat_file) {
 static int pause_if_isolated(int own_state) {
   struct task *task = &tasks[PAUSE];
   /*
-   * After a network failure, the peers expect this guard to pause writes, because its last heartbeat had IS_ARMED. So
-   * `promised` keeps the value that `needed` had at that heartbeat, for CLOSE more ticks.
+   * A heartbeat with IS_ARMED tells the peers that this guard pauses writes if its pod is cut off. That must hold even
+   * if the guard disarms after the network has failed. So `promised` keeps the last armed value of `needed` for CLOSE
+   * more ticks.
    */
   static int promised;
   static long promised_until;
@@ -259,8 +260,8 @@ static void report_states(int own_state) {
   if (is_empty && has_succeeded && !has_changed) return;
   if (has_changed) reported_since = tick;
   /*
-   * The task shortens Sentinel's down-after for a lost master, and must restore the usual value after the failover. So
-   * repeat the task soon. Otherwise the short value would apply to the new master.
+   * Repeat the task often after a change. The task shortens down-after for a lost master, and only a later run restores
+   * the usual value after the failover. Until that run, the short value applies to the new master.
    */
   long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_LEAST;
   if (!start(task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;

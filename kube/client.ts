@@ -151,8 +151,8 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   }
 
   /**
-   * Limits a request's wait in a queue to the request's time limit. An older request may be outdated, so it fails and
-   * the caller decides again.
+   * Limits a request's wait in a queue to the request's time limit. A request that has waited longer may be outdated,
+   * so it fails and the caller decides again.
    */
   function waitOf({ method, path, timeoutMs = defaultTimeoutMs, signal }: KubeRequest): Wait {
     return { what: `${method} ${path}`, withinMs: timeoutMs, signal };

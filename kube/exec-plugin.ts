@@ -27,7 +27,7 @@ interface Answer {
 }
 
 const run = promisify(execFile);
-/** Long enough for a login in a browser. */
+/** The time limit for the plugin, in ms. It leaves time for a login in a browser. */
 const EXEC_MS = 60_000;
 /** Credentials are replaced this long before they expire. */
 const EARLY_MS = 60_000;

@@ -85,7 +85,7 @@ export function nextStep(
 /** Takes part in the election until stop(). */
 export function electLeader(options: LeaderOptions): Leadership {
   const { kube, identity, log, leaseMs, renewMs, marginMs } = options;
-  // The API uses whole seconds. Rounding up only makes the others wait longer.
+  // The API uses whole seconds. Rounding up is safe: it only makes the other processes wait longer.
   const durationSeconds = Math.ceil(leaseMs / 1000);
   const path = PATH.leases(options.namespace, options.name);
   const stopping = new AbortController();

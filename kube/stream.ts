@@ -8,7 +8,7 @@ import type { Transport } from "./transport.ts";
 export interface LineStream {
   /** Path and query. */
   path: string;
-  /** To ask for another form of the objects. Default: JSON of the whole objects. */
+  /** The Accept header, for example to request only metadata. Default: whole objects as JSON. */
   accept?: string;
   onLine: (line: string) => void;
   /** Called when the headers have arrived. */
@@ -16,7 +16,7 @@ export interface LineStream {
   signal: AbortSignal;
   /** Break the stream after this time without data: the server may be gone. */
   silentMs: number;
-  /** Limit until the headers arrive, and again for the body of an error. */
+  /** The time limit for the headers of the answer. The body of an error answer gets at most the same time again. */
   openMs?: number;
 }
 

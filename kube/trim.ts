@@ -14,9 +14,9 @@ const LONGEST_TEXT = 4096;
 const MOST_VALUES = 10_000;
 
 /**
- * Trims in place: drops foreign annotations and (by default) managed fields, and empties texts over LONGEST_TEXT and
- * lists and maps beyond MOST_VALUES. If this empties the selector of a user's PodDisruptionBudget or NetworkPolicy, it
- * seems to select every pod. That is safe: redis-ha then adds no budget, and opens no ports that the policy closes.
+ * Trims in place: drops foreign annotations and (by default) managed fields, and empties oversized texts, lists and
+ * maps. An emptied selector of a user's PodDisruptionBudget or NetworkPolicy matches every pod. That is safe: redis-ha
+ * then adds no budget, and opens no ports that the policy closes.
  */
 export function trim(object: KubeObject, { keepManagedFields }: { readonly keepManagedFields: boolean }): void {
   const { metadata } = object;
@@ -41,7 +41,8 @@ function shorten(object: object): void {
     for (const [key, value] of Object.entries(parent)) {
       if (typeof value === "string" && value.length > LONGEST_TEXT) parent[key] = "";
       if (typeof value !== "object" || value === null) continue;
-      // The status has its own limit, because it says whether a pod has ended. Many labels must not use up that limit.
+      // Count the status separately, because it shows whether a pod has ended. Otherwise a pod with many labels could
+      // use up MOST_VALUES, and its status would be emptied.
       if (parent === object && key === "status") remaining = MOST_VALUES;
       const size = Object.keys(value).length;
       if (size > remaining) parent[key] = Array.isArray(value) ? [] : {};

@@ -21,7 +21,10 @@ export const GUARD = {
   closeMs: 5000,
   /** A server that a signal has stopped for this long is replaced. */
   stoppedMs: 1000,
-  /** A server that computes or waits for its disk this long gets a PING. Without a reply in 1 s it counts as busy. */
+  /**
+   * If a server has been computing or waiting for its disk for this long, the guard sends a PING. The server counts as
+   * busy if it does not reply within 1 s.
+   */
   workingMs: 1000,
   /**
    * A server counts as busy for this long after it has failed to answer the guard's PING (see `workingMs`). The

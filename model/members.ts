@@ -187,8 +187,8 @@ export function sentinelElecting(facts: GroupFacts): boolean {
 
 /**
  * Whether the sentinels may be replacing the master, or may have replaced it unnoticed. Writes to that master may then
- * be lost (ADR 0079). False only if no election or promotion is under way, and a majority of the living sentinels
- * answers without reporting the master as down.
+ * be lost (ADR 0079). False in a group without sentinels. Otherwise false only if no election or promotion is under
+ * way, and a majority of the living sentinels answers without reporting the master as down.
  */
 export function mayBeReplaced(facts: GroupFacts): boolean {
   if (sentinelMembers(facts).length === 0) return false;

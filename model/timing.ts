@@ -21,8 +21,8 @@ export const ROUTINE = {
   /** A round is due this long after the last one. */
   roundMs: 1000,
   /**
-   * A healthy group counts as calm after this time without an event or an action. Rounds of a calm group may be rare,
-   * so this time is longer than most waits in the policies.
+   * A healthy group counts as calm after this time without an event or an action. A calm group may get few rounds, so
+   * it could notice the end of a policy's wait late. Therefore this time is longer than most of those waits.
    */
   calmAfterMs: 15_000,
   /**
@@ -107,7 +107,10 @@ export const FAILOVER = {
 
 /** The link between a replica and its master. */
 export const REPLICATION = {
-  /** How long a replica may try to connect before the master lists it. The handshake takes about five round trips. */
+  /**
+   * A replica counts as stuck if it has tried to connect for this long and the master still does not list it. A healthy
+   * handshake takes about five round trips.
+   */
   handshakeMs: 10_000,
 } as const;
 
@@ -126,8 +129,8 @@ export const TRANSFER = {
   /** How long a replica may take to reach the offset of the paused master. On a healthy link it takes under 1 ms. */
   equalMs: 1500,
   /**
-   * The promotion must begin within this time after the start of the first pause (`firstPause`), which lasts at most
-   * this long. If redis-ha promotes the replica itself, the promotion must also be complete within this time.
+   * The time limit from the first pause of writes until the promotion begins. If redis-ha promotes the replica itself,
+   * the promotion must also end within this limit. The first pause (`firstPause`) lasts at most this long.
    */
   promoteWithinMs: 4000,
   /** Time limits for the answer to SENTINEL FAILOVER, and for the promotion. An idle Sentinel promotes in 290 ms. */
@@ -155,7 +158,7 @@ export const TRANSFER = {
   },
   /** Limits for a release, which must restore the Service's original selector while writes are still paused. */
   giveBackMs: {
-    /** A try is repeated only if the repetition will end within this time after the start of the pause. */
+    /** The deadline for retries, counted from the start of the pause. A retry starts only if it can end by then. */
     sincePause: 7000,
     /** The time limit of one request. Each try makes two requests. */
     request: 1500,
@@ -255,9 +258,9 @@ export const SENTINELS = {
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
   startMs: 15_000,
   /**
-   * During a roll-out, the handlers wait this long to give a new pod the slot (the sentinel identity) of the pod that
-   * it replaces. Then they give it a new slot. The pod's sentinel waits only 15 s for a slot, and then starts with an
-   * identity from the pod's UID (ADR 0003).
+   * In a roll-out, a new pod waits this long for the slot (the sentinel identity) of the pod that it replaces. If that
+   * slot is not free by then, the handlers assign a new slot. The pod's sentinel does not wait as long: after 15 s, it
+   * starts with an identity derived from the pod's UID (ADR 0003).
    */
   slotMs: 30_000,
   /** The watch shows a written slot within this time. If it does not, the write counts as failed and is repeated. */

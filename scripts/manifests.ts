@@ -41,8 +41,8 @@ export function defaultImages(): Images {
 }
 
 /**
- * Puts the images into a text of the base. Throws if the text lacks an image name, so that a change of the base is
- * noticed.
+ * Replaces the placeholder image names in YAML from manifests/base with `images`. Throws if a placeholder is missing,
+ * so that a change of the base is noticed.
  */
 export function withImages(text: string, images: Images): string {
   return (Object.keys(PLACES) as (keyof Images)[]).reduce((done, which) => {

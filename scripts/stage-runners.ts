@@ -27,7 +27,8 @@ const STILL_RUNNING_MS = 10_000;
 const REASON_LINES = 12;
 /**
  * A shell script that executes its arguments at the lowest priority. `nice` alone is not enough, because Linux first
- * divides the CPU time between sessions ("The autogroup feature" in sched(7)). So the script needs its own session.
+ * divides the CPU time between sessions ("The autogroup feature" in sched(7)). So the script also lowers the priority
+ * of its session. Start the script in a new session, or other programs slow down too.
  */
 const AT_LOWEST_PRIORITY = '{ echo 19 >/proc/self/autogroup; chrt --idle -p 0 $$; } 2>/dev/null; exec nice -n 19 "$@"';
 

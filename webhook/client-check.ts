@@ -47,7 +47,8 @@ export function checkClients(server: Server, { newCheck }: ClientCa, logger: pin
     });
     const readKeyLog = (line: Buffer, socket: TLSSocket): void => {
       check.keys.readKeyLog(line);
-      // The limits for each caller need the address, which a socket over a stream does not have.
+      // A TLS socket on top of a Duplex stream has no `remoteAddress`. Copy the address from the TCP socket, because
+      // the webhook applies its limits per client address.
       secure ??= Object.defineProperty(socket, "remoteAddress", { value: remoteAddress });
     };
     const toOpenSsl = (bytes: Buffer): void => {

@@ -7,7 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
 
 /**
- * New connections extend the wait by at most this many times `quietMs`, because any pod can connect again and again.
+ * New connections extend the wait of `untilQuiet` by at most MOST_WAITS × `quietMs`. Without this limit, any pod could
+ * delay the shutdown by connecting again and again.
  */
 const MOST_WAITS = 4;
 

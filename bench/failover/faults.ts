@@ -28,7 +28,7 @@ export interface Fault {
   readonly ends?: boolean;
   /** not part of the benchmark unless requested */
   readonly extra?: boolean;
-  /** with every tested solution, any pod may be the master afterwards, also the former master */
+  /** after the fault any pod may be the master, including the former master. This applies to all tested solutions */
   readonly anyMaster?: boolean;
 }
 

@@ -31,7 +31,7 @@ const { values } = parseArgs({
     /** the compared solutions */
     solutions: { type: "string", default: SOLUTIONS.join(",") },
     runs: { type: "string", default: "20" },
-    /** at most this many runs for each fault with the solutions other than redis-ha */
+    /** limits `--runs` for the solutions `sentinel` and `haproxy` */
     "sentinel-runs": { type: "string", default: "5" },
     /** measure this commit first, on the same cluster; its results are only printed */
     before: { type: "string" },

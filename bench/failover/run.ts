@@ -97,7 +97,7 @@ export function stepsSince(faultAt: number, timeline: Timeline | undefined): Tim
 const mayStay = (stack: Stack, fault: Fault): boolean =>
   fault.anyMaster === true || (fault.ends === true && stack.masterMayReturn);
 
-/** Empties the database, starts the writers at full speed, and waits until their traffic is calm (ClientPod.calm). */
+/** Empties the database, starts the writers at full speed, and waits until writes succeed without errors or delays. */
 async function startTraffic(stack: Stack, writers: number): Promise<void> {
   await flush(stack);
   for (const { client, where } of stack.paths) await client.startWriters(where, { writers, pauseMs: 0 });

@@ -21,8 +21,8 @@ import { kubernetesVersion } from "../../test/cluster/versions.ts";
 export const etcdFolder = ({ controlPlane }: Layout): string => join(controlPlane.dir, "etcd");
 
 /**
- * Starts the API server, etcd and the controller in the network of a control plane. There are no nodes, so this network
- * also has the addresses of all pods, and the modelled servers listen there. `down` removes everything.
+ * Starts the API server, etcd and the EndpointSlice controller. Makes all pod addresses local to their network
+ * namespace, so that the simulated Redis servers and sentinels can listen there. Call `down` to remove everything.
  * @param stored a copy of `etcdFolder` to start with
  */
 export async function startApi(name: string, stored?: string): Promise<{ layout: Layout; api: Api }> {

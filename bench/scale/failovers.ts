@@ -23,7 +23,7 @@ export interface Failovers {
   stop(): void;
 }
 
-/** Resolves when all Services are known. */
+/** Watches the master Services, so that failovers can be timed. Resolves when the watch has listed all Services. */
 export async function watchFailovers({ layout, servers }: Bed): Promise<Failovers> {
   const kube = connectKube({ kubeconfig: layout.kubeconfig, userAgent: "bench" });
   const changed = new Map<string | undefined, (service: Service) => void>();

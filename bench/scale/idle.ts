@@ -44,7 +44,10 @@ export async function measureRareRequests(results: Results, layout: Layout, from
   results.add("lists and Secrets over 5 minutes: requests a second", counted(rare, SECRETS_MS / 1000));
 }
 
-/** Verb and kind of object of each request of redis-ha in this time. Times are in ms since 1970. */
+/**
+ * Reads the audit log, and returns the verb and resource of each request by redis-ha, such as `list pods`.
+ * `from` and `until` limit the period, in ms since 1970.
+ */
 function requestsOf(layout: Layout, from: number, until: number): string[] {
   return auditLogFiles(layout)
     .flatMap((file) => readFileSync(file, "utf8").split("\n").slice(0, -1))
@@ -63,7 +66,7 @@ export async function measureAnswers(results: Results, layout: Layout, leader: H
   const program = await bundle();
   const command = (name: string, expected: RegExp) => async (): Promise<void> => {
     const args = [program, name, "-A", `--kubeconfig=${layout.kubeconfig}`];
-    // doctor finds no webhook here, and says so by its exit code.
+    // Allow a failure: this cluster has no webhook, so doctor exits with an error code.
     const { stdout, stderr } = await run(process.execPath, args, { allowFailure: true });
     if (!expected.test(stdout) || stdout.includes("no status from the handlers"))
       throw new Error(`${name} failed: ${stderr} ${stdout.slice(0, 1000)}`);

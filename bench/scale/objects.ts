@@ -1,6 +1,6 @@
 /**
- * Creates the objects of groups in the API server, as a user, redis-ha, the controllers of a Deployment and the
- * kubelets would write them.
+ * Creates the objects of groups in the API server. This cluster has no workload controllers, kubelets or webhook, so
+ * this module also creates the ReplicaSets and the injected pods, and writes the status of each pod.
  */
 import fastJsonPatch from "fast-json-patch";
 import { offlineContext } from "../../cli/inject/inject-command.ts";

@@ -38,8 +38,8 @@ const BETWEEN_MS = { least: 5000, most: 20_000 };
 const WRITERS = { writers: 4, pauseMs: 20 };
 const PROBE_MS = 200;
 /**
- * The shortest time between two faults that each end a Redis of the same group, in ms. For some seconds after the first
- * fault, the killed Redis can still look in sync, so the check of the replicas alone is not enough.
+ * The shortest time between two faults that each end a Redis of the same group, in ms. `#mayEnd` also checks that all
+ * replicas are in sync, but a killed Redis can still look in sync for some seconds.
  */
 const DEADLY_APART_MS = 8000;
 

@@ -132,8 +132,8 @@ function held({ groups }: Episode): boolean {
 }
 
 /**
- * Whether all invariants held, and memory and connections of every measured handler stayed constant. A test under 15
- * minutes may have no measured handler.
+ * Whether all invariants held, and the memory and connections of every measured handler stayed constant. A test of 15
+ * minutes or more also fails if no handler ran long enough to be measured.
  */
 function isFine(): boolean {
   const judged = results.handlers.flatMap(({ flat }) => flat ?? []);

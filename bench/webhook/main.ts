@@ -116,7 +116,8 @@ async function memoryUnderLoad(): Promise<Memory[]> {
 }
 
 /**
- * Measures the servers in turn, so that other work on the machine affects both. In parallel they would share the core.
+ * Measures the servers one at a time, because they share one core. The servers take turns in each round, so that other
+ * load on the machine affects both alike.
  */
 async function compare(servers: readonly Server[], { name, body }: Review): Promise<Row[]> {
   const parts = servers.map((server) => ({

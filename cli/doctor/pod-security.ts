@@ -32,8 +32,8 @@ export const podSecurity: Check = (facts) =>
   });
 
 /**
- * One warning for each namespace that has a group, but is not dedicated. Only an installation for many tenants gets
- * these warnings: it has chosen namespaces and requires Pod Security. Pure.
+ * One warning for each namespace that has a group, but lacks DEDICATED_LABEL. The check applies only if redis-ha was
+ * installed for many tenants, with both `--only-namespaces` and `--require-pod-security`. Pure.
  */
 export const dedicatedNamespaces: Check = (facts) =>
   (isRequired(facts) && hasChosenNamespaces(facts) ? namespacesWithGroups(facts) : []).flatMap((namespace) => {

@@ -25,8 +25,8 @@ export const CLUSTER_WIDE_BINDING = {
 } as const;
 
 /**
- * The role that the handlers bind to themselves, to read Secrets. `--only-named-secrets` removes its rules, so that
- * existing bindings grant nothing either (ADR 0095).
+ * The role that lets the handlers read Secrets. The handlers bind it to their own ServiceAccount.
+ * `--only-named-secrets` leaves the role without rules, so even existing bindings grant nothing (ADR 0095).
  */
 export const SECRETS_ROLE = {
   apiVersion: "rbac.authorization.k8s.io/v1",

@@ -89,8 +89,8 @@ const SETS_WATCHED_LABEL = [
 ].join(" && ");
 
 /**
- * The policy and its binding for namespaces that do not meet the rule. They refuse the pods and workloads that the
- * webhook would otherwise get. They also refuse the labels with which a user could make a group without the webhook.
+ * Returns a ValidatingAdmissionPolicy and its binding. In namespaces that do not meet the rule, the policy refuses pods
+ * and workloads that ask for redis-ha. It also refuses requests that set the cluster or instance label.
  * @param configuration the webhooks without any rule
  */
 export function refusalOf(configuration: MutatingWebhookConfiguration, rule: NamespaceRule): KubeObject[] {

@@ -24,8 +24,8 @@ export interface PrintedPod {
   /** `ok`, `tilt`, `names POD`, `idle`, `refused` …; "" if the pod has no sentinel */
   readonly sentinel: string;
   /**
-   * whether the readiness gate of redis-ha is true. With the source `kubernetes`, the condition Ready replaces a
-   * missing gate, and the value is false while the containers are not ready
+   * Whether the readiness gate of redis-ha is true. With the source `kubernetes`, a pod without the gate uses its
+   * condition Ready instead. With that source, the value is also false while the containers are not ready.
    */
   readonly ready: boolean | undefined;
   /** remarks such as `terminating` or `not injected`, separated by commas; "" if there are none */

@@ -39,9 +39,9 @@ psync ? -1
 END
 }
 
-# check_default_user: refuses to start unless the configured rules let the user `default` run the needed commands, and
-# give it the group's password (no password if the group has `auth: none`). The meaning of a rule depends on the
-# server's version, so a temporary server without port and data checks the rules.
+# check_default_user: refuses to start unless the user `default` may run the needed commands and has the group's
+# password (with `auth: none`: no password). The meaning of an ACL rule depends on the server's version. So this
+# function tests the rules on a temporary server, which has no TCP port and no data.
 check_default_user() {
   default_user
   setting aclfile

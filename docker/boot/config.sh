@@ -224,9 +224,9 @@ our_lines() {
   line "include $(quote "$first")"
 }
 
-# first_lines IP PORT: prints the lines that start the server as a replica. They go into an included file, because
-# Sentinel sends CONFIG REWRITE in a failover, which removes `replicaof` from the new master's main file. CONFIG REWRITE
-# keeps the `include` line, so the server starts as a replica even after DEBUG RESTART.
+# first_lines IP PORT: prints the lines that start the server as a replica. They go into an included file, where CONFIG
+# REWRITE cannot remove them. Sentinel sends that command in a failover, and it would remove `replicaof` from the main
+# file. After DEBUG RESTART the server would then start as a master.
 first_lines() {
   echo "replica-serve-stale-data no"
   # Sentinel does not check whether a replica has the group's data. Priority 0 prevents a promotion until this server

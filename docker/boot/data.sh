@@ -15,9 +15,9 @@ data_files() {
   aof=$value
 }
 
-# snapshot FILE: reads the first 8 KiB (rdb.c) and prints `BEGAN CONTENT`. BEGAN is the snapshot's start in seconds
-# since 1970 (0: unknown). CONTENT is `keys`, `nothing` (an empty snapshot) or `other`: only Redis functions, commands
-# after an empty snapshot, no snapshot at all, or a header (with functions and module data) longer than 8 KiB.
+# snapshot FILE: prints `BEGAN CONTENT`, from the first 8 KiB of an RDB file (rdb.c). BEGAN is when the save began, in
+# seconds since 1970 (0: unknown). CONTENT is `keys`, `nothing` (an empty snapshot) or `other`. `other` means that the
+# file may have data: it has Redis functions, AOF commands, an unknown format, or a header longer than 8 KiB.
 snapshot() {
   LC_ALL=C od -An -v -tu1 -N 8192 "$1" 2>/dev/null | awk -v size="$(wc -c <"$1")" '
     function number(bytes,   n) { n = 0; while (bytes-- > 0) n = n * 256 + byte[at++]; return n }
@@ -96,9 +96,9 @@ file_times() {
     END { printf "%s:%.0f", newest == "" ? 0 : newest, bytes }'
 }
 
-# snapshot_began SECONDS: prints when the snapshot $rdb began, in ms. SECONDS is the start in the RDB header (0:
-# unknown), possibly by another node's clock. File times are more exact, so the order of preference is: the creation
-# time if it matches SECONDS, the modification time if it is before SECONDS + 1 or SECONDS is 0, and then SECONDS.
+# snapshot_began SECONDS: prints when the save of $rdb began, in ms since 1970. SECONDS is that time from the RDB header
+# (0: unknown). SECONDS has no fraction and may come from another node's clock. So this function prefers the creation
+# time of the file, or else its modification time, if that time is consistent with SECONDS.
 snapshot_began() {
   changed=$(file_times "$rdb")
   changed=${changed%:*}

@@ -207,9 +207,9 @@ failover_is_on() {
   return 1
 }
 
-# Reads the lines of ask_sentinel; prints `IP PORT EPOCH AGREEING VOTERS` for the highest config-epoch (in a tie, the
-# most frequent answer), or nothing if no sentinel names a master. AGREEING is the number of sentinels that gave this
-# answer. VOTERS is the number of all sentinels: the largest count that a sentinel with this epoch reports.
+# best_answer: reads the lines of ask_sentinel, and prints `IP PORT EPOCH AGREEING VOTERS`, or nothing if no line names
+# a master. Only answers with the highest config-epoch count, and the most frequent address wins. AGREEING is how many
+# of these answers name that address. VOTERS is the largest total of sentinels that these answers report.
 best_answer() {
   awk '
     $1 == "none" || NF < 5 { next }

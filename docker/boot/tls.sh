@@ -35,8 +35,8 @@ check_tls() {
 # to restart.
 former_is_fresh() { [ -n "$(find "$HA_OWN/ca.former" -mmin -30 2>/dev/null)" ]; }
 
-# Writes $HA_OWN/ca.crt: the CA of the Secret and, for a while after a change, the former CA. Else pods with the new
-# files and pods with the old files would refuse each other.
+# Writes $HA_OWN/ca.crt, the file of trusted CAs. It has the CA of the Secret and, for 30 minutes after a change, also
+# the former CA. Without the former CA, this pod would refuse the pods that still have their old certificate.
 trust() {
   if [ "$(cat "$HA_TLS/ca.crt")" != "$(cat "$HA_OWN/ca.now" 2>/dev/null)" ]; then
     if [ -f "$HA_OWN/ca.now" ]; then

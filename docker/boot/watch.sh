@@ -67,7 +67,8 @@ reload_certificate() {
   fi
 }
 
-# hold FACT: sets `held` to the number of seconds since FACT last changed
+# hold TEXT: sets `held` to the number of seconds for which every call has passed this same TEXT. Callers use `held` to
+# wait until an observation is stable. Clearing `fact` restarts the count.
 hold() {
   if [ "$fact" != "$1" ]; then
     fact=$1

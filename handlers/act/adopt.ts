@@ -34,8 +34,8 @@ export async function adopt(context: ActContext, { member, outsider, epoch }: Ad
   });
   if (!end.done) return end.result;
   context.background(end.disconnected);
-  // Set masterauth on the copy only now. An adoption that is undone makes the copy replicate from the plain server
-  // again, and that server may have no password.
+  // Set masterauth on the copy only after the transfer has succeeded. A failed transfer makes the copy replicate from
+  // the plain server again. That server may have no password, and would then refuse the login.
   await copy.link.call(setMasterauth).catch(() => undefined);
   if (end.routed.outcome !== "done") {
     // The policies `bootstrap` and `route` move the Service later, but they do not disconnect the clients of a plain

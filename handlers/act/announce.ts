@@ -47,9 +47,9 @@ export async function remonitor(context: ActContext, sentinels: readonly MemberF
 }
 
 /**
- * After a recovery, sends MONITOR to the sentinels that ignore a hello: they watch nothing, list no peer, or already
- * have this epoch or a higher one. Also sends MONITOR to sentinels that still report the new master as down. Their
- * pending attempt to connect may last 8 s more, and meanwhile they would elect another master.
+ * After a recovery, sends MONITOR to each sentinel that would ignore a hello: it has no master, no peer, or at least
+ * this epoch. A sentinel that reports the new master as down gets MONITOR too. That sentinel might not reconnect for
+ * another 8 s, and could start an election meanwhile.
  */
 export async function announceRecoveredMaster(
   context: ActContext,

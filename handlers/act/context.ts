@@ -29,8 +29,8 @@ export interface ActContext {
   /** lets `work` continue after the action has returned, and logs its errors; `work` must limit its own time */
   background(work: Promise<unknown>): void;
   /**
-   * the facts of the newest round. Work in the background therefore sees newer facts than its action did, and keeps no
-   * old facts in memory
+   * The facts of the newest round, which may be later than the round that started the action. So work in the background
+   * sees current facts, and does not keep old facts in memory.
    */
   readonly facts: GroupFacts;
 }

@@ -34,7 +34,8 @@ export async function copy(context: ActContext, action: CopyAction): Promise<Act
     // A plain server has only the user `default`. After the adoption, group/users.ts sets `masteruser` again.
     if (member?.settings.users !== undefined) await link.call(["CONFIG", "SET", "masteruser", ""]);
     await link.call(["CONFIG", "SET", "masterauth", withoutPassword ? "" : (context.links.password ?? "")]);
-    // A plain server has no TLS. `configure` (policies/attach.ts) sets the parameter back when the group has a master.
+    // A plain server has no TLS, so replicate without TLS. `configure` (policies/attach.ts) turns TLS on again when the
+    // group has a master.
     if (member?.settings.tlsSecret !== undefined) await link.call(["CONFIG", "SET", TLS_REPLICATION, "no"]);
     await link.call(["REPLICAOF", action.from.ip, String(action.from.port)]);
     return DONE;

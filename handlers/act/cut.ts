@@ -81,9 +81,9 @@ export async function disconnectAndUnpause(context: ActContext, former: Former, 
 }
 
 /**
- * Waits, for minutes if necessary, until the Service leads to another server, then disconnects the clients. Any other
- * server counts, because the master may change again meanwhile. If `from` equals `to`, waits until the Service leads to
- * that address. Returns the number of closed connections.
+ * Waits, for minutes if necessary, until the Service leads to any server other than `from`: the master may change again
+ * meanwhile. If `from` equals `to`, waits instead until the Service leads to that address. Then disconnects the
+ * clients, and returns the number of closed connections.
  */
 export async function cutLate(context: ActContext, former: Former): Promise<number> {
   const { link, from, to, returned = false } = former;
@@ -120,8 +120,8 @@ async function cutUnlessMaster(context: ActContext, { link, returned = false }: 
 }
 
 /**
- * Disconnects the clients again after each wait, until the server is master again. Skips a repetition while this
- * process has no connection to the server; the other process of redis-ha disconnects the clients too.
+ * Disconnects the clients again after each wait. Stops if the server is master again. Skips a repetition while this
+ * process has no connection to the server. That is acceptable, because the other handlers pod disconnects them too.
  */
 async function cutAgain(link: Link, waitsMs: readonly number[], goesOn = () => true): Promise<number> {
   let count = 0;

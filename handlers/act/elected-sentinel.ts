@@ -12,8 +12,8 @@ const COUNT_MS = 120;
 /** How many times the sentinels are asked again, at most. */
 const COUNTS = 2;
 /**
- * The failover state of a sentinel that is not elected yet (sentinel.c, SENTINEL_FAILOVER_STATE_WAIT_START). That
- * sentinel cannot win more votes once a majority has voted for redis-ha in a later epoch.
+ * The failover state of a sentinel that has started an election, but has not won it yet (sentinel.c,
+ * SENTINEL_FAILOVER_STATE_WAIT_START).
  */
 const WAITS = "wait_start";
 

@@ -64,8 +64,9 @@ export async function byVotes(
 }
 
 /**
- * Whether every sentinel answers that `master` is not its master. A silent sentinel may name the new master, and the
- * Service may lead there already. Going back to the old master would then lose writes.
+ * Whether every sentinel answers, and none names `master` with at least this epoch. A silent sentinel might have
+ * accepted the new master, and the Service might lead there already. Going back to the old master would then lose
+ * writes.
  */
 async function allDisagree(
   context: ActContext,

@@ -120,7 +120,8 @@ export async function use({ link, part }: LinkedLogin, password: string, masterN
     await link.call(["CONFIG", "SET", "masterauth", password]);
     return;
   }
-  // A sentinel never repeats a login that another sentinel refused. This command makes it reconnect to all sentinels.
+  // If a peer has refused its login, a sentinel never tries again on that connection. This command makes the sentinel
+  // reconnect to all peers, and log in again.
   await link.call(["SENTINEL", "CONFIG", "SET", "sentinel-pass", password]);
   // Ignore "No such master": a sentinel that watches no master yet gets the password later, with SENTINEL MONITOR.
   await link.call(["SENTINEL", "SET", masterName, "auth-pass", password]).catch((error: unknown) => {

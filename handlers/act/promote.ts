@@ -105,7 +105,8 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
 async function isMasterBack(context: ActContext, { cause, old, candidates }: PromoteAction): Promise<boolean> {
   const hasBegun = candidates.some((member) => ownRedis(member)?.role === "master");
   if (cause !== "failover" || old === undefined || hasBegun) return false;
-  // If a server at this address answered when the failover was planned, that server is not the lost master.
+  // If a server at this address already answered when the failover was planned, the plan took that server into account.
+  // Only a server that has started to answer since then counts as the returned master.
   const link = memberAt(context.facts, old)?.redis?.state === "up" ? undefined : context.links.redisLinkAt(old);
   return link?.state === "up" && (await isMaster(link));
 }

@@ -7,7 +7,10 @@ import type { ActContext } from "./context.ts";
 import { sentinelWasElected } from "./elected-sentinel.ts";
 import { agrees } from "./hello.ts";
 
-/** The wait between two tries of `resume`, in ms. Also the age at which `stateOf` asks a sentinel again. */
+/**
+ * The wait between two tries of `resume`, in ms. `stateOf` also asks again if the sentinels took longer than this to
+ * answer.
+ */
 const LOOK_MS = 100;
 
 /**

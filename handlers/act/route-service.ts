@@ -170,8 +170,8 @@ export async function route(context: ActContext, action: RouteAction): Promise<A
 }
 
 /**
- * Disconnects the clients of the old master, in every process of redis-ha. Only the leader stores the timeline. A
- * repaired selector is no change of master, so it gets no timeline.
+ * Disconnects the clients of the old master. Any process of redis-ha may do this, but only the leader stores the
+ * timeline. Repairing a selector does not change the master, so a repair gets no timeline.
  */
 async function follow(context: ActContext, to: string, previous: Address, stopwatch: Stopwatch): Promise<void> {
   if (await cutAfterRouting(context, to, previous)) stopwatch.mark("cut");

@@ -45,7 +45,8 @@ export async function monitor(context: ActContext, action: MonitorAction): Promi
     );
     // Ignore the answer of REMOVE: if REMOVE failed, MONITOR is refused.
     for (const answer of answers.slice(-2)) if (answer instanceof Error) throw answer;
-    // `promotion: sentinel` forbids hellos. The peers send their own, through the master and its replicas.
+    // With the setting `promotion: sentinel`, redis-ha sends no hello messages. The sentinels then find each other
+    // through the master and its replicas.
     if (context.facts.settings.promotion !== "sentinel") await meetPeers(context, action);
     context.log.info(
       { reason: REASON.SentinelConfigured, pod: action.member.pod.name, master: master.ip },
@@ -203,8 +204,9 @@ export async function restartSentinel(context: ActContext, action: RestartSentin
 }
 
 /**
- * The pod versions for which this process has already written a slot. A delayed watch can show such a version for
- * longer than `SENTINELS.slotSeenMs`, and the policy then plans the action again.
+ * The pod facts for which this process has already written a slot. If the watch is late, the facts still show the pod
+ * as it was before that write. The policy then plans the action again after `SENTINELS.slotSeenMs`, and this set
+ * prevents a second write.
  */
 const gotSlot = new WeakSet<GiveSlotAction["pod"]>();
 

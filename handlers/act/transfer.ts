@@ -20,8 +20,8 @@ import { resume } from "./resume.ts";
 import { writeRoute } from "./route-service.ts";
 
 /**
- * Limits of the wait for routing after a release. The Service may have lost the group's label, so the watch may not
- * show it. Ask the API server often instead.
+ * After a release, the Service may no longer have the group's label, so the watch may miss its new endpoints. redis-ha
+ * then asks the API server every `askMs`, for up to `withinMs`.
  */
 const UNWATCHED = { withinMs: 2000, askMs: 50 } as const;
 
@@ -50,8 +50,8 @@ export interface Paused {
    */
   readonly objection: () => string | undefined;
   /**
-   * Extends the pause until the old master can be demoted, and waits until these replicas have every byte. Returns why
-   * the promotion must not begin; undefined: it may begin.
+   * Extends the pause, so that it covers the demotion of the old master. Also waits until these replicas have every
+   * byte. Returns why the promotion must not begin; undefined: it may begin.
    */
   readonly extend: (replicas: readonly MemberFact[]) => Promise<string | undefined>;
 }
@@ -131,8 +131,8 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
     replicationIdOf(master),
     demote(context, old.link, master.address, plan.demoteMs),
   ]);
-  // A promotion that can still be undone (an adoption) needs the old master as a replica. The result `ended` is not
-  // enough, because a plain server (without redis-ha) may restart as a master.
+  // Undo an adoption unless the old master is now a replica. It is not enough that the old master has stopped
+  // (`ended`), because a server without redis-ha may restart as a master.
   if (!promoted.isFinal && demotion.end !== "replica")
     return await goBack(context, plan, since, {
       why: `${old.name} could not be demoted`,
@@ -172,9 +172,9 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
 }
 
 /**
- * The first pause lasts at most `down-after`. A paused master does not answer a sentinel's PUBLISH, so the sentinel
- * reports it as down after that time. If this process died during a longer pause, the sentinels would elect another
- * master while the Service still leads to the old master.
+ * Limits the first pause to `down-after`; `extend` prolongs it. Sentinel reports a master as down if it stays paused
+ * for longer. If this process crashed during such a pause, the sentinels would elect another master while the Service
+ * still leads to the old master.
  */
 const firstPause = ({ facts }: ActContext): readonly string[] =>
   pauseFor(Math.min(TRANSFER.promoteWithinMs, facts.settings.downAfterMs));

@@ -19,7 +19,10 @@ const setUser = (name: string, rules: string, passwords: readonly string[] = [])
   ...rules.split(" "),
 ];
 
-/** The commands for one server. They can be repeated at any time. Only deleted users lose their connections. Pure. */
+/**
+ * Returns the commands that set the users of one server. Repeating the commands is safe. They close only the
+ * connections of users that they delete. Pure.
+ */
 export function userCommands({ part, startedSeparate, users, passwords, replicates }: UsersStep): string[][] {
   if (!startedSeparate && users === "shared") return [["ACL", "DELUSER", USER.system, USER.replica]];
   const commands = [setUser(USER.system, RULES.system, passwords)];

@@ -1,4 +1,7 @@
-/** Runs one read at a time in the background, so that a hanging API server does not delay a failover. */
+/**
+ * Tracks whether a read runs in the background, so that the caller starts only one at a time. The read runs in the
+ * background because a hanging API server must not delay a failover.
+ */
 export class BackgroundRead {
   #isRunning = false;
 

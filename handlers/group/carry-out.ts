@@ -121,8 +121,8 @@ export class CarryOut {
 }
 
 /**
- * What the memory keeps about failed actions and about each try of a failover. `decide` sets `promotionsTried` back to
- * 0 when there is a master.
+ * Returns the changes to the group's memory: when to try a promotion or hand-over again, and how many promotions were
+ * tried. `decide` resets `promotionsTried` to 0 when there is a master.
  */
 function remember(
   urgent: readonly Action[],

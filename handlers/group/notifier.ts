@@ -26,8 +26,8 @@ const BY_EVERY_PROCESS: ReadonlySet<Reason> = new Set([
 ]);
 
 /**
- * The most conditions to remember. A group has far fewer at a time. But a condition can name a Service, and users can
- * choose any number of Service names.
+ * The maximum number of conditions to remember. The limit is needed because each Service name gets its own condition,
+ * and users can choose any number of names.
  */
 const MOST_REPORTED = 200;
 

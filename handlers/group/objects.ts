@@ -22,8 +22,8 @@ import { GroupTls } from "./tls.ts";
 import { GroupUsers } from "./users.ts";
 
 /**
- * During a release, outsiders (pods without redis-ha) copy the data of the group's last pod. They have no client label,
- * so the NetworkPolicy must admit the whole namespace.
+ * Opens the NetworkPolicy to the namespace during a release. Outsiders (pods without redis-ha) must copy the data from
+ * the group's last pod, but they lack the client label that the setting `labelled` requires.
  */
 function openForOutsiders(settings: GroupSettings): GroupSettings {
   return settings.networkPolicy === "labelled" ? { ...settings, networkPolicy: "namespace" } : settings;

@@ -165,7 +165,7 @@ export class GroupPasswords {
     this.#unfinished = !done || next.postponed || next.steps.length > 0;
     this.#changing ||= this.#unfinished || next.waitingFor.length > 0;
     if (next.over.length > 0) this.#all = this.#all.filter((one) => !next.over.includes(hashOf(one)));
-    // While there are steps to take, the earlier notices stay, unless ACL rules prevent the change.
+    // Update the notices only when no steps are left, or when ACL rules block the change.
     if (next.steps.length === 0 || next.blockedBy.length > 0) this.#lastingNotices = noticesOf(next, this.#options);
     if (!this.#changing || this.#all.length > 1) return;
     this.#changing = false;

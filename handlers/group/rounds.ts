@@ -28,7 +28,7 @@ export class Rounds {
   /** when the last event came or the last action ran; undefined: the first round waits for its turn */
   #activeAt: number | undefined;
   #isWanted = false;
-  /** when the last wait in the queue ended; undefined: a round waits there now */
+  /** when this group last left the shared queue; undefined: the group is in the queue now */
   #waitedUntil: number | undefined = 0;
   /** an event has come while the group was calm: its master may have failed */
   #isDisturbed = false;

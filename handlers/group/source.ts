@@ -56,7 +56,7 @@ export interface GroupSource {
   budgets(): BudgetFacts[];
   /** facts about the NetworkPolicies for the group */
   networkPolicies(): NetworkPolicyFacts;
-  /** in how many ms kube-proxy will be free to apply a change without delay; 0: it is free */
+  /** the time in ms until kube-proxy can apply a change without delay; 0: it can do so now */
   proxiesFreeInMs(): number;
   /** the objects that get the group's Events: the master Service and the workloads, or the pods if both are unknown */
   involved(): ObjectRef[];

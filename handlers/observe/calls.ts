@@ -46,7 +46,7 @@ export function callAll(redis: Redis, { commands, withinMs, server, onLate }: Ca
       resolve(answers);
     };
     // ioredis writes each command separately. `cork` joins the writes, so that client and server need only one system
-    // call each. The simulator of the tests has no stream.
+    // call each. `stream` is undefined in the tests' simulator.
     redis.stream?.cork();
     for (const [at, [name = "", ...args]] of commands.entries()) {
       const answer = redis.call(name, ...args);

@@ -27,9 +27,9 @@ const MESSAGE = Buffer.from("*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n");
 const ERROR = "-".charCodeAt(0);
 
 /**
- * CPU time in µs. `reply`, `element` and `byte` are costs, measured with ioredis 6.0.0. Each connection has a token
- * bucket of size `atOnce` that refills by `perSecond`. A connection with an empty bucket is not read, so that it cannot
- * delay other groups. For comparison, one sentinel in a group of three costs 400 µs in each round.
+ * All values are CPU time in µs. Reading costs `reply` per reply, `element` per array element and `byte` per byte
+ * (measured with ioredis 6.0.0). Each connection has a token bucket of size `atOnce` that refills by `perSecond`. A
+ * connection with an empty bucket is not read, so that it cannot delay other groups.
  */
 const COST = { reply: 5, element: 1, byte: 0.02, atOnce: 100_000, perSecond: 20_000 } as const;
 
@@ -118,8 +118,8 @@ function open(target: Target, client: () => Redis): Socket {
 const EMPTY_LIST = Buffer.from("*0\r\n");
 
 /**
- * The bytes to pass to ioredis. A list of strings is decoded here, which is faster, and resolves its command. ioredis
- * then gets an empty list, only so that it removes the command from its queue.
+ * Returns the bytes to pass to ioredis. If the reply is a list of strings, this function decodes it (faster than
+ * ioredis) and resolves the command. It then returns an empty list, so that ioredis removes the command from its queue.
  */
 function forClient({ bytes }: Reply, client: Redis): Buffer {
   const command = client.mode === "subscriber" ? undefined : client.commandQueue.peekFront()?.command;

@@ -14,8 +14,8 @@ export class ConnectPace {
   readonly #lastTurn = new Map<LinkKind, number>();
 
   /**
-   * Takes the next turn, and returns how many ms to wait for it. Each kind has its own turns. So pods that never
-   * answer do not delay the link to a restarting server, and many dead servers do not delay the next failover.
+   * Reserves the next attempt to connect, and returns how many ms to wait for it. Each LinkKind has its own rate limit.
+   * So links that keep failing do not delay the first attempt after a lost connection, which a failover needs.
    */
   waitMs(kind: LinkKind, now = steadyNow()): number {
     const turn = Math.max(this.#lastTurn.get(kind) ?? 0, now - ATTEMPTS.atOnce * ATTEMPTS.everyMs) + ATTEMPTS.everyMs;

@@ -25,7 +25,10 @@ function text(reply: unknown): string {
   return typeof reply === "number" || typeof reply === "bigint" || typeof reply === "boolean" ? String(reply) : "";
 }
 
-/** How many texts `byText` remembers, each at most MOST.text long. Addresses and ids are the same in every round. */
+/**
+ * The maximum number of entries in each cache of `byText`. Caching helps because addresses and IDs repeat in every
+ * round.
+ */
 const REMEMBERED = 1000;
 
 /** Returns `read` with a cache of its results, by text. The cache is emptied when it is full. */

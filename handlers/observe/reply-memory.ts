@@ -3,8 +3,8 @@ import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
 import { InvalidReply } from "./reply-reader.ts";
 
 /**
- * In bytes. The first `usual` bytes of a batch of replies do not count: enough for INFO with CONFIG GET *, or for ten
- * peers. Each element of an array counts as `element` more bytes.
+ * Sizes in bytes. The first `usual` bytes of a batch of replies are not counted. That is enough for INFO with CONFIG
+ * GET *, or for a sentinel's list of ten peers. Each array element adds `element` bytes to the count.
  */
 export const REPLY_BYTES = { usual: 48 * 1024, element: 16 } as const;
 

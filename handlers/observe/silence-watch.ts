@@ -1,4 +1,4 @@
-/** Notices that a connection no longer answers, and tries a second one beside it. */
+/** Detects that a connection no longer answers, and opens a second connection to the same server. */
 import type { Redis } from "ioredis";
 import { steadyNow } from "../../model/clock.ts";
 import { CONNECTION } from "../../model/timing.ts";
@@ -14,7 +14,7 @@ export interface SilenceOptions {
   readonly onChange: () => void;
   /** called when the connection was silent for too long */
   readonly onGiveUp: () => void;
-  /** called when the second connection answered first; the callee must close that connection later */
+  /** called if the second connection answers first; the callback takes ownership of `second` and must close it later */
   readonly onReplace: (second: Redis) => void;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The type of the master Service, so that clients outside the cluster can connect (annotation `expose`, ADR 0050). The
- * Service keeps its ports, its cluster IP and a person's changes of other fields. Pure.
+ * Sets the type of the master Service, so that clients outside the cluster can connect (annotation `expose`, ADR 0050).
+ * Leaves its ports, its cluster IP and the fields that users have changed as they are. Pure.
  */
 import type { ServiceFact } from "../../model/facts.ts";
 import { MARK } from "../../model/names.ts";

@@ -27,8 +27,8 @@ export interface NetworkPolicyFacts {
   /** another policy has the name that redis-ha would use */
   readonly taken: boolean;
   /**
-   * whether another policy selects a pod of the group, so that Kubernetes denies what no policy allows; true until the
-   * policies are listed
+   * whether another ingress policy selects a pod of the group. Kubernetes then denies all traffic to the pod that no
+   * policy allows. True while the policies are unknown
    */
   isolated(): boolean;
 }

@@ -98,7 +98,8 @@ export class GroupServices {
   async #master(pods: Pods, settings: GroupSettings): Promise<string | undefined> {
     const { source, group } = this.#options;
     const names = masterServiceNames(group, settings);
-    // Forget the refusals of former names: a person can change the annotation of a running pod again and again.
+    // Forget the refusals of names that the group no longer uses. Otherwise the map would grow with each change of the
+    // annotation `master-service`.
     for (const name of this.#refused.keys()) if (!names.includes(name)) this.#refused.delete(name);
     for (const name of names) {
       if (source.service(name) !== undefined) {

@@ -30,7 +30,7 @@ export async function relabel(kube: Kube, group: GroupId, name: string): Promise
 
 export interface TakeOverRequest {
   readonly name: string;
-  /** whether the annotation master-service names it */
+  /** whether the pod annotation `master-service` names this Service */
   readonly byAnnotation: boolean;
   readonly pods: readonly PodFact[];
   readonly selectsGroup: (selector: Readonly<Record<string, string>>) => boolean;

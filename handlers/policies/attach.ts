@@ -94,15 +94,16 @@ function counts(member: MemberFact, master: MemberFact): boolean {
   const { pod, redis } = member;
   if (pod.orphan) return false;
   if (redis?.state === "up") return member === master || !pod.terminating;
-  // A true readiness gate (`inSync`) shows that this Redis has answered a leader. `redis.last` alone is not enough:
-  // this process may have started during a partition, and may never have reached the Redis.
+  // Only the handlers set the readiness gate (`inSync`), so a true gate shows that this Redis has answered before.
+  // `redis.last` alone is not enough: this process may have started during a partition, and may never have reached the
+  // Redis.
   const answered = redis?.last !== undefined || pod.inSync === true;
   return answered && (redis?.state === "timeout" || !pod.terminating);
 }
 
 /**
- * Whether this pod remains a replica of the master. A pod that does not answer may still be a replica: the repeated
- * `CLIENT KILL` after a change of master also closes the connections of the other redis-ha process.
+ * Whether this pod remains a replica of the master. A pod that does not answer may still be a replica. After a change
+ * of master, redis-ha repeats `CLIENT KILL`, which also closes the connections of its other process.
  */
 function staysReplica(member: MemberFact, master: RedisMember): boolean {
   const { pod, redis } = member;

@@ -6,9 +6,8 @@ import type { GroupSettings } from "../../model/settings.ts";
 import { FAILOVER } from "../../model/timing.ts";
 
 /**
- * `votes`: redis-ha wins the sentinels' votes, sends REPLICAOF NO ONE and announces the master. `ask`: redis-ha sends
- * SENTINEL FAILOVER to one sentinel. After a vote, a sentinel starts no election for 2 × failover-timeout. So redis-ha
- * pauses after TRIES tries, to let Sentinel fail over by itself.
+ * `votes`: redis-ha wins the sentinels' votes, sends REPLICAOF NO ONE and announces the master.
+ * `ask`: redis-ha sends SENTINEL FAILOVER to one sentinel.
  */
 export type Way = "votes" | "ask";
 
@@ -24,8 +23,8 @@ export function wayOf(tried: number, settings: Pick<GroupSettings, "promotion">)
 }
 
 /**
- * How long to wait after try number `tried` (the first is 1). After the last try of a sequence, the wait is long enough
- * for a failover by Sentinel alone.
+ * How long to wait after try number `tried` (the first is 1), in ms. After a vote, a sentinel starts no election for 2
+ * × failover-timeout. So the wait after the last try of a sequence is longer, to let Sentinel fail over by itself.
  */
 export function nextTryAfterMs(
   tried: number,

@@ -53,8 +53,8 @@ export const failover: Policy = (context): Step => {
   if (silent.length > 0) return waitForSilent(silent, unavailable(found, why));
   const message = unavailable(found, why);
   const byAnnotation = facts.settings.promotion === "sentinel";
-  // A sentinel in TILT mode votes, but leads no failover. So unless a majority is out of TILT mode, redis-ha does not
-  // ask Sentinel for the failover. Exception: `promotion: sentinel`.
+  // A sentinel in TILT mode can vote, but cannot lead a failover. So redis-ha asks Sentinel for a failover only if a
+  // majority is out of TILT mode, or if the group has `promotion: sentinel`.
   const canLead = byAnnotation || monitoring(facts).length >= majority(facts);
   const way = canLead ? wayOf(memory.promotionsTried, facts.settings) : "votes";
   // If a replica is already promoted, do not ask Sentinel: SENTINEL FAILOVER could pick another replica.

@@ -67,8 +67,8 @@ function askedFor(context: Context, candidates: readonly RedisMember[]): RedisMe
 
 /**
  * Returns the replicas that Sentinel may choose with `promotion: sentinel`, or why one of them is not ready. Sentinel
- * may choose any replica whose priority is not 0. Its information is up to 1 s old (10 s with the default
- * `info-period`, ADR 0014). So all these replicas must be in sync before writes are paused.
+ * may choose any replica whose priority is not 0, based on an INFO reply that can be 1 to 10 s old (ADR 0014). So all
+ * these replicas must be in sync before writes are paused.
  */
 function sentinelMayChoose(facts: GroupFacts, master: Address): RedisMember[] | string {
   const others = redisMembers(facts).filter(

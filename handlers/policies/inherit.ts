@@ -20,8 +20,9 @@ const LATELY_MS = 60_000;
 export const inherit: Policy = (context): Step => {
   const { facts, found, memory } = context;
   if (found.kind !== "confirmed" || !facts.leading || memory.leadingSince === memory.inheritedFor) return NOTHING;
-  // Lift no pause yet. Without a majority of the sentinels, the confirmed master may be an old master that only the
-  // record still names. During an election, the pause keeps the old master from taking writes that would be lost.
+  // Keep all pauses while the master is uncertain. Without a majority of the sentinels, the confirmed master may be an
+  // old master that only the record still names. During an election, the pause keeps the old master from taking writes
+  // that would be lost.
   if (!majorityAnswers(facts) || sentinelElecting(facts) || facts.hint !== undefined) return NOTHING;
   // If the master's pod is being deleted, its preStop hook or the former leader may be promoting another server. So the
   // master stays paused. If there is no promotion, the pause ends by itself.

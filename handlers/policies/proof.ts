@@ -88,9 +88,9 @@ function isFollowingMember(facts: GroupFacts, master: { ip: string; port: number
 }
 
 /**
- * Servers that report the role of a master while the group has no confirmed master. This happens if redis-ha ended
- * after REPLICAOF NO ONE, before the sentinels agreed. `failover` finishes that promotion. A master without the lost
- * master's replication ID (`replid`) does not count: it is an old master that came back.
+ * Returns the servers whose promotion was interrupted, for example because redis-ha ended right after REPLICAOF NO ONE.
+ * `failover` finishes that promotion. A master without the lost master's replication ID (`replid`) does not count: it
+ * is an old master that came back.
  */
 export function begunPromotions(facts: GroupFacts, replid: string): RedisMember[] {
   return redisUp(facts).filter(

@@ -92,8 +92,8 @@ export const recover: Policy = (context): Step => {
 };
 
 /**
- * Makes unconfigured sentinels monitor the last master, so that they can vote. Does so only if a sentinel is silent,
- * because that sentinel may be electing a master. A majority vote before the promotion then prevents a second master.
+ * Makes unconfigured sentinels monitor the last master, but only while another sentinel is silent. The silent sentinel
+ * may be electing a master. The new voters let `failover` win a majority first, which prevents a second master.
  */
 function newVoters({ facts, found }: Context): Action[] {
   if (silentSentinels(facts).length === 0 || found.kind !== "named" || found.member === undefined) return [];

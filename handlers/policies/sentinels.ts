@@ -120,8 +120,8 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
     if (master === undefined) {
       actions.push({ kind: "monitor", member, master: found.address, settings: wanted, replace: false });
     } else if (!sameAddress(master.address, found.address)) {
-      // A hello (act/hello.ts) needs a known peer as its sender, and a higher epoch than the sentinel has. If a hello
-      // cannot work, the sentinel needs REMOVE and MONITOR.
+      // A sentinel accepts a hello message (act/hello.ts) only from a known peer, and only with a higher epoch than its
+      // own. If it would ignore the message, it needs SENTINEL REMOVE and SENTINEL MONITOR.
       const ignoresHello = master.sentinels.length === 0 || master.configEpoch >= found.epoch;
       // With `promotion: sentinel`, redis-ha sends no hello. Wait for the hellos of the peers, which come every 2 s,
       // and use MONITOR only if those have had no effect.
@@ -190,7 +190,7 @@ function otherNames({ members }: GroupFacts, others: SentinelUp["others"] = []):
 const isExtendedByGuard = ({ downAfterMs }: Monitored, answersForMs: number): boolean =>
   downAfterMs === GUARD.downAfterMs.busy && answersForMs < GUARD.restoreMs;
 
-/** Whether to set a period. Redis 6.2 does not report its periods, and they cannot be set there. */
+/** Whether to change how often a sentinel sends PING or INFO. Redis 6.2 can neither report nor change these periods. */
 const differs = (has: number | undefined, wanted: number): boolean => has !== undefined && has !== wanted;
 
 /** Whether the change of master is so recent that the sentinels may still be announcing it to each other. */

@@ -49,8 +49,8 @@ function invalid({ members }: GroupFacts): Notice | undefined {
 }
 
 /**
- * Pods with and without TLS cannot connect to each other, so a roll-out that adds or removes TLS never ends. Report it
- * at once. The webhook refuses most of these roll-outs, but not all.
+ * Reports a group that has pods with and without TLS. These pods cannot connect to each other, so a roll-out that adds
+ * or removes TLS never ends. The webhook refuses most of these roll-outs, but not all.
  */
 function mixed({ members }: GroupFacts): Notice | undefined {
   const pods = members.map(({ pod }) => pod).filter((pod) => !pod.ended && !pod.orphan && !pod.terminating);
@@ -66,7 +66,10 @@ function mixed({ members }: GroupFacts): Notice | undefined {
   };
 }
 
-/** The webhook refuses a change of `master-name` in a running workload, but a second workload can have another name. */
+/**
+ * Reports pods with different values of `master-name`. The webhook refuses to change the value in a running workload,
+ * but a second workload of the group can have another value.
+ */
 function renamed({ members }: GroupFacts): Notice | undefined {
   const names = new Set(members.flatMap(({ pod }) => (living(pod) ? [pod.settings.masterName] : [])));
   if (names.size < 2) return undefined;

@@ -56,9 +56,9 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
 }
 
 /**
- * Returns the silent servers that a failover waits for; none if the wait is over. It waits for promotable replicas that
- * went silent at about the same time as the master. It also waits for a former master other than `lost`, which has all
- * writes after a hand-over. It does not wait for a server that refuses connections, because that server has ended.
+ * Returns the silent servers that a failover waits for; none if the wait is over. These are promotable replicas that
+ * went silent with the master, and former masters other than `lost`. After a hand-over, a former master has all writes.
+ * A server that refuses connections has ended, so the failover does not wait for it.
  */
 export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);

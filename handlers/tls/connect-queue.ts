@@ -20,7 +20,7 @@ const isLate = ({ since, isAfterFailure }: Waiting): boolean => isAfterFailure &
 export class ConnectQueue {
   /** the namespaces in the order of their turns */
   readonly #turns = new Map<string, Waiting[]>();
-  /** for each namespace: when a link last got its turn late */
+  /** for each namespace: when a link was last started after it had waited too long (`isLate`) */
   readonly #lateAt = new Map<string, number>();
 
   get isEmpty(): boolean {

@@ -4,7 +4,7 @@ import type { InspectedCertificate } from "../../certs/group-certificate.ts";
 
 /** The content of a TLS Secret, as PEM. */
 export interface TlsMaterial {
-  /** absent together with the key: the client presents no certificate */
+  /** If `certificate` and `key` are absent, the client presents no certificate. */
   readonly certificate?: string;
   readonly key?: string;
   /** one or more CA certificates */

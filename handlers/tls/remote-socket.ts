@@ -6,7 +6,8 @@ import type { CpuBudget } from "../observe/cpu-budget.ts";
 import type { Answer, Command } from "./messages.ts";
 
 /**
- * `faultOf` counts this error as a timeout. A close without an error would count as a sign that the server has ended.
+ * The error for a connection whose TLS process is not available. `faultOf` (observe/connection-error.ts) counts it as a
+ * timeout. A close without an error would wrongly suggest that the server has ended.
  */
 const INTERRUPTED = { message: "the TLS process is not available", code: TLS_ERROR.process } as const;
 const NO_MEMORY = { message: "the namespace has no memory for another TLS connection", code: TLS_ERROR.memory } as const;

@@ -11,7 +11,9 @@ import { type ProcessFailure, TlsProcess } from "./tls-process.ts";
 const SUSPENSION = { firstMs: 60_000, mostMs: 3_600_000, forgetMs: 86_400_000 } as const;
 /** How long the links need to connect again after an interruption, in ms. They try at least every 500 ms. */
 const RECONNECT_MS = 1000;
-/** The shortest time between two starts, in ms. It limits the cost of a process that fails at once. */
+/**
+ * The shortest time between two starts of the TLS process, in ms. It limits the cost of a process that fails at once.
+ */
 const BETWEEN_STARTS_MS = 500;
 
 export interface SupervisorOptions {
@@ -32,7 +34,9 @@ export class TlsSupervisor {
   readonly #options: SupervisorOptions;
   readonly #suspensions = new Map<string, Suspension>();
   readonly #queue = new ConnectQueue();
-  /** the next link must wait for the process, or for a timer */
+  /**
+   * true: the next queued link (a connection to a server) waits for the answer to a ping, or for the process to start
+   */
   #isBusy = false;
   #process: TlsProcess | undefined;
   #startedAt = 0;

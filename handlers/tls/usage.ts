@@ -27,8 +27,8 @@ export function usageReader(pid: number | undefined): () => Usage {
       const [user, system] = readFileSync(`/proc/${pid}/task/${pid}/stat`, "utf8").split(") ")[1]?.split(" ").slice(11) ?? [];
       const status = readFileSync(`/proc/${pid}/status`, "utf8");
       const bytes = (pattern: RegExp): number => 1024 * Number(pattern.exec(status)?.[1] ?? 0);
-      // The handlers' resident memory includes about 50 MiB of shared pages, which the kernel can reclaim.
-      // Subtracting them too leaves a safety margin below the container's limit.
+      // `process.memoryUsage.rss()` includes about 50 MiB of shared pages, which the kernel can reclaim. So the limit
+      // is about 50 MiB lower than necessary, which leaves a safety margin.
       const limit = Math.min(OWN_BYTES.most, Math.max(OWN_BYTES.least, container - process.memoryUsage.rss()));
       const cpuMs = (Number(user) + Number(system)) * TICK_MS;
       return { cpuMs, rss: bytes(/^VmRSS:\s+(\d+)/m), isOverLimit: bytes(/^RssAnon:\s+(\d+)/m) > limit };

@@ -37,7 +37,7 @@ export class Watchdog {
   isReady = false;
   #silent = 0;
   #stopped = 0;
-  /** the CPU time at the first check without a message, and at the last check */
+  /** the CPU time of the process at the first check since its last message, and at the latest check */
   readonly #cpuMs = { first: 0, last: 0 };
 
   get needsPing(): boolean {

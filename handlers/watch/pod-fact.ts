@@ -16,7 +16,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
   const instance = labels[LABEL.instance];
   if (name === undefined || uid === undefined || instance === undefined || groupOf(pod) === undefined) return undefined;
   const { settings: annotated, errors } = parseSettings(annotations, labels, forbidden);
-  // Each forbidden annotation adds one error, but does not make the settings invalid. Any other error does.
+  // Each forbidden annotation adds one error to `errors`. The settings are invalid only if there are other errors too.
   const isInvalid = errors.length > Object.keys(annotations).filter((key) => forbidden?.has(key)).length;
   const settings = isInvalid ? admittedSettings(pod) : annotated;
   const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];

@@ -24,7 +24,8 @@ export function withSecretCache(
   term: () => number,
   isComplete: (namespace: string) => boolean,
 ): Kube {
-  // By path. The watch makes a new object for each version, so `watched` shows whether the Secret has changed.
+  // The cached Secrets, by API path. The watch creates a new object for each version of a Secret. So a Secret is
+  // unchanged while the watch still has the object in `watched`.
   const kept = new Map<string, { readonly watched: KubeObject; readonly secret: KubeObject; readonly term: number }>();
   let bytes = 0;
   const forget = (path: string): void => {

@@ -10,8 +10,8 @@ import { selectorManager } from "./selector-manager.ts";
 export const NO_ADDRESS = "no address yet";
 
 /**
- * How many characters of the encrypted passwords (MARK.passwords) serve as their version: the random nonce, in base64.
- * Facts are shown to people, so the rest is left out.
+ * The length of the random nonce (in base64) at the start of the encrypted passwords (MARK.passwords). The nonce serves
+ * as their version. The fact contains only the nonce, because facts are shown to people.
  */
 export const PASSWORDS_VERSION_LENGTH = 16;
 

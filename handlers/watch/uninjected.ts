@@ -24,7 +24,7 @@ export interface UninjectedOptions {
   /** only this namespace; default all */
   readonly namespace?: string;
   readonly leading: () => boolean;
-  /** returns the pods' workloads that are already known, and looks up the others in the background */
+  /** `of` returns the known workloads of these pods, and looks up unknown workloads in the background */
   readonly workloads: { of(pods: readonly Pod[]): ObjectRef[] };
   /** default 30 s */
   readonly everyMs?: number;

@@ -22,7 +22,7 @@ const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 const exists = (path: string): boolean => existsSync(join(ROOT, path));
 const tool = (name: string): string => join(SITE, "node_modules/.bin", name);
 
-/** The tools have their own lock file, so that other scripts do not install them. */
+/** Installs VitePress and linkinator. They have their own lock file, so `npm ci` in the root skips them. */
 async function installTools(): Promise<void> {
   const [lock, installed] = [read("site/package-lock.json"), "site/node_modules/.redis-ha-lock.json"];
   if (exists(installed) && read(installed) === lock) return;

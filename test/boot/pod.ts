@@ -26,8 +26,8 @@ export class Pod {
   readonly home: string;
   readonly uid: string;
   /**
-   * the slot that handlers.ts reports to the handlers. The sentinel's identity comes from the slot that `giveSlot`
-   * writes, so a test with handlers must pass the same number there
+   * the slot (the number of the sentinel) that handlers.ts reports for this pod. The boot script reads its slot from a
+   * file instead. So a test with handlers must pass the same number to `Sandbox.pod` or `giveSlot`
    */
   readonly slot: number;
   #redis: Running | undefined;

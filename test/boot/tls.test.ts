@@ -31,8 +31,8 @@ beforeAll(async () => {
  */
 async function renew(sandbox: Sandbox, link: string, lifeMs = HOUR_MS): Promise<void> {
   const authority = await makeAuthority(HOUR_MS, Date.now());
-  // The certificate is valid only for servers, as those of public CAs are: replicas and sentinels must not need a
-  // client certificate.
+  // The certificate allows only server authentication, like a certificate from a public CA. So the test also checks
+  // that replicas and sentinels need no client certificate.
   const leaf = await issueLeaf(authority, [NAME], lifeMs, Date.now());
   const folder = await mkdtemp(`${link}-`);
   await writeFile(join(folder, TLS_FILES.certificate), leaf.cert);

@@ -63,7 +63,7 @@ class Relay {
     const end = (): void => {
       if (this.silent === port) return;
       this.#pairs.delete(pair);
-      // Reset the connection, because a refused connection must not look like a normal close.
+      // Send a TCP reset. Otherwise the client would see a normal close when the server refuses the connection.
       client.resetAndDestroy();
       server.destroy();
     };

@@ -1,4 +1,4 @@
-/** What a script needs: two redis and three sentinels, real or simulated. */
+/** The servers on which the conformance scripts run: two Redis servers and three sentinels, real or simulated. */
 
 export type ServerName = "r1" | "r2" | "s1" | "s2" | "s3";
 

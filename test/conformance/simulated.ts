@@ -1,4 +1,4 @@
-/** The models of the simulator, in virtual time. */
+/** Implements `TestServers` with the simulator's models of Redis and Sentinel, which run in virtual time. */
 import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { EMPTY } from "../simulation/servers/data.ts";
 import type { Answers, Commands } from "../simulation/servers/protocol.ts";

@@ -172,7 +172,8 @@ async function expectGivenBack(group: Adopted): Promise<void> {
 
 test("a plain redis is adopted, grows to three, and is given back", { timeout: TEST_MS }, async ({ k8s, space }) => {
   const { group, clusterIp, pod } = await plainRedis(space, OPEN);
-  // The annotation `replicas=3` must not add pods before the data is copied: `adopt` expects a group of one pod.
+  // The annotation `replicas=3` must not add pods before the data is copied. The helper `adopt` checks this: it waits
+  // for a group of exactly one pod.
   await adopt(group, OPEN, pod, ["replicas=3"]);
   expect(await gap(group, "adoption")).toBeLessThan(GAP_MS);
   await expectNothingLost(group, "adoption");

@@ -58,8 +58,8 @@ async function allowPod(k8s: K8s, namespace: string, spec: object): Promise<void
 }
 
 /**
- * Runs `work` with a PriorityClass of each value. A request cannot carry a forged priority, because the Priority
- * admission plugin refuses it before the webhook runs.
+ * Runs `work` while these PriorityClasses exist. The test needs real classes, because the Priority admission plugin
+ * refuses a request that sets its own `spec.priority`.
  */
 async function withClasses(k8s: K8s, values: Record<string, number>, work: () => Promise<void>): Promise<void> {
   try {

@@ -30,7 +30,10 @@ const OF_THE_GROUP: readonly Reason[] = [
   REASON.SecretRestored,
   REASON.Recovered,
 ];
-/** The Deployment lacks the Events of the first second, because redis-ha does not know the pods' workload yet. */
+/**
+ * The Events that the Deployment must have too. It lacks the Events of the group's first second, because redis-ha has
+ * not found the pods' workload by then.
+ */
 const OF_THE_WORKLOAD: readonly Reason[] = [REASON.FailedOver, REASON.SecretRestored, REASON.Recovered];
 
 test("a start, a failover, a deleted Secret and the loss of all pods: the Events of the master Service explain them", {

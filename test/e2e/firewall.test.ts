@@ -23,8 +23,9 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
   timeout: 300_000,
 }, async ({ k8s, space }) => {
   const group = space.group();
-  // Disable the guard (docs/guard.md). After 0.8 s it lowers down-after, so the sentinels could report the master as
-  // down before the kubelet does. The last part of this test needs the kubelet's report to come first.
+  // Disable the guard (docs/guard.md). It lowers down-after when the master has been lost for 0.8 s. The sentinels
+  // could then report the master as down before the kubelet does, but the last part of this test needs the kubelet's
+  // report first.
   await space.apply({ yaml: annotatedQuickstart(ANNOTATION.guard, "disabled") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   await space.client.startWriters(await group.throughService());

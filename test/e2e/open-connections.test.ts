@@ -88,8 +88,9 @@ async function allLeft(client: ClientPod, old: string, withinMs: number): Promis
 }
 
 /**
- * Returns the time, by the client's clock, since which writes are acknowledged and no new connection gets READONLY. The
- * end of the gap in writes is not enough: the node may still route a single connection to the former master (ADR 0040).
+ * Returns the time, by the client's clock, since which all new connections reach the new master. This is the end of the
+ * gap in writes, or the last READONLY error if that is later. After the gap, the node may still route a single
+ * connection to the former master (ADR 0040).
  */
 async function routedAt(client: ClientPod): Promise<{ at: number; stallMs: number }> {
   const { gapStartedAt, gapMs, stallMs, lastErrorAt } = await client.window();

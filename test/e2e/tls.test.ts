@@ -31,8 +31,8 @@ const KILL_GAP_MS = 4000;
 const KILL_LOST = 8;
 
 /**
- * Changes the Secret, and then the group's pods. A change of a pod makes the kubelet read the Secret at once, instead
- * of up to a minute later.
+ * Renews the Secret, and then annotates the group's pods. A change of a pod makes the kubelet read the Secret at once,
+ * instead of up to a minute later.
  */
 async function renew(k8s: K8s, namespace: string, authority: PemPair): Promise<void> {
   await renewTlsSecret(k8s, namespace, authority);

@@ -19,7 +19,7 @@ export interface Block {
 
 interface Piece {
   readonly line: number;
-  /** the word after the fence or after `<!--`, and the rest of that line */
+  /** the word after the fence or after `<!--`; `rest` is the remainder of that line */
   readonly word: string;
   readonly rest: string;
   readonly text: string;

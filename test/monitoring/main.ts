@@ -1,6 +1,6 @@
 /**
- * `npm run test:monitoring` tests the alert rules with promtool: they are valid, and each alert fires exactly when it
- * should, also with the metrics that the program exposes.
+ * `npm run test:monitoring` uses promtool to check that the alert rules are valid, and that each alert fires only when
+ * it should. The input is both hand-written series (rules.test.yaml) and the program's real metrics (recorded.ts).
  */
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

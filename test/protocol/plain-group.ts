@@ -85,7 +85,7 @@ export class PlainGroup {
     return await this.#links.read([1, 2, 3].map((number) => this.#pod(number)));
   }
 
-  /** The context of the actions, with only what the protocol needs. */
+  /** A partial ActContext for calling the handlers' actions. It has only the fields that these tests need. */
   get context(): ActContext {
     return { links: this.#links, leading: () => true, say: () => undefined } as unknown as ActContext;
   }

@@ -47,7 +47,7 @@ export const lostMaster: fc.Arbitrary<GroupFacts> = fc
     });
   });
 
-/** The memory of a handler that knows the lost master, or has never seen it. */
+/** Generates two kinds of memory: one remembers the lost master, and the other has no master, as after a restart. */
 export const memoryOfLoss: fc.Arbitrary<Memory> = fc.boolean().map((knowsMaster) => {
   const address = { ip: ipOf("a"), port: 6379 };
   const master = { uid: "uid-a", address, epoch: 7, replid: "history-1", seenAt: START };

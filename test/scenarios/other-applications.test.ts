@@ -31,8 +31,8 @@ function always(check: (plan: Plan, given: GroupFacts) => void): void {
 }
 
 /**
- * Returns the addresses to which an action points servers or clients, or from which it disconnects them. Omits the
- * address of a lost master that the action replaces.
+ * Returns the addresses that an action uses: where it sends servers or clients, and where it disconnects clients. Omits
+ * the address of the lost master in a promotion.
  */
 function ledTo(action: Action): readonly Address[] {
   switch (action.kind) {

@@ -122,8 +122,8 @@ describe("no facts lead to a plan that", () => {
           .flatMap((one) => up(one) ?? [])
           .filter((one) => one.role === "replica" && one.linkDownMs === 0 && !one.syncing && !one.loading)
           .filter(({ keys, offset }) => keys > 0 && offset > 0);
-        // If the master's data was flushed, its replicas are flushed too. So the replica with the highest offset is the
-        // right choice, even if it is empty. Offsets prove that only if the master's replication ID is known.
+        // An empty replica can be the right choice: after a FLUSHALL on the master, it has the highest offset. Offsets
+        // can be compared only if the master's replication ID is known.
         if (known === "") expect(rivals).toEqual([]);
         else expect(of(chosen, known) || action.candidates.some((one) => continues(chosen, up(one)))).toBe(true);
         for (const rival of rivals) if (of(rival, known)) expect(rival.offset).toBeLessThan(chosen.offset);

@@ -30,8 +30,8 @@ const LOOK_MS = 500;
 /** How long a master may be busy before the guards allow a failover, in ms (docs/guard.md). */
 const MAX_BUSY_MASTER_MS = 30_000;
 /**
- * Time limit in ms for the repair of a changed selector. The handlers repair it at once, and once a second if the
- * changes continue (ADR 0041). The API server adds delays.
+ * The time in ms within which the handlers must repair a changed selector. They repair it at once, or once a second if
+ * it keeps changing (ADR 0041). The rest of the limit allows for delays of the API server.
  */
 const ASTRAY_MS = 4000;
 /**

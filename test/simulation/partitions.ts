@@ -70,8 +70,9 @@ export class Partitions {
   }
 
   /**
-   * Marks each node that loses most sentinels through the combination of the new cut (`pairs`) and earlier cuts, but
-   * not through either alone. Returns the functions that end the marks.
+   * Marks each node that can no longer reach most sentinels, but only because the new cut (`pairs`) adds to earlier
+   * cuts. Skips a node that one of them alone would separate from most sentinels. Returns the functions that end the
+   * marks.
    */
   #severedByBoth(pairs: readonly Pair[]): (() => void)[] {
     const { network, nodes } = this.#group;
@@ -85,7 +86,7 @@ export class Partitions {
 
   cutOff(host: Host, others: readonly Host[], way: Way, ms: number, from: Others): void {
     const end = from === "handlers" || from === "api" ? this.#partlySevered(host, others) : this.severed([host]);
-    // If `host` runs several members of the group, the other nodes can be the minority.
+    // Also check each of the other hosts: if most sentinels run on `host`, the cut separates them from the majority.
     const ends = [end, ...others.map((other) => this.#partlySevered(other, [host]))];
     // A failover does not wait for a replica that the handlers could not reach before (ADR 0052). So a promotion may
     // miss the data on `host`.

@@ -88,7 +88,7 @@ test(
         expect(faultsOf(plan)).toBeLessThanOrEqual(faultsOf(verdict.plan));
         const again = await pool.run(plan, false);
         expect(again.broken).toBe(verdict.broken);
-        // A plan that was written to a file and read again must give the same run, to the last message.
+        // A plan that was saved as JSON and parsed again must produce exactly the same log (compared by its hash).
         expect((await pool.run(JSON.parse(JSON.stringify(plan)) as Plan, false)).hash).toBe(again.hash);
         expect((await healthy.run(plan, false)).broken).toBe("");
       });

@@ -47,7 +47,7 @@ export function drawShape(random: Random): Shape {
   };
 }
 
-/** Groups of other sizes, several members on a node, and slow disks. */
+/** Returns `shape` with a newly drawn size. It may also get fewer nodes, slow disks, or three Deployments. */
 export function drawOtherShape(random: Random, shape: Shape): Shape {
   const replicas = random.pick([3, 4, 4, 5, 7]);
   return {

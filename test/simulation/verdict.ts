@@ -106,9 +106,9 @@ export class Ledger {
   }
 
   /**
-   * Whether `promotion` restores the last master from its append-only file after a restart. That file may lack the
-   * newest writes (docs/promise.md, "all pods with volumes are killed at once"). The search for the last master skips
-   * other pods that were promoted but took no write, because the outage may have interrupted their election.
+   * Whether `promotion` restores the last master from its append-only file, after a restart later than the write at
+   * `at`. That file may lack the newest writes (docs/promise.md, "all pods with volumes are killed at once"). Another
+   * pod that was promoted but took no write does not count as the last master.
    */
   #lastMastersDisk(promotion: RecordedPromotion, at: number): boolean {
     const earlier = this.#promotions.slice(0, this.#promotions.indexOf(promotion));
@@ -138,8 +138,9 @@ export class Ledger {
   }
 
   /**
-   * Records a false election: a sentinel was cut off from a healthy master, and reached the quorum with its peers' old
-   * answers about the former master. redis-ha cannot prevent such an election (docs/simulation.md).
+   * Records a false election, in which Sentinel replaces a healthy master. A sentinel that is cut off from the master
+   * can reach the quorum with old answers of its peers, which were about the previous master. redis-ha cannot prevent
+   * such an election (docs/simulation.md).
    */
   falseElection(): void {
     this.#falseElections.push(this.#now());
@@ -223,8 +224,8 @@ export class Ledger {
 
   #whyWrong(accepted: AcceptedWrite, line: ReadonlySet<Entry>): string | undefined {
     const { server, entry, at } = accepted;
-    // Find the promotion that discarded this write. It is the first promotion in the final data (`line`) after the
-    // point at which the final data and the write's own chain diverge.
+    // Find the promotion that discarded this write. `line` is the history of the final data, and `own` is the history
+    // of the write. The wanted promotion is the first in `line` after `common`, the last entry that both share.
     let common: Entry | undefined = entry;
     const own = new Set<Entry>();
     for (let one: Entry | undefined = entry; one !== undefined; one = one.before) own.add(one);

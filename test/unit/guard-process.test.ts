@@ -1,4 +1,7 @@
-/** When the guard disarms. The real docker/guard.c runs with a fake script and a fake state of the server's process. */
+/**
+ * Tests in which cases the guard disarms. The real docker/guard.c runs with a fake script, and reads the state of the
+ * server's process from a fake /proc file.
+ */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

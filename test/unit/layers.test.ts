@@ -29,7 +29,7 @@ function readLayers(): Layer[] {
   return layers.sort((a, b) => b.folder.length - a.folder.length);
 }
 
-/** The product's files that each file imports. The TypeScript compiler parses the files, and reads no package. */
+/** Maps each source file to the project files that it imports. Ignores imports of npm packages and Node modules. */
 function readImports(): Map<string, string[]> {
   const config = join(ROOT, "layers.json");
   const text = JSON.stringify({ compilerOptions: { noResolve: true, noLib: true, types: [] }, files: FILES });

@@ -16,8 +16,8 @@ export function tcpProbes(port: number): Readonly<Record<string, JsonObject>> {
     // because an image can have a slow entrypoint.
     startupProbe: { tcpSocket, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 },
     readinessProbe: { tcpSocket, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3 },
-    // This probe is slow on purpose. Sentinel replaces a stalled master much sooner than a restart would. A restart of
-    // a server that is forking or loading only costs time.
+    // This probe fails only after a minute, on purpose. Sentinel replaces a stalled master much sooner than a restart
+    // would. A restart of a server that is forking or loading only costs time.
     livenessProbe: { tcpSocket, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
   };
 }
@@ -63,9 +63,9 @@ function restartOnlySilentServer(container: JsonObject, index: number, name: str
 export const aliveProbe = (port: number): JsonObject => ({ exec: { command: [INJECTED.aliveCommand, String(port)] } });
 
 /**
- * With TLS the server logs a warning for each plain connection. So these probes start redis-cli or valkey-cli, and run
- * less often (ADR 0034). No liveness probe is added: unlike a TCP probe, it would restart a server that is only stalled
- * for a minute. The kubelet restarts an ended process anyway.
+ * With TLS the server logs a warning for each TCP probe. So these probes run redis-cli or valkey-cli, and run less
+ * often (ADR 0034). No liveness probe is added, because an exec probe would restart a server that is only stalled for a
+ * minute. The kubelet restarts an ended process anyway.
  */
 function injectTlsProbes(object: JsonObject, index: number, port: number, patch: Patch, warnings: string[]): void {
   const wanted: Readonly<Record<string, Json>> = {

@@ -10,7 +10,7 @@ const RESTRICTED = {
   seccompProfile: { type: "RuntimeDefault" },
 } as const;
 
-/** The numeric user of the boot image. The kubelet can verify runAsNonRoot for a numeric user without runAsUser. */
+/** The user ID that the boot image sets. The ID is numeric, so runAsNonRoot also works without runAsUser. */
 const BOOT_IMAGE_USER = 65_532;
 
 /**

@@ -88,8 +88,8 @@ async function reuseAddress(scene: Scene): Promise<void> {
 
 /**
  * Fills the master's disk. The master cannot save, so redis-ha demotes it. As a replica, the server exits on the disk
- * error (replica-ignore-disk-write-errors) and restarts with a new process ID. The cleanup therefore looks up the path
- * through /proc again.
+ * error (replica-ignore-disk-write-errors) and restarts. The path to the disk contains the process ID, so the cleanup
+ * looks up the path again.
  */
 async function fillDisk(scene: Scene): Promise<void> {
   const disk = async (): Promise<string> => `/proc/${await masterPid(scene)}/root/data`;

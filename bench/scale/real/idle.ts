@@ -15,7 +15,7 @@ import { CLUSTER, createGroup, createPlainGroup, createWaitingGroup, PODS } from
 const NAMESPACE = "pods";
 const SETTLE_MS = ROUTINE.calmAfterMs + 10_000;
 
-/** The % of a core that each running container uses, as the mean of these pods. */
+/** Returns the CPU use by container name, in % of a core. Each value is the mean over these pods. */
 async function cpuOf(pods: readonly Pod[], seconds: number): Promise<Record<string, number>> {
   const used: Record<string, number> = {};
   const measure = async ({ metadata }: Pod, container: string): Promise<void> => {

@@ -15,7 +15,7 @@ import { tlsOptions } from "./tls-options.ts";
 /** How often to forget the budgets of namespaces without connections, in ms. */
 const FORGET_MS = 60_000;
 
-/** The TLS options of each loaded identity, by ID. The certificates are parsed at the first call of the function. */
+/** For each loaded identity, by ID: a function that returns its TLS options. The first call parses the certificates. */
 const identities = new Map<number, () => ConnectionOptions>();
 const connections = new Map<number, Connection>();
 const budgets = new Map<string, CpuBudget>();

@@ -10,7 +10,7 @@ import type { TlsMaterial } from "../messages.ts";
 /** No DHE: the server chooses the prime, and a large prime would block this process for a second. */
 const CIPHERS = `${DEFAULT_CIPHERS}:!DHE`;
 
-/** @param names any of them is accepted; the first one is sent as SNI */
+/** @param names the server's certificate must be valid for one of these names; the first name is sent as SNI */
 export function tlsOptions(material: TlsMaterial, names: readonly [string, ...string[]]): ConnectionOptions {
   // The certificate is presented only if the server asks for it (tls-auth-clients yes or optional in the user's
   // configuration).

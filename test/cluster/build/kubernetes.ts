@@ -74,9 +74,9 @@ export async function buildKubernetes(version: string, build: Build = "optimized
 }
 
 /**
- * Writes a go.mod that requires k8s.io/kubernetes. Kubernetes' own go.mod replaces the staging modules with local
- * folders. Go reads `replace` lines only from the main module, so this file names the published versions
- * (v0.MINOR.PATCH).
+ * Writes a go.mod that requires k8s.io/kubernetes. Kubernetes finds its staging modules, such as k8s.io/api, through
+ * `replace` lines in its own go.mod. Go ignores those lines in a dependency. So the new go.mod replaces each staging
+ * module with its published version (v0.MINOR.PATCH).
  */
 async function writeModule(source: string, version: string, log: string): Promise<void> {
   const options = { cwd: source, log };

@@ -48,7 +48,9 @@ export class Group {
   readonly cluster: string;
   /** for a group with TLS: the CA that its clients trust (PEM) */
   authority: string | undefined;
-  /** for a group with the user's own Service and password; `password` undefined: the servers need none */
+  /**
+   * Set this if the group uses the user's own Service and password. `password` is undefined if the servers need none.
+   */
   own: { readonly service: string; readonly password: string | undefined } | undefined;
   /** the value of the annotation `master-name`, if the group has it */
   chosenMasterName: string | undefined;

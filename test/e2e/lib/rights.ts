@@ -10,7 +10,9 @@ import { PROJECT } from "./k8s.ts";
 export interface Asked {
   /** "verb group/resource", with the number of requests */
   readonly used: ReadonlyMap<string, number>;
-  /** each missing right, in the same form, with an example of a request that was refused without it */
+  /**
+   * each missing right as "verb group/resource", with one request that the API server refused for lack of this right
+   */
   readonly denied: Map<string, string>;
 }
 

@@ -51,7 +51,7 @@ export interface DeadWebhook {
   noSeats(withinS: number): Promise<() => Promise<void>>;
 }
 
-/** Starts the dead server. It is deleted with its namespace. */
+/** Starts a pod that never answers, to serve as the webhook. The pod is deleted with its namespace. */
 export async function deadWebhook(k8s: K8s, namespace: string): Promise<DeadWebhook> {
   const url = await deadServer(k8s, namespace);
   const configure = async (kind: Kind, name: string, limits: readonly number[], what: object): Promise<void> =>

@@ -1,6 +1,6 @@
 /**
- * A dataset as a chain of changes. Chains share their beginnings, so a copy costs nothing, and the common part of two
- * datasets can be found.
+ * Models a dataset as a linked list of changes, the newest first. A copy of a dataset shares its entries with the
+ * original. So copying is cheap, and the common history of two datasets is easy to find.
  */
 
 export interface Entry {

@@ -6,9 +6,9 @@ import { type Ack, NO_HISTORY, type Psync, type ReplicationServer, type Stream, 
 const ACK_MS = 1000;
 
 /**
- * How long INFO reports a sync in progress after a stale master (a server without a link to its own master) has refused
- * the sync, in ms. A real replica retries more than 1000 times a second, and reports a sync for up to a third of the
- * time (ADR 0056). The model retries less often, but keeps that share.
+ * How long INFO still reports a sync after the master has refused it with MASTERDOWN, in ms. A real replica retries
+ * more than 1000 times a second, and reports a sync for up to a third of the time (ADR 0056). The model retries less
+ * often, but also reports a sync for about a third of the time.
  */
 const REFUSED_SYNC_MS = 20;
 

@@ -1,7 +1,7 @@
 /**
- * A model of the parts of redis-server 7 that redis-ha depends on. This file has the commands, redis-process.ts the
- * state, following.ts and followers.ts the replication. A rule whose comment names no Redis source was observed on real
- * servers. test/conformance compares this model with real servers.
+ * A model of the parts of redis-server 7 that redis-ha depends on. This file has the commands; redis-process.ts has the
+ * state. Each behaviour follows the Redis source that its comment names, or else was observed on real servers.
+ * test/conformance compares this model with real servers.
  */
 import { promoted } from "./data.ts";
 import { error } from "./protocol.ts";

@@ -71,7 +71,7 @@ export abstract class Sentinel extends Server {
       this.monitor(saved.ip, saved.port, saved);
       const master = this.master;
       if (master !== undefined) {
-        // The boot script writes the password into every file.
+        // The boot script writes the password into the configuration file as auth-pass.
         master.authPass = this.password;
         master.configEpoch = saved.configEpoch;
         master.leaderEpoch = saved.leaderEpoch;

@@ -100,8 +100,8 @@ export const UNACKNOWLEDGED_MS = 300;
 const RESET = 0.5;
 
 /**
- * The pauses after which the kernel repeats an unanswered connection attempt, in ms. The next pause would be 16 s,
- * which is too long for every caller.
+ * The pauses after which the kernel repeats an unanswered connection attempt, in ms. The list omits the next pause,
+ * 16 s, because no caller waits that long.
  */
 const SYN_AGAIN_MS = [1000, 2000, 4000, 8000];
 

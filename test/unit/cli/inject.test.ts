@@ -113,8 +113,8 @@ const folder = new URL("../webhook/fixtures/", import.meta.url);
 const fixtures = readdirSync(folder).filter((name) => name.endsWith(".yaml"));
 
 /**
- * The pod in a form for comparisons: without the annotations and labels of redis-ha, with the args joined to the
- * command, and with null as absent.
+ * Normalizes a pod for comparisons. Removes the annotations and labels of redis-ha, appends `args` to `command`, and
+ * drops null values.
  */
 function plain(pod: JsonObject): unknown {
   const copy = structuredClone(pod) as { metadata?: Record<string, Record<string, string> | undefined> };

@@ -128,8 +128,8 @@ test("an answer that arrives just after the connection was ended does not end th
   expect(socket.writableEnded).toBe(true);
 });
 
-// If two CAs have issued each other, Node collects their issuers for ever. A test with such CAs would hang instead of
-// failing. So this test uses a normal CA, and checks that Node collects no issuer.
+// If two CAs have signed each other's certificates, Node follows the chain of issuers in an endless loop. A test with
+// such CAs would hang instead of failing. So this test uses a normal CA, and checks that Node collects no issuer.
 test("Node does not collect the issuers of the server's certificate", async () => {
   const { promise, resolve } = Promise.withResolvers<PeerCertificate>();
   const tls = { ca: authority.cert, checkServerIdentity: (_: string, seen: PeerCertificate) => void resolve(seen) };

@@ -1,6 +1,6 @@
 /**
- * A real redis-server on a loopback port, for tests of the connections: the one in PATH, else the one in the cache of
- * test servers.
+ * Starts a real redis-server on a loopback port, for tests of the connections. The binary comes from PATH, or else from
+ * the cache of test/servers/install.ts.
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";

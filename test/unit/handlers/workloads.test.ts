@@ -11,7 +11,7 @@ function newRefs(labels: Record<string, string> = { app: "cache" }, items: reado
   return refsWith({ matchLabels: labels }, items, uid);
 }
 
-/** Like `newRefs`, with any selector. `listed` has the label selector of each list of pods. */
+/** Like `newRefs`, but takes any selector. `listed` records the label selector of each request that lists pods. */
 function refsWith(selector: Selector, items: readonly Pod[] = [], uid = "d1") {
   const asked: string[] = [];
   const listed: unknown[] = [];

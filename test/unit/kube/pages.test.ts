@@ -1,4 +1,4 @@
-/** Lists whose objects a tenant has made large. */
+/** Tests how `pagesOf` changes the page size when a list contains very large objects. */
 import { expect, test } from "vitest";
 import type { Kube } from "../../../kube/client.ts";
 import { KubeError, TOO_LARGE } from "../../../kube/error.ts";

@@ -60,7 +60,8 @@ describe("TRANSFER", () => {
     ["hand-over by votes", promotedMs + FAILOVER.agreeMs],
     ["hand-over by Sentinel", promoteWithinMs + bySentinelMs.answer + bySentinelMs.promotion],
     ["adoption", promotedMs],
-    // The first try to give the Service back (two requests) runs even if it ends after `giveBackMs.sincePause`.
+    // A release restores the original selector of the Service. The first attempt takes two requests, and runs even if
+    // it ends after `giveBackMs.sincePause`.
     ["release", Math.max(promotedMs + 2 * giveBackMs.request, giveBackMs.sincePause)],
   ])("%s: the pause lasts longer than all steps until the old master is demoted", (_way, untilDemotionMs) => {
     expect(untilDemotionMs + answerMs).toBeLessThan(pauseMs);
