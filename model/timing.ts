@@ -245,9 +245,7 @@ export const SENTINELS = {
   infoMs: 1000,
   /** How long the sentinels may take to tell each other of a new master. They send a hello about every 2 s. */
   helloSpreadMs: 10_000,
-  /**
-   * If a sentinel's PING has had no answer for this long, that sentinel counts as cut off from the master (ADR 0099).
-   */
+  /** If a sentinel's PING has had no answer for this long, the sentinel is cut off from the master (ADR 0099). */
   unansweredMs: 1000,
   /**
    * If a sentinel goes silent or loses contact with the master, the master may be cut off. Once that has lasted this
