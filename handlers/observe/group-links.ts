@@ -182,12 +182,10 @@ export class GroupLinks {
     return this.#members.get(uid)?.sentinel;
   }
 
-  /** The link to the member's Redis that has this address now. */
+  /** The link to the member's Redis that has this address now. A pod that has ended can have had the same address. */
   redisLinkAt(address: Address): Link | undefined {
-    for (const member of this.#members.values()) {
-      if (member.ip === address.ip && member.redis?.options.port === address.port) return member.redis;
-    }
-    return undefined;
+    const all = [...this.#members.values()].filter(({ ip, redis }) => ip === address.ip && redis?.options.port === address.port);
+    return (all.find(({ redis }) => redis?.options.owner?.state() !== "left") ?? all[0])?.redis;
   }
 
   readSettingsAgain(uid: string): void {

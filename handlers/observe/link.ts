@@ -5,7 +5,7 @@
 
 import type { Redis } from "ioredis";
 import { steadyNow } from "../../model/clock.ts";
-import { CONNECTION } from "../../model/timing.ts";
+import { ADDRESS, CONNECTION } from "../../model/timing.ts";
 import { greet, mayConnect, maySend } from "./address-owner.ts";
 import { callAll, LinkError } from "./calls.ts";
 import type { TlsConnector } from "./charged-socket.ts";
@@ -169,8 +169,9 @@ export class Link {
     const isAllowed = mayConnect(this.options, password !== undefined, lostForMs);
     const redis = isAllowed ? newClient(this.options, CONNECT_TIMEOUT_MS, password) : undefined;
     if (redis === undefined) {
-      // A refusal stays true for a pod that has left its address. Any other server may have started again.
-      this.#lost(this.#state === "refused" && this.options.owner?.state() === "left" ? "refused" : "timeout");
+      // Keep a refusal until a round has seen it. Later the server may have started again, unless its pod has left.
+      const isStillTrue = this.forMs < ADDRESS.doubtMs || this.options.owner?.state() === "left";
+      this.#lost(this.#state === "refused" && isStillTrue ? "refused" : "timeout");
       return;
     }
     this.#use(redis);

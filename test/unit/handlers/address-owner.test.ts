@@ -30,7 +30,7 @@ async function setUp(ident: string, state: AddressState) {
     links.sync([pod], password);
     return links.redisLink(pod.uid);
   };
-  return { links, port, address, connect };
+  return { links, port, address, connect, server, pod };
 }
 
 const reaches = (link: Link | undefined, state: string): Promise<void> => vi.waitFor(() => expect(link?.state).toBe(state), 5000);
@@ -65,6 +65,26 @@ test("an open connection to an outdated pod keeps working; the next connection o
   await vi.waitFor(() => expect(link?.call(CHANGE)).rejects.toThrow("another pod"), 5000);
   address.state = "held";
   expect(await link?.call(CHANGE)).toBe("OK");
+});
+
+test("the refusal of an outdated pod's server lasts long enough for a round to see it", async () => {
+  const { address, connect, server } = await setUp("redis", "held");
+  const link = connect();
+  await reaches(link, "up");
+  address.state = "unknown";
+  const stoppedAt = steadyNow();
+  server.stop();
+  await reaches(link, "timeout");
+  expect(steadyNow() - stoppedAt).toBeGreaterThanOrEqual(ADDRESS.doubtMs);
+});
+
+test("the link for an address belongs to the pod that has the address, not to a pod that has left it", async () => {
+  const { pod, port } = await setUp("redis", "held");
+  const state = ({ uid }: PodFact): AddressState => (uid === "evicted" ? "left" : "held");
+  const links = new GroupLinks({ masterName: "shop.cache", wake: vi.fn(), onEvent: vi.fn(), addressState: state });
+  onTestFinished(() => links.close());
+  links.sync([{ ...pod, uid: "evicted" }, pod], undefined);
+  expect(links.redisLinkAt({ ip: "127.0.0.1", port })).toBe(links.redisLink(pod.uid));
 });
 
 test("a password goes to a former address only right after a lost connection", () => {

@@ -15,7 +15,7 @@ import { createMetrics } from "../../../report/metrics.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { freePort, redisServer, startServer } from "./server.ts";
 
-const PATIENT = { timeout: 30_000 };
+const LONG_WAIT = { timeout: 30_000 };
 const HOUR_MS = 3_600_000;
 const authority = await makeAuthority(HOUR_MS, Date.now());
 const names = ["shop", "evil"].map((namespace) => masterNames(namespace, "cache-master")[0]);
@@ -50,6 +50,7 @@ function startGroup(supervisor: TlsSupervisor, namespace: string, port: number) 
     settings: () => ({ ...settings, auth: { kind: "none" } }),
     leading: () => false,
     term: () => 0,
+    addressState: () => "held",
     endpoints: { pods: () => [], addresses: () => undefined },
     proxiesFreeInMs: () => 0,
     involved: () => [],
@@ -74,16 +75,16 @@ test("while the TLS process is blocked or replaced, no group decides that its se
   onTestFinished(() => supervisor.running?.stop());
   const port = await startRedis();
   const [shop, evil] = [startGroup(supervisor, "shop", port), startGroup(supervisor, "evil", port)];
-  await expect.poll(() => shop.states.has("up") && evil.states.has("up"), PATIENT).toBe(true);
+  await expect.poll(() => shop.states.has("up") && evil.states.has("up"), LONG_WAIT).toBe(true);
 
   for (const { reasons } of [shop, evil]) reasons.clear();
   const blocked = evil.tls.inspect(data, ["block"], Date.now());
-  await expect.poll(() => shop.tls.isInterrupted(), PATIENT).toBe(true);
+  await expect.poll(() => shop.tls.isInterrupted(), LONG_WAIT).toBe(true);
   for (const { states } of [shop, evil]) states.clear();
   await blocked;
-  await expect.poll(() => shop.states.has("up"), PATIENT).toBe(true);
+  await expect.poll(() => shop.states.has("up"), LONG_WAIT).toBe(true);
   const rounds = evil.rounds();
-  await expect.poll(evil.rounds, PATIENT).toBeGreaterThan(rounds + 1);
+  await expect.poll(evil.rounds, LONG_WAIT).toBeGreaterThan(rounds + 1);
 
   // On a busy machine a single answer can be late. The state is then "unknown", which is no decision about the server.
   shop.states.delete("unknown");
