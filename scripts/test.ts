@@ -37,8 +37,8 @@ const STAGES: Readonly<Record<string, Stage>> = {
   // This stage can run beside the others: the simulator has its own clock, so load does not change its results.
   simulation: {
     what: "2,000 simulated groups with faults",
-    limitMinutes: 75,
-    inBackgroundUntil: "end",
+    limitMinutes: 30,
+    inBackgroundUntil: "parts",
     lowestPriority: true,
     run: vitest("simulation", "verbose"),
   },
