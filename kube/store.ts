@@ -22,9 +22,10 @@ export interface Store<T> {
   replace(list: KubeList<T>): void;
   /**
    * Merges a list into the store while the watch is running. Call this method before you send the list request. Then
-   * pass the response to the returned function. The store keeps the newer version of each object.
+   * pass the response to the returned function. The store keeps the newer version of each object. If the request
+   * fails, pass undefined, so that the store stops remembering deletions.
    */
-  beginMerge(): (list: KubeList<T>) => void;
+  beginMerge(): (list: KubeList<T> | undefined) => void;
 }
 
 /** `onChange` is called for every difference, in order. */
@@ -92,6 +93,7 @@ export function createStore<T extends KubeObject>(onChange: (type: Change, objec
       deleted = deletedMeanwhile;
       return (list) => {
         if (deleted === deletedMeanwhile) deleted = undefined;
+        if (list === undefined) return;
         const listedAt = parse(list.metadata?.resourceVersion);
         const listed = new Set(list.items.map(keyOf));
         for (const [key, object] of [...items]) if (!listed.has(key) && versionOf(object) <= listedAt) drop(key, object);

@@ -5,76 +5,20 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Logger, logFault } from "../report/log.ts";
-import { type Kube, type Query, queryString } from "./client.ts";
+import { LONGEST_NAME } from "../model/names.ts";
+import { logFault } from "../report/log.ts";
+import { type Query, queryString } from "./client.ts";
 import { isGone, KubeError } from "./error.ts";
-import { identityOf, type PacedEvent } from "./event-pace.ts";
-import type { MemoryBudget } from "./memory-budget.ts";
+import { identityOf } from "./event-pace.ts";
 import { OutdatedObjects } from "./outdated.ts";
 import { pagesOf } from "./pages.ts";
 import { parseObject } from "./parse.ts";
-import { type Change, createStore, type Store, versionOf } from "./store.ts";
+import { type Change, createStore, versionOf } from "./store.ts";
 import { trim } from "./trim.ts";
 import { type KubeList, type KubeObject, keyOf } from "./types.ts";
+import type { ObjectWatch, WatchOptions } from "./watch-types.ts";
 
-export interface WatchOptions<T extends KubeObject> {
-  kube: Kube;
-  /** The path of a collection (paths.ts). */
-  path: string;
-  labelSelector?: string;
-  fieldSelector?: string;
-  /**
-   * Called when an object was added, changed or deleted, also if a list found the difference. If it throws, the error
-   * is logged.
-   */
-  onEvent?: (type: Change, object: T) => void;
-  /** Called after every list, with all objects. */
-  onSync?: (objects: T[]) => void;
-  /** Called before the watch starts again, also after a normal end. `cause` is a short word for a metric's label. */
-  onRestart?: (cause: string) => void;
-  log: Logger;
-  /**
-   * Fetch only the metadata, and keep only name, namespace, uid and resourceVersion. For callers that only need to know
-   * that something changed.
-   */
-  identityOnly?: boolean;
-  /** Keep metadata.managedFields of each object. Default false, since they can be half of an object's size. */
-  keepManagedFields?: boolean;
-  /** Returns the parts of an object to keep. Default: all. */
-  used?: (object: T) => T;
-  /**
-   * Limits the stored objects. If an object does not fit, the watch ignores it and keeps any version that is already
-   * stored. Default: no limit.
-   */
-  memory?: MemoryBudget | undefined;
-  /** Delays the events of a namespace that costs too much CPU time (event-pace.ts). Default: no event waits. */
-  pace?: ((event: PacedEvent) => void) | undefined;
-  /**
-   * The watch restarts if it receives no data for this long. The API server sends a bookmark about once a minute.
-   * Default 65 s.
-   */
-  silentMs?: number;
-  /** How often to list again. Default 5 minutes, ± 10 %. */
-  relistMs?: number;
-}
-
-export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
-  stop(): void;
-  /** By "namespace/name" (keyOf). This is the live map, not a copy. */
-  items(): ReadonlyMap<string, T>;
-  /** Counts added, changed and deleted objects. If the count is the same, `items()` is the same. */
-  readonly changes: number;
-  /**
-   * Updates a stored object from the response to a write, without waiting for the watch event. Never adds an object.
-   */
-  learn(object: T): void;
-  /** How long a newer event of this object has been waiting or lost, in ms; 0: the stored object is up to date. */
-  outdatedForMs(key: string): number;
-  /** Resolves after the first list, or after stop(). */
-  readonly synced: Promise<void>;
-  /** When this watch last received data, by performance.now(); 0: never. */
-  readonly lastEventAt: number;
-}
+export type { ObjectWatch, WatchOptions };
 
 /** Accept headers that request metadata only. Answers without spec and status have a tenth of the size. */
 const METADATA = {
@@ -84,9 +28,17 @@ const METADATA = {
 
 /** The most objects in one page of a list. A tenant can make each object a megabyte large. */
 const PAGE = 100;
+/** A periodic list is given up after this many events, because the watch remembers each event until the list ends. */
+export const MOST_EVENTS_IN_LIST = 10_000;
 const BACKOFF_MS = { first: 50, most: 2000 } as const;
 /** After a stream that lasted longer than this, the next one starts without a pause. */
 const HEALTHY_MS = 5000;
+
+/**
+ * Kubernetes does not limit the name of a PodDisruptionBudget. The watch ignores an object with an overlong name,
+ * because names are also kept outside the memory budget.
+ */
+const hasOverlongName = ({ metadata }: KubeObject): boolean => (metadata?.name?.length ?? 0) > LONGEST_NAME;
 
 /** Starts the watch at once. */
 export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): ObjectWatch<T> {
@@ -98,6 +50,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
   let resourceVersion: string | undefined;
   let lastEventAt = 0;
   let changes = 0;
+  let receivedEvents = 0;
   /** counts the lists that replace all objects */
   let freshStarts = 0;
 
@@ -120,10 +73,13 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
 
   async function list(whileStreaming: boolean, mayRepeat = true): Promise<void> {
     if (!whileStreaming) freshStarts += 1;
-    const finish = whileStreaming ? store.beginMerge() : store.replace;
+    const merge = whileStreaming ? store.beginMerge() : undefined;
     const settle = account?.beginList();
-    const answer = await pages(whileStreaming);
-    finish(answer);
+    const answer = await pages(whileStreaming).catch((error: unknown) => {
+      merge?.(undefined);
+      throw error;
+    });
+    (merge ?? store.replace)(answer);
     if (settle?.(store.items) === true && mayRepeat) return await list(whileStreaming, false);
     lastEventAt = performance.now();
     if (!whileStreaming) resourceVersion = answer.metadata?.resourceVersion;
@@ -137,7 +93,9 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     let metadata: KubeList<T>["metadata"];
     const form = slim ? { accept: METADATA.list } : {};
     const options = { query: selectors, timeoutMs: 10_000, signal: stopping.signal, ...form };
+    const eventsBefore = receivedEvents;
     for await (const page of pagesOf<T>(kube, path, PAGE, options)) {
+      if (receivedEvents - eventsBefore > MOST_EVENTS_IN_LIST) throw new Error("too many objects changed during the list");
       // splice() empties the page. Otherwise its untrimmed objects would stay in memory until the next page is parsed.
       items.push(...page.items.splice(0).flatMap((object) => keep(object, whileStreaming) ?? []));
       metadata = page.metadata;
@@ -157,6 +115,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
    * object if the resourceVersion is unchanged, so that a list does not duplicate objects in memory.
    */
   function keep(whole: T, newerWins = true): T | undefined {
+    if (hasOverlongName(whole)) return undefined;
     const known = store.items.get(keyOf(whole));
     if (known !== undefined && known.metadata?.resourceVersion === whole.metadata?.resourceVersion) return known;
     if (known !== undefined && newerWins && versionOf(known) > versionOf(whole)) return known;
@@ -166,12 +125,14 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
 
   function onLine(line: string): void {
     lastEventAt = performance.now();
+    receivedEvents += 1;
     const metadata = options.pace && identityOf(line);
     if (metadata?.namespace === undefined) {
       resourceVersion = applyLine(line) ?? resourceVersion;
       return;
     }
     resourceVersion = metadata.resourceVersion;
+    if (hasOverlongName({ metadata })) return;
     const isUrgent = line.startsWith('{"type":"DELETED"');
     // Create the callback in another function. A closure in this scope could keep `line` in memory.
     const apply = isUrgent ? applyDeletion({ metadata }) : applyUnlessOutdated(freshStarts);
@@ -212,7 +173,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       });
     }
     const version = object.metadata?.resourceVersion;
-    if (type === "BOOKMARK") return version;
+    if (type === "BOOKMARK" || hasOverlongName(object)) return version;
     if (type === "DELETED") account?.release(keyOf(object));
     const kept = type === "DELETED" ? reduce(object) : keep(object);
     if (kept !== undefined) store.apply(type as Change, kept);

@@ -1366,3 +1366,37 @@ spec:
     namespaceSelector:
       matchLabels:
         redis-ha.io/dedicated: "true"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-budget-names
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - policy
+        apiVersions:
+          - v1
+        resources:
+          - poddisruptionbudgets
+        operations:
+          - CREATE
+  validations:
+    - expression: size(object.metadata.name) <= 253
+      reason: Invalid
+      message: The name of a PodDisruptionBudget can have at most 253 characters. Use a shorter name.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-budget-names
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-budget-names
+  validationActions:
+    - Deny

@@ -19,3 +19,4 @@ resources:
   - account-policy.yaml
   - handlers-policy.yaml
   - dedicated-policy.yaml
+  - budget-names-policy.yaml

@@ -114,6 +114,14 @@ patches:
       kind: ValidatingAdmissionPolicy
       metadata:
         name: redis-ha-dedicated-pods
+  # The handlers list only the PodDisruptionBudgets of their own namespace here.
+  - target: { name: redis-ha-budget-names }
+    patch: |-
+      $patch: delete
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicy
+      metadata:
+        name: redis-ha-budget-names
   - target: { kind: PriorityClass }
     patch: |-
       $patch: delete

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
-import { type ObjectWatch, watchObjects } from "../../../kube/watch.ts";
+import { MOST_EVENTS_IN_LIST, type ObjectWatch, watchObjects } from "../../../kube/watch.ts";
 import { silentLog } from "../../../report/log.ts";
 import { type FakeApi, startFakeApi } from "./fake-api.ts";
 
@@ -136,6 +136,21 @@ describe("watchObjects", () => {
     api.putSilently(at("b"), pod("b"));
     await vi.waitFor(() => expect(events).toEqual(["ADDED a", "DELETED a", "ADDED b"]), { interval: 5 });
     expect(restarts).toEqual([]);
+  });
+
+  test("a periodic list is given up if too many objects change meanwhile", async () => {
+    const firstPage = Promise.withResolvers<never>();
+    const list = vi.spyOn(api.kube, "list");
+    const page = { items: [], metadata: { continue: "more" } };
+    list.mockResolvedValueOnce({ items: [], metadata: { resourceVersion: "1" } }).mockReturnValueOnce(firstPage.promise);
+    await started({ relistMs: 100 });
+    await vi.waitFor(() => expect(list).toHaveBeenCalledTimes(2), { interval: 5 });
+    for (let at = 0; at < MOST_EVENTS_IN_LIST; at += 1) api.sendLine(JSON.stringify({ type: "DELETED", object: pod(`p${at}`) }));
+    api.put(at("last"), pod("last"));
+    await vi.waitFor(() => expect(events).toEqual(["ADDED last"]), 20_000);
+    firstPage.resolve(page as never);
+    await vi.waitFor(() => expect(list.mock.calls.length).toBeGreaterThan(2), 5000);
+    expect(list.mock.calls[2]?.[1]?.query?.continue, "the next request begins a new list").toBeUndefined();
   });
 
   test("stop() ends the stream and resolves synced", async () => {
