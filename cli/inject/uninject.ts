@@ -1,7 +1,7 @@
 /**
- * Computes the operations that remove the injected parts from a file, a template or a running pod. Pure.
- * The parts are found by name. Two changes are not undone: the added image pull Secrets, whose names depend on the
- * installation, and the raised `timeoutSeconds` of exec probes.
+ * Computes the operations that remove the injected parts, found by name, from a file, a template or a pod. Pure.
+ * Added image pull Secrets stay, because their names depend on the installation. Overwritten values are not restored:
+ * `timeoutSeconds` of exec probes, `terminationMessagePolicy`, and the command of a container with the role sentinel.
  */
 import { ENV, IN_SYNC_GATE, INJECTED, LABEL, PREFIX, SENTINEL_PORT } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";

@@ -81,8 +81,8 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
   const following = pointTo(serversOf(context, others), master);
   if (action.cause === "bootstrap") {
     await following;
-    // No sentinel watches the group yet. The policies `route` and `sentinels` continue in the next round, because the
-    // master record already names this pod. `route` reports the new master.
+    // No sentinel watches the group yet, so there is nothing to announce. The master record already names this pod.
+    // In the next round, the policy `route` moves the Service and reports it, and `sentinels` sets up the sentinels.
     return DONE;
   }
   const replid = replicationIdOf(server);

@@ -78,9 +78,9 @@ export const failover: Policy = (context): Step => {
           .filter(({ member, redis }) => member !== chosen?.member && redis.role === "replica")
           .map(({ member }) => member),
         sentinels: watching.map(({ member }) => member),
-        // If `way` is `ask`, do not announce the master with a Sentinel hello message: `promotion: sentinel` forbids
-        // it, or earlier tries with a hello failed. Use SENTINEL MONITOR, but only if every sentinel can get the
-        // command. A sentinel that is left out would restore the old master.
+        // If `way` is `ask`, `promotion: sentinel` forbids a hello message, or earlier tries with one failed. So
+        // use SENTINEL MONITOR. A sentinel that cannot get that command would restore the old master. In that case,
+        // use the hello after all (with `promotion: sentinel`, the policy has returned above).
         ...(allSentinelsWatch && way === "ask" ? { byMonitor: true } : {}),
         ...since(memory),
         reason: REASON.FailedOver,

@@ -2,7 +2,7 @@
  * Moves the master Service to a confirmed master before anything else happens (law 4 in docs/principles.md). From
  * Sentinel's event `+switch-master` to the new selector:
  *
- * 1. Each event of a sentinel starts a round (`onEvent` in group.ts). The address in the event is not used.
+ * 1. Each event of a sentinel starts a round (`onEvent` in handlers/group.ts). The address in the event is not used.
  * 2. The round asks all servers again. `findMaster` confirms the server that the sentinels name, if its role is master.
  * 3. The policy `route` below plans an action if the Service selects another pod.
  * 4. `writeRoute` (act/route-service.ts) writes the selector and the master record in one patch.

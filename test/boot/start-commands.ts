@@ -259,7 +259,8 @@ export const START_COMMANDS: readonly StartCommand[] = [
     title: "settings of the group",
     words: ["--min-replicas-to-write", "0"],
     env: { REDIS_HA_MIN_REPLICAS_TO_WRITE: "1", REDIS_HA_MIN_REPLICAS_MAX_LAG: "7", REDIS_HA_PRIORITY: "42" },
-    // The server gets the user's priority (42) only when it follows a master. all-restart.test.ts explains why.
+    // The priority stays 0 until the server follows a master or becomes one. Only then does it get the annotation's
+    // priority (42). all-restart.test.ts explains why.
     expected: { "min-replicas-to-write": "1", "min-replicas-max-lag": "7", "replica-priority": "0" },
   },
 ];

@@ -108,8 +108,8 @@ describe("no facts lead to a plan that", () => {
     always((plan, given, before) => {
       const known = before.master?.replid ?? given.masterService?.record?.replid ?? "";
       const of = (redis: RedisUp, history: string): boolean => [redis.replid, redis.replid2].includes(history);
-      // Whether `redis` has all data of `other`, a replica of the lost master. That is the case if the replication ID
-      // of `redis` is one of the IDs of `other`, and `redis` has a higher offset.
+      // Whether `redis` is ahead of `other`, a replica of the lost master, in a history that both share. Such a server
+      // (for example a former master) may be chosen even if it does not have the lost master's replication ID.
       const continues = (redis: RedisUp, other: RedisUp | undefined): boolean =>
         other !== undefined && of(other, known) && of(other, redis.replid) && redis.offset > other.offset;
       for (const action of plan.actions) {

@@ -16,7 +16,7 @@ const WITHOUT_MASTER = "starting without a master";
 test("in a group of two, a sentinel that started without a master gets its address and votes", async ({ k8s, space }) => {
   const group = await startStore(space, { pods: 2 });
   await write(group, "old", 1);
-  // Only the handlers reach the sentinel of B, so the next sentinel of A cannot copy its state.
+  // Let only the handlers reach B's sentinel. When pod A is recreated, its sentinel then cannot ask B for the master.
   await drop(group, B, [`ip saddr != { ${await handlerAddresses(k8s)} } tcp dport 26379`]);
   await signalAll(group, [A], ["redis", SENTINEL], "SIGSTOP");
   await k8s.kubectl(["-n", space.namespace, "delete", "pod", A, "--grace-period=1"]);

@@ -101,7 +101,7 @@ describe("the watch for changes that keep the proxies busy", () => {
     expect(asked.map(({ accept }) => accept?.includes("PartialObjectMetadata"))).toEqual([true, true]);
     const before = proxies.freeInMs();
     expect(before).toBeLessThanOrEqual(PERIOD_MS + LAG_MS);
-    // The watch uses the path for all namespaces, and the fake API sends it only the objects below that path.
+    // The fake API matches watches by path. So store the object below the cluster-wide path, not its namespace's path.
     api.put(`${PATH.endpointSlices()}/a`, { metadata: { name: "a", namespace: "other" } });
     await vi.waitFor(() => expect(proxies?.freeInMs()).toBeGreaterThan(PERIOD_MS + LAG_MS), { interval: 5 });
   });

@@ -43,7 +43,7 @@ export async function untilWaiting(group: Group, text: string): Promise<void> {
 
 /**
  * Waits for the Event that says how the master was chosen. The reason in the master record is not reliable here: it is
- * MasterRouted if the handlers' replica without the Lease updates the Service first.
+ * MasterRouted if the redis-ha process that is not the leader updates the Service first.
  */
 export async function expectChosenBy({ k8s, namespace }: Group, reason: Reason): Promise<void> {
   await waitForEvent(k8s, namespace, "Service", SERVICE, reason);
