@@ -10,12 +10,13 @@ const MOST = 2 * 1024 * 1024;
 
 /**
  * Reads a list page by page. A tenant can make each object a megabyte large, so the caller should trim each page before
- * it reads the next. If a page is too large, the next try asks for fewer objects.
+ * it reads the next. If a page is too large, the next try asks for fewer objects. Throws if a page repeats.
  * @param size the most objects in a page. After each page that fits, the number doubles again, up to `size`
  */
 export async function* pagesOf<T>(kube: Kube, path: string, size: number, options: RequestOptions): AsyncGenerator<KubeList<T>> {
   let limit = size;
   let next: string | undefined;
+  const usedTokens = new Set<string>();
   for (;;) {
     let page: KubeList<T>;
     try {
@@ -30,5 +31,8 @@ export async function* pagesOf<T>(kube: Kube, path: string, size: number, option
     limit = Math.min(size, limit * 2);
     next = page.metadata?.continue;
     if (!next) return;
+    // A name with invalid UTF-8 changes inside the token, which then leads back to an earlier page.
+    if (usedTokens.has(next)) throw new Error(`the list of ${path} repeats a page: look for an object with an invalid name`);
+    usedTokens.add(next);
   }
 }

@@ -35,10 +35,11 @@ const BACKOFF_MS = { first: 50, most: 2000 } as const;
 const HEALTHY_MS = 5000;
 
 /**
- * Kubernetes does not limit the name of a PodDisruptionBudget. The watch ignores an object with an overlong name,
- * because names are also kept outside the memory budget.
+ * Kubernetes allows almost any bytes in the name of a PodDisruptionBudget. The watch ignores an object unless its name
+ * is short and printable ASCII, because names are also kept outside the memory budget.
  */
-const hasOverlongName = ({ metadata }: KubeObject): boolean => (metadata?.name?.length ?? 0) > LONGEST_NAME;
+const hasUnsafeName = ({ metadata: { name = "" } = {} }: KubeObject): boolean =>
+  name.length > LONGEST_NAME || /[^ -~]/.test(name);
 
 /** Starts the watch at once. */
 export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): ObjectWatch<T> {
@@ -60,6 +61,8 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     guarded(() => options.onEvent?.(type, object));
   });
   const outdated = new OutdatedObjects(store.items);
+  /** the objects that the running periodic list has read so far */
+  let listing: Map<string, T> | undefined;
   const slim = options.identityOnly === true;
 
   /** An error in a callback must not end the watch. */
@@ -89,7 +92,8 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
 
   /** Reads a list in pages, and trims each page before reading the next. So a large list needs little memory. */
   async function pages(whileStreaming: boolean): Promise<KubeList<T>> {
-    const items: T[] = [];
+    const items = new Map<string, T>();
+    if (whileStreaming) listing = items;
     let metadata: KubeList<T>["metadata"];
     const form = slim ? { accept: METADATA.list } : {};
     const options = { query: selectors, timeoutMs: 10_000, signal: stopping.signal, ...form };
@@ -97,10 +101,11 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     for await (const page of pagesOf<T>(kube, path, PAGE, options)) {
       if (receivedEvents - eventsBefore > MOST_EVENTS_IN_LIST) throw new Error("too many objects changed during the list");
       // splice() empties the page. Otherwise its untrimmed objects would stay in memory until the next page is parsed.
-      items.push(...page.items.splice(0).flatMap((object) => keep(object, whileStreaming) ?? []));
+      for (const object of page.items.splice(0).flatMap((one) => keep(one, whileStreaming) ?? []))
+        items.set(keyOf(object), object);
       metadata = page.metadata;
     }
-    return { items, ...(metadata === undefined ? {} : { metadata }) };
+    return { items: [...items.values()], ...(metadata === undefined ? {} : { metadata }) };
   }
 
   function reduce(whole: T): T {
@@ -115,7 +120,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
    * object if the resourceVersion is unchanged, so that a list does not duplicate objects in memory.
    */
   function keep(whole: T, newerWins = true): T | undefined {
-    if (hasOverlongName(whole)) return undefined;
+    if (hasUnsafeName(whole)) return undefined;
     const known = store.items.get(keyOf(whole));
     if (known !== undefined && known.metadata?.resourceVersion === whole.metadata?.resourceVersion) return known;
     if (known !== undefined && newerWins && versionOf(known) > versionOf(whole)) return known;
@@ -132,7 +137,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       return;
     }
     resourceVersion = metadata.resourceVersion;
-    if (hasOverlongName({ metadata })) return;
+    if (hasUnsafeName({ metadata })) return;
     const isUrgent = line.startsWith('{"type":"DELETED"');
     // Create the callback in another function. A closure in this scope could keep `line` in memory.
     const apply = isUrgent ? applyDeletion({ metadata }) : applyUnlessOutdated(freshStarts);
@@ -141,12 +146,25 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     outdated.note({ metadata });
   }
 
+  /**
+   * Also updates a running list. Otherwise that list would keep an old object that the memory budget no longer counts.
+   */
+  function applyChange(type: Change, object: T): void {
+    const key = keyOf(object);
+    const listed = listing?.get(key);
+    if (listed !== undefined && versionOf(object) > versionOf(listed)) {
+      if (type === "DELETED") listing?.delete(key);
+      else listing?.set(key, object);
+    }
+    store.apply(type, object);
+  }
+
   /** Returns a callback that deletes an object without parsing the event. `onEvent` gets the stored object. */
   function applyDeletion(event: KubeObject): () => void {
     return () => {
       const known = store.items.get(keyOf(event));
       account?.release(keyOf(event));
-      store.apply("DELETED", { ...known, metadata: { ...known?.metadata, ...event.metadata } } as T);
+      applyChange("DELETED", { ...known, metadata: { ...known?.metadata, ...event.metadata } } as T);
     };
   }
 
@@ -173,10 +191,10 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       });
     }
     const version = object.metadata?.resourceVersion;
-    if (type === "BOOKMARK" || hasOverlongName(object)) return version;
+    if (type === "BOOKMARK" || hasUnsafeName(object)) return version;
     if (type === "DELETED") account?.release(keyOf(object));
     const kept = type === "DELETED" ? reduce(object) : keep(object);
-    if (kept !== undefined) store.apply(type as Change, kept);
+    if (kept !== undefined) applyChange(type as Change, kept);
     return version;
   }
 
@@ -195,6 +213,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       await outdated
         .during(() => list(true))
         .catch((error: unknown) => log.debug({ err: error, path }, "a periodic list failed"));
+      listing = undefined;
     }
   }
 

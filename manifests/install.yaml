@@ -1386,9 +1386,9 @@ spec:
         operations:
           - CREATE
   validations:
-    - expression: size(object.metadata.name) <= 253
+    - expression: object.metadata.name.matches('^[ -~]{1,253}$')
       reason: Invalid
-      message: The name of a PodDisruptionBudget can have at most 253 characters. Use a shorter name.
+      message: The name of a PodDisruptionBudget can have at most 253 characters, all printable ASCII. Use another name.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

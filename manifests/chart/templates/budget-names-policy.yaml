@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# Kubernetes does not limit the name of a PodDisruptionBudget. The token for the next page of a list contains a name.
-# With an overlong name the API server refuses that token, so no program could list the budgets of the cluster in pages.
+# Kubernetes allows almost any bytes in the name of a PodDisruptionBudget. The token for the next page of a list contains
+# a name. An overlong name or invalid UTF-8 breaks that token, so no program could list the budgets of the cluster in pages.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -17,9 +17,9 @@ spec:
         operations: [CREATE]
   validations:
     # The number is LONGEST_NAME in model/names.ts.
-    - expression: size(object.metadata.name) <= 253
+    - expression: object.metadata.name.matches('^[ -~]{1,253}$')
       reason: Invalid
-      message: The name of a PodDisruptionBudget can have at most 253 characters. Use a shorter name.
+      message: The name of a PodDisruptionBudget can have at most 253 characters, all printable ASCII. Use another name.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -144,7 +144,7 @@ describe("watchAbandoned", () => {
     api.kube.list = async <T>() => {
       kept.push(queryObjects(Spec, { format: "count" }));
       const items = Array.from({ length: 10 }, () => ({ ...outsider(), spec: new Spec() }));
-      return { metadata: { continue: "next" }, items: items as T[] };
+      return { metadata: { continue: `page-${kept.length}` }, items: items as T[] };
     };
     putObjects();
     start();

@@ -103,12 +103,11 @@ test("an event that has waited since before a new list does not add a deleted ob
   expect(events).toEqual([expect.stringContaining("calm/c")]);
 });
 
-test("an object with an overlong name is ignored, in an event and in a list", async () => {
+test("an object with an overlong or invalid name is ignored, in an event and in a list", async () => {
   const { api, watch, events, send } = await startWatch();
   const name = "x".repeat(254);
-  send("ADDED", "calm", name);
-  send("ADDED", "calm", "c");
-  await vi.waitFor(() => expect(events).toEqual(["ADDED calm/c 202"]));
+  for (const one of [name, "\ufffd", "c"]) send("ADDED", "calm", one);
+  await vi.waitFor(() => expect(events).toEqual(["ADDED calm/c 203"]));
   for (const one of [name, "d"]) api.putSilently(`${PATH.pods()}/${one}`, { metadata: { namespace: "calm", name: one } });
   api.sendLine(JSON.stringify({ type: "ERROR", object: { code: 410, reason: "Expired" } }));
   await vi.waitFor(() => expect([...watch.items().keys()]).toEqual(["calm/d"]));

@@ -153,6 +153,13 @@ describe("watchObjects", () => {
     expect(list.mock.calls[2]?.[1]?.query?.continue, "the next request begins a new list").toBeUndefined();
   });
 
+  test("a list fails if its pages repeat", async () => {
+    const list = vi.spyOn(api.kube, "list");
+    for (const token of ["a", "b", "a"]) list.mockResolvedValueOnce({ items: [pod("a")], metadata: { continue: token } });
+    await started();
+    expect([restarts, events]).toEqual([["error"], []]);
+  });
+
   test("stop() ends the stream and resolves synced", async () => {
     const one = await started();
     one.stop();

@@ -5,9 +5,11 @@ import { LONGEST_NAME } from "../../model/names.ts";
 import { test } from "./lib/scenario.ts";
 import { messageOf } from "./lib/wait.ts";
 
-test("a PodDisruptionBudget with an overlong name is refused in a namespace without a group", async ({ k8s }) => {
-  const create = (length: number): Promise<string> => {
-    const body = { metadata: { name: "a".repeat(length) }, spec: { maxUnavailable: 1 } };
+test("a PodDisruptionBudget with an overlong name, or a name that is not ASCII, is refused in a namespace without a group", async ({
+  k8s,
+}) => {
+  const create = (name: string): Promise<string> => {
+    const body = { metadata: { name }, spec: { maxUnavailable: 1 } };
     const request = k8s.kube.request({
       method: "POST",
       path: PATH.podDisruptionBudgets("default"),
@@ -16,6 +18,6 @@ test("a PodDisruptionBudget with an overlong name is refused in a namespace with
     });
     return request.then(() => "admitted", messageOf);
   };
-  expect(await create(LONGEST_NAME)).toBe("admitted");
-  expect(await create(LONGEST_NAME + 1)).toContain("at most 253 characters");
+  expect(await create("a".repeat(LONGEST_NAME))).toBe("admitted");
+  for (const name of ["a".repeat(LONGEST_NAME + 1), "\ufffd", "a\n"]) expect(await create(name)).toContain("Use another name");
 });
