@@ -94,7 +94,10 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
   // against `OPEN.room`, because TLS keeps an encrypted copy.
   app.addHook("onSend", async (request, reply, payload) => {
     request.body = undefined;
-    if (typeof payload === "string" && payload.length > LONG_ANSWER) hold(request, reply, 2 * Buffer.byteLength(payload));
+    if (typeof payload !== "string" || payload.length <= LONG_ANSWER) return;
+    hold(request, reply, 2 * Buffer.byteLength(payload));
+    // An idle connection would keep the buffers of its longest response.
+    reply.header("connection", "close");
   });
 
   // Use plain JSON.parse: fastify's parser refuses keys such as `constructor`, which is a valid label. Parsed objects
