@@ -739,7 +739,10 @@ webhooks:
         scope: Namespaced
     matchConditions:
       - name: asks-for-redis-ha
-        expression: (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) || (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels))
+        expression: |-
+          (has(object.metadata.annotations) && ('redis-ha.io/cluster' in object.metadata.annotations ||
+            object.metadata.annotations.size() <= 1000 && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/')))) ||
+          (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels))
       - name: is-no-mirror-pod
         expression: "!has(object.metadata.annotations) || !('kubernetes.io/config.mirror' in object.metadata.annotations)"
     namespaceSelector:
@@ -783,9 +786,11 @@ webhooks:
     matchConditions:
       - name: asks-for-redis-ha
         expression: |-
-          (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) || (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels)) || (has(object.spec.template.metadata) && (
-            (has(object.spec.template.metadata.annotations) &&
-              object.spec.template.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) ||
+          (has(object.metadata.annotations) && ('redis-ha.io/cluster' in object.metadata.annotations ||
+            object.metadata.annotations.size() <= 1000 && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/')))) ||
+          (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels)) || (has(object.spec.template.metadata) && (
+            (has(object.spec.template.metadata.annotations) && ('redis-ha.io/cluster' in object.spec.template.metadata.annotations ||
+              object.spec.template.metadata.annotations.size() <= 1000 && object.spec.template.metadata.annotations.exists(key, key.startsWith('redis-ha.io/')))) ||
             (has(object.spec.template.metadata.labels) &&
               ('redis-ha.io/cluster' in object.spec.template.metadata.labels || 'redis-ha.io/role' in object.spec.template.metadata.labels)))) ||
           (request.operation == 'UPDATE' && has(oldObject.spec.template.metadata) && has(oldObject.spec.template.metadata.annotations) &&
@@ -796,7 +801,7 @@ webhooks:
         expression: "!has(object.metadata.deletionTimestamp)"
       - name: changes-something-of-ours
         expression: |-
-          request.operation == 'CREATE' || object.spec != oldObject.spec || (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/') &&
+          request.operation == 'CREATE' || object.spec != oldObject.spec || object.metadata.?annotations.orValue({}).size() + object.metadata.?labels.orValue({}).size() > 1000 || oldObject.metadata.?annotations.orValue({}).size() + oldObject.metadata.?labels.orValue({}).size() > 1000 || (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/') &&
             !(has(oldObject.metadata.annotations) && key in oldObject.metadata.annotations &&
               oldObject.metadata.annotations[key] == object.metadata.annotations[key]))) ||
           (has(object.metadata.labels) && object.metadata.labels.exists(key, key.startsWith('redis-ha.io/') &&
@@ -1150,9 +1155,9 @@ spec:
     - name: oldAnnotations
       expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
     - name: changedLabels
-      expression: variables.labels.filter(key, !(key in variables.oldLabels) || variables.labels[key] != variables.oldLabels[key]) + variables.oldLabels.filter(key, !(key in variables.labels))
+      expression: "variables.labels.size() + variables.oldLabels.size() > 4000 ? ['(over 2000 labels)'] : variables.labels.filter(key, !(key in variables.oldLabels) || variables.labels[key] != variables.oldLabels[key]) + variables.oldLabels.filter(key, !(key in variables.labels))"
     - name: changedAnnotations
-      expression: variables.annotations.filter(key, !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) + variables.oldAnnotations.filter(key, !(key in variables.annotations))
+      expression: "variables.annotations.size() + variables.oldAnnotations.size() > 4000 ? ['(over 2000 annotations)'] : variables.annotations.filter(key, !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) + variables.oldAnnotations.filter(key, !(key in variables.annotations))"
     - name: allowedKeys
       expression: "namespaceObject == null || !has(namespaceObject.metadata.annotations) || !('redis-ha.io/allowed-keys' in namespaceObject.metadata.annotations) ? [] : namespaceObject.metadata.annotations['redis-ha.io/allowed-keys'].split(',').map(key, key.trim())"
     - name: ownLabels
@@ -1272,6 +1277,8 @@ spec:
       expression: object.spec.containers + object.spec.?initContainers.orValue([])
     - name: volumes
       expression: object.spec.?volumes.orValue([])
+    - name: isTooLarge
+      expression: "[object.spec.containers.size(), object.spec.?initContainers.orValue([]).size(), variables.volumes.size(), object.spec.?tolerations.orValue([]).size(), object.spec.?imagePullSecrets.orValue([]).size(), object.metadata.?annotations.orValue({}).size(), object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).size()].max() > 250 || variables.containers.map(container, container.?env.orValue([]).size() + container.?envFrom.orValue([]).size()).sum() + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).size()).sum() > 3000"
     - name: refusedSecrets
       expression: "(variables.containers.map(container, (container.?env.orValue([]).map(one, one.?valueFrom.?secretKeyRef.?name.orValue('')) + container.?envFrom.orValue([]).map(one, one.?secretRef.?name.orValue(''))).join(',')) + variables.volumes.map(volume, volume.?secret.?secretName.orValue('')) + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, one.?secret.?name.orValue('')).join(','))) .join(',').split(',') .filter(name, name != '' && !(name in variables.allowedSecrets) && !name.matches('^[a-z0-9-]+-redis-ha(-system)?$')) .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')"
     - name: refusedPullSecrets
@@ -1283,7 +1290,10 @@ spec:
     - name: highestPriority
       expression: "variables.annotations[?'redis-ha.io/highest-priority'].orValue('').matches('^-?[0-9]{1,10}$') ? int(variables.annotations['redis-ha.io/highest-priority']) : 0"
   validations:
-    - expression: variables.priority <= 1000000000 && !object.spec.?priorityClassName.orValue('').startsWith('system-') && !object.metadata.?annotations.orValue({}).exists(key, key.startsWith('kubernetes.io/config.'))
+    - expression: "!variables.isTooLarge"
+      reason: Forbidden
+      message: This namespace is dedicated to redis-ha, and this pod is too large to check. Use at most 250 annotations, containers, volumes and tolerations, and at most 3000 environment variables and projected sources.
+    - expression: variables.isTooLarge || variables.priority <= 1000000000 && !object.spec.?priorityClassName.orValue('').startsWith('system-') && !object.metadata.?annotations.orValue({}).exists(key, key.startsWith('kubernetes.io/config.'))
       reason: Forbidden
       message: This namespace is dedicated to redis-ha, and its pods cannot be critical pods. Use no system PriorityClass, no priority above 1000000000 and no annotation kubernetes.io/config.*.
     - expression: variables.priority <= variables.highestPriority
@@ -1292,22 +1302,22 @@ spec:
     - expression: object.spec.?nodeName.orValue('') == ''
       reason: Forbidden
       message: This namespace is dedicated to redis-ha, and its pods cannot bypass the scheduler with nodeName. Use a nodeSelector.
-    - expression: object.spec.?tolerations.orValue([]).all(one, !(one.?key.orValue('') in ['', 'node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master']))
+    - expression: variables.isTooLarge || object.spec.?tolerations.orValue([]).all(one, !(one.?key.orValue('') in ['', 'node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master']))
       reason: Forbidden
       message: This namespace is dedicated to redis-ha, and its pods cannot tolerate the taint of the control plane. Give each toleration the key of another taint.
-    - expression: object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).all(term, !has(term.namespaceSelector) && term.?namespaces.orValue([]).all(name, name == request.namespace))
+    - expression: variables.isTooLarge || object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).all(term, !has(term.namespaceSelector) && term.?namespaces.orValue([]).join(',') in ['', request.namespace])
       reason: Forbidden
       message: This namespace is dedicated to redis-ha, and its pods cannot keep the pods of other namespaces off a node. Remove namespaces and namespaceSelector from the required podAntiAffinity.
     - expression: variables.account in variables.allowedAccounts
       reason: Forbidden
       messageExpression: "'This namespace is dedicated to redis-ha, and its pods cannot use the ServiceAccount ' + variables.account + '. An administrator can allow it: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/allowed-service-accounts=' + (variables.allowedAccounts + [variables.account]).join(',')"
-    - expression: variables.refusedSecrets.size() == 0
+    - expression: variables.isTooLarge || variables.refusedSecrets.size() == 0
       reason: Forbidden
       messageExpression: "'This namespace is dedicated to redis-ha, and its pods cannot use the Secret ' + variables.refusedSecrets[0] + '. An administrator can allow it: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/allowed-secrets=' + (variables.allowedSecrets + [variables.refusedSecrets[0]]).join(',')"
-    - expression: variables.refusedPullSecrets.size() == 0
+    - expression: variables.isTooLarge || variables.refusedPullSecrets.size() == 0
       reason: Forbidden
       messageExpression: "'This namespace is dedicated to redis-ha, and its pods cannot use the pull Secret ' + variables.refusedPullSecrets[0] + '. An administrator can allow it: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/allowed-pull-secrets=' + (variables.allowedPullSecrets + [variables.refusedPullSecrets[0]]).join(',')"
-    - expression: variables.refusedFields.size() == 0
+    - expression: variables.isTooLarge || variables.refusedFields.size() == 0
       reason: Forbidden
       messageExpression: "'This namespace is dedicated to redis-ha, and its pods cannot use ' + variables.refusedFields[0] + ', which could reach other credentials. Use a PersistentVolumeClaim or an allowed Secret.'"
 ---
@@ -1348,7 +1358,7 @@ spec:
     - name: was-a-master-service
       expression: oldObject.spec.?selector[?'redis-ha.io/instance'].hasValue()
   validations:
-    - expression: object.spec.?externalIPs.orValue([]).all(address, address in oldObject.spec.?externalIPs.orValue([])) && (object.spec.type != 'ExternalName' || object.spec == oldObject.spec)
+    - expression: (object.spec.?externalIPs.orValue([]).size() == 0 || object.spec.?externalIPs == oldObject.spec.?externalIPs) && (object.spec.type != 'ExternalName' || object.spec == oldObject.spec)
       reason: Forbidden
       message: This namespace is dedicated to redis-ha, and its master Services cannot get externalIPs or an external name. Create another Service.
 ---

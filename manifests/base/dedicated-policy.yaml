@@ -38,6 +38,15 @@ spec:
       expression: object.spec.containers + object.spec.?initContainers.orValue([])
     - name: volumes
       expression: object.spec.?volumes.orValue([])
+    # The time of a CEL loop grows with the square of its length. So each validation with a loop checks this variable first.
+    - name: isTooLarge
+      expression: >-
+        [object.spec.containers.size(), object.spec.?initContainers.orValue([]).size(), variables.volumes.size(),
+        object.spec.?tolerations.orValue([]).size(), object.spec.?imagePullSecrets.orValue([]).size(),
+        object.metadata.?annotations.orValue({}).size(),
+        object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).size()].max() > 250 ||
+        variables.containers.map(container, container.?env.orValue([]).size() + container.?envFrom.orValue([]).size()).sum() +
+        variables.volumes.map(volume, volume.?projected.?sources.orValue([]).size()).sum() > 3000
     # Kubernetes 1.30 cannot flatten lists, so this expression and the last one join and split them. Pods need only two
     # of the three Secrets of a group: GROUP-redis-ha-key is only for the handlers.
     - name: refusedSecrets
@@ -78,8 +87,14 @@ spec:
         variables.annotations[?'redis-ha.io/highest-priority'].orValue('').matches('^-?[0-9]{1,10}$') ?
         int(variables.annotations['redis-ha.io/highest-priority']) : 0
   validations:
+    - expression: "!variables.isTooLarge"
+      reason: Forbidden
+      message: >-
+        This namespace is dedicated to redis-ha, and this pod is too large to check. Use at most 250 annotations, containers,
+        volumes and tolerations, and at most 3000 environment variables and projected sources.
     # The kubelet evicts other pods to admit a critical pod. It also treats mirror pods and static pods as critical.
     - expression: >-
+        variables.isTooLarge ||
         variables.priority <= 1000000000 && !object.spec.?priorityClassName.orValue('').startsWith('system-') &&
         !object.metadata.?annotations.orValue({}).exists(key, key.startsWith('kubernetes.io/config.'))
       reason: Forbidden
@@ -98,7 +113,7 @@ spec:
       message: This namespace is dedicated to redis-ha, and its pods cannot bypass the scheduler with nodeName. Use a nodeSelector.
     # A toleration without a key matches each taint.
     - expression: >-
-        object.spec.?tolerations.orValue([]).all(one,
+        variables.isTooLarge || object.spec.?tolerations.orValue([]).all(one,
         !(one.?key.orValue('') in ['', 'node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master']))
       reason: Forbidden
       message: >-
@@ -106,8 +121,9 @@ spec:
         Give each toleration the key of another taint.
     # The scheduler also applies the anti-affinity of a running pod to new pods.
     - expression: >-
+        variables.isTooLarge ||
         object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).all(term,
-        !has(term.namespaceSelector) && term.?namespaces.orValue([]).all(name, name == request.namespace))
+        !has(term.namespaceSelector) && term.?namespaces.orValue([]).join(',') in ['', request.namespace])
       reason: Forbidden
       message: >-
         This namespace is dedicated to redis-ha, and its pods cannot keep the pods of other namespaces off a node.
@@ -118,19 +134,19 @@ spec:
         'This namespace is dedicated to redis-ha, and its pods cannot use the ServiceAccount ' + variables.account +
         '. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
         ' --overwrite redis-ha.io/allowed-service-accounts=' + (variables.allowedAccounts + [variables.account]).join(',')
-    - expression: variables.refusedSecrets.size() == 0
+    - expression: variables.isTooLarge || variables.refusedSecrets.size() == 0
       reason: Forbidden
       messageExpression: >-
         'This namespace is dedicated to redis-ha, and its pods cannot use the Secret ' + variables.refusedSecrets[0] +
         '. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
         ' --overwrite redis-ha.io/allowed-secrets=' + (variables.allowedSecrets + [variables.refusedSecrets[0]]).join(',')
-    - expression: variables.refusedPullSecrets.size() == 0
+    - expression: variables.isTooLarge || variables.refusedPullSecrets.size() == 0
       reason: Forbidden
       messageExpression: >-
         'This namespace is dedicated to redis-ha, and its pods cannot use the pull Secret ' + variables.refusedPullSecrets[0] +
         '. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
         ' --overwrite redis-ha.io/allowed-pull-secrets=' + (variables.allowedPullSecrets + [variables.refusedPullSecrets[0]]).join(',')
-    - expression: variables.refusedFields.size() == 0
+    - expression: variables.isTooLarge || variables.refusedFields.size() == 0
       reason: Forbidden
       messageExpression: >-
         'This namespace is dedicated to redis-ha, and its pods cannot use ' + variables.refusedFields[0] +
@@ -172,7 +188,7 @@ spec:
       expression: oldObject.spec.?selector[?'redis-ha.io/instance'].hasValue()
   validations:
     - expression: >-
-        object.spec.?externalIPs.orValue([]).all(address, address in oldObject.spec.?externalIPs.orValue([])) &&
+        (object.spec.?externalIPs.orValue([]).size() == 0 || object.spec.?externalIPs == oldObject.spec.?externalIPs) &&
         (object.spec.type != 'ExternalName' || object.spec == oldObject.spec)
       reason: Forbidden
       message: >-

@@ -133,6 +133,8 @@ test("a pod of a dedicated namespace gets only allowed credentials, and a comman
     const storage = [{ emptyDir: {} }, { configMap: { name: "a" } }, { persistentVolumeClaim: { claimName: "a" } }].map(volume);
     await expectAll([...waysTo("cache-redis-ha"), ...waysTo("cache-redis-ha-system"), ...storage, large], ADMITTED);
 
+    await expectAll([{ containers: [container({ env: Array(3001).fill(variable("release")) })] }], "too large to check");
+
     await allow({ serviceAccountName: "deployer" });
     await allow({ imagePullSecrets: [{ name: "registry" }] });
     await expectAll(waysTo("registry"), "cannot use the Secret registry.");

@@ -2,6 +2,9 @@
 # The API server evaluates the matchConditions itself. So objects without a label or annotation of redis-ha are admitted
 # even while redis-ha is down. Annotated objects are refused while redis-ha is down (failurePolicy Fail), so that no pod
 # joins a group without the boot script.
+#
+# Each loop over a map follows a check of its size. The time of a CEL loop grows with the square of its length, and a pod
+# with 87,000 annotations would take 20 s.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -29,7 +32,8 @@ webhooks:
       # Matches any annotation with the prefix of redis-ha, so that the webhook can also point out mistyped keys.
       - name: asks-for-redis-ha
         expression: >-
-          (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) ||
+          (has(object.metadata.annotations) && ('redis-ha.io/cluster' in object.metadata.annotations ||
+            object.metadata.annotations.size() <= 1000 && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/')))) ||
           (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels))
       # Skip mirror pods: the static pod behind a mirror pod already runs, and cannot be injected.
       - name: is-no-mirror-pod
@@ -74,11 +78,12 @@ webhooks:
       # admission-policy.yaml refuses such a change for a workload with several pods.
       - name: asks-for-redis-ha
         expression: >-
-          (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) ||
+          (has(object.metadata.annotations) && ('redis-ha.io/cluster' in object.metadata.annotations ||
+            object.metadata.annotations.size() <= 1000 && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/')))) ||
           (has(object.metadata.labels) && ('redis-ha.io/cluster' in object.metadata.labels || 'redis-ha.io/role' in object.metadata.labels)) ||
           (has(object.spec.template.metadata) && (
-            (has(object.spec.template.metadata.annotations) &&
-              object.spec.template.metadata.annotations.exists(key, key.startsWith('redis-ha.io/'))) ||
+            (has(object.spec.template.metadata.annotations) && ('redis-ha.io/cluster' in object.spec.template.metadata.annotations ||
+              object.spec.template.metadata.annotations.size() <= 1000 && object.spec.template.metadata.annotations.exists(key, key.startsWith('redis-ha.io/')))) ||
             (has(object.spec.template.metadata.labels) &&
               ('redis-ha.io/cluster' in object.spec.template.metadata.labels || 'redis-ha.io/role' in object.spec.template.metadata.labels)))) ||
           (request.operation == 'UPDATE' && has(oldObject.spec.template.metadata) && has(oldObject.spec.template.metadata.annotations) &&
@@ -93,6 +98,8 @@ webhooks:
         expression: >-
           request.operation == 'CREATE' ||
           object.spec != oldObject.spec ||
+          object.metadata.?annotations.orValue({}).size() + object.metadata.?labels.orValue({}).size() > 1000 ||
+          oldObject.metadata.?annotations.orValue({}).size() + oldObject.metadata.?labels.orValue({}).size() > 1000 ||
           (has(object.metadata.annotations) && object.metadata.annotations.exists(key, key.startsWith('redis-ha.io/') &&
             !(has(oldObject.metadata.annotations) && key in oldObject.metadata.annotations &&
               oldObject.metadata.annotations[key] == object.metadata.annotations[key]))) ||
