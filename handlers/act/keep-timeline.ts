@@ -5,6 +5,7 @@
 import type { Kube } from "../../kube/client.ts";
 import { isConflict } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
+import { readPart } from "../../kube/read-part.ts";
 import type { Service } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { GroupId } from "../../model/facts.ts";
@@ -62,12 +63,14 @@ const TRIES = 4;
 export async function keepTimeline(kube: Kube, group: GroupId, service: string, timeline: Timeline): Promise<void> {
   const path = PATH.services(group.namespace, service);
   for (let attempt = 1; ; attempt += 1) {
-    const { metadata } = await kube.get<Service>(path);
-    if (metadata?.annotations?.[MARK.master] === undefined) return;
-    const all = mergeTimelines([timeline], unpackTimelines(metadata.annotations[MARK.timelines]));
-    const { resourceVersion } = metadata;
+    const patch = await readPart(kube, path, ({ metadata }: Service) => {
+      if (metadata?.annotations?.[MARK.master] === undefined) return undefined;
+      const all = mergeTimelines([timeline], unpackTimelines(metadata.annotations[MARK.timelines]));
+      return { metadata: { resourceVersion: metadata.resourceVersion, annotations: { [MARK.timelines]: packTimelines(all) } } };
+    });
+    if (patch === undefined) return;
     try {
-      await kube.mergePatch(path, { metadata: { resourceVersion, annotations: { [MARK.timelines]: packTimelines(all) } } });
+      await kube.mergePatch(path, patch);
       return;
     } catch (error) {
       if (!isConflict(error) || attempt >= TRIES) throw error;

@@ -6,6 +6,7 @@ import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
+import { readPart } from "../../kube/read-part.ts";
 import type { Service } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { MARK, passwordKeyName } from "../../model/names.ts";
@@ -55,6 +56,11 @@ export async function passwordsOn(kube: Kube, group: GroupId, service: Service |
   return text === undefined || key === undefined ? [] : decrypt(text, key);
 }
 
+function withOnlyPasswords({ metadata }: Service): Service {
+  const text = metadata?.annotations?.[MARK.passwords];
+  return text === undefined ? {} : { metadata: { annotations: { [MARK.passwords]: text } } };
+}
+
 async function readKey(kube: Kube, group: GroupId): Promise<Buffer | undefined> {
   const text = await readPassword(kube, group, placeOf(group)).catch((error: unknown) => {
     if (error instanceof NoPassword) return undefined;
@@ -83,7 +89,7 @@ export class KeptPasswords {
   async read(): Promise<readonly string[]> {
     const { kube, group, source } = this.#options;
     const path = PATH.services(group.namespace, source.masterServiceName());
-    const service = await kube.get<Service>(path).catch((error: unknown) => {
+    const service = await readPart(kube, path, withOnlyPasswords).catch((error: unknown) => {
       if (isNotFound(error)) return undefined;
       throw error;
     });

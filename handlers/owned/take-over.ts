@@ -2,6 +2,7 @@
 import type { Kube } from "../../kube/client.ts";
 import { isConflict, isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
+import { readPart } from "../../kube/read-part.ts";
 import type { Service } from "../../kube/types.ts";
 import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, MARK } from "../../model/names.ts";
@@ -16,9 +17,11 @@ import { awaitsConsent, objection } from "./master-service.ts";
 export async function relabel(kube: Kube, group: GroupId, name: string): Promise<boolean> {
   const path = PATH.services(group.namespace, name);
   try {
-    const service = await kube.get<Service>(path);
-    if (ownerOf(service) !== group.cluster) return false;
-    const { resourceVersion } = service.metadata ?? {};
+    const { isOfGroup, resourceVersion } = await readPart(kube, path, (service: Service) => ({
+      isOfGroup: ownerOf(service) === group.cluster,
+      resourceVersion: service.metadata?.resourceVersion,
+    }));
+    if (!isOfGroup) return false;
     await kube.mergePatch(path, { metadata: { resourceVersion, labels: { [LABEL.cluster]: group.cluster } } });
     return true;
   } catch (error) {
@@ -51,26 +54,17 @@ export type TakeOverResult = "taken" | "changed" | { readonly refused: string; r
  * conditional, so if two groups try at the same time, only one gets the Service.
  */
 export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverRequest): Promise<TakeOverResult> {
-  const { name, byAnnotation, pods, selectsGroup, former } = wanted;
+  const { name, byAnnotation } = wanted;
   const path = PATH.services(group.namespace, name);
   try {
-    const service = await kube.get<Service>(path);
+    const plan = await readPart(kube, path, (service: Service) => planTakeOver(service, group, wanted));
     // The group has this Service already, and the watch will show it soon.
-    if (isOwn(service, group)) return "changed";
-    const selector = service.spec?.selector ?? {};
-    const hasSelector = Object.keys(selector).length > 0;
+    if (plan === undefined) return "changed";
     const endpointsByHand =
-      !hasSelector && (await askSlices(kube, group.namespace, name)).some(({ endpoints }) => (endpoints ?? []).length > 0);
-    const asked = { group, service, byAnnotation, pods, selectsGroup, endpointsByHand };
-    const why = objection(asked);
-    if (why !== undefined) return { refused: why, waits: awaitsConsent(asked) };
-    await kube.mergePatch(path, {
-      metadata: {
-        resourceVersion: service.metadata?.resourceVersion,
-        labels: { [LABEL.cluster]: group.cluster },
-        annotations: { ...recordAnnotations(former), ...originalOf(service, group) },
-      },
-    });
+      !plan.hasSelector && (await askSlices(kube, group.namespace, name)).some(({ endpoints }) => (endpoints ?? []).length > 0);
+    const refused = endpointsByHand ? plan.objectionWithEndpoints : plan.objection;
+    if (refused !== undefined) return { refused, waits: plan.waits };
+    await kube.mergePatch(path, plan.patch);
     return "taken";
   } catch (error) {
     if (byAnnotation && isNotFound(error))
@@ -78,6 +72,22 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverReque
     if (isConflict(error) || isNotFound(error)) return "changed";
     throw error;
   }
+}
+
+/** All that `takeOver` needs from the Service. undefined: the group has the Service already. */
+function planTakeOver(service: Service, group: GroupId, { byAnnotation, pods, selectsGroup, former }: TakeOverRequest) {
+  if (isOwn(service, group)) return undefined;
+  const asked = { group, service, byAnnotation, pods, selectsGroup, endpointsByHand: false };
+  const why = objection(asked);
+  const annotations = why === undefined ? { ...recordAnnotations(former), ...originalOf(service, group) } : {};
+  const { resourceVersion } = service.metadata ?? {};
+  return {
+    hasSelector: Object.keys(service.spec?.selector ?? {}).length > 0,
+    objection: why,
+    objectionWithEndpoints: objection({ ...asked, endpointsByHand: true }),
+    waits: awaitsConsent(asked),
+    patch: { metadata: { resourceVersion, labels: { [LABEL.cluster]: group.cluster }, annotations } },
+  };
 }
 
 /** The annotations with the present and the earlier masters. */
