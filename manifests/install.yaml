@@ -1280,11 +1280,11 @@ spec:
     - name: isTooLarge
       expression: "[object.spec.containers.size(), object.spec.?initContainers.orValue([]).size(), variables.volumes.size(), object.spec.?tolerations.orValue([]).size(), object.spec.?imagePullSecrets.orValue([]).size(), object.metadata.?annotations.orValue({}).size(), object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).size()].max() > 250 || variables.containers.map(container, container.?env.orValue([]).size() + container.?envFrom.orValue([]).size()).sum() + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).size()).sum() > 3000"
     - name: refusedSecrets
-      expression: "(variables.containers.map(container, (container.?env.orValue([]).map(one, one.?valueFrom.?secretKeyRef.?name.orValue('')) + container.?envFrom.orValue([]).map(one, one.?secretRef.?name.orValue(''))).join(',')) + variables.volumes.map(volume, volume.?secret.?secretName.orValue('')) + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, one.?secret.?name.orValue('')).join(','))) .join(',').split(',') .filter(name, name != '' && !(name in variables.allowedSecrets) && !name.matches('^[a-z0-9-]+-redis-ha(-system)?$')) .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')"
+      expression: "variables.isTooLarge ? [] : (variables.containers.map(container, (container.?env.orValue([]).map(one, one.?valueFrom.?secretKeyRef.?name.orValue('')) + container.?envFrom.orValue([]).map(one, one.?secretRef.?name.orValue(''))).join(',')) + variables.volumes.map(volume, volume.?secret.?secretName.orValue('')) + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, one.?secret.?name.orValue('')).join(','))) .join(',').split(',') .filter(name, name != '' && !(name in variables.allowedSecrets) && !name.matches('^[a-z0-9-]+-redis-ha(-system)?$')) .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')"
     - name: refusedPullSecrets
-      expression: "object.spec.?imagePullSecrets.orValue([]).map(one, one.?name.orValue('')) .filter(name, name != '' && !(name in variables.allowedPullSecrets)) .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')"
+      expression: "variables.isTooLarge ? [] : object.spec.?imagePullSecrets.orValue([]).map(one, one.?name.orValue('')) .filter(name, name != '' && !(name in variables.allowedPullSecrets)) .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')"
     - name: refusedFields
-      expression: "(variables.volumes.map(volume, dyn(volume).filter(field, !(field in ['name', 'emptyDir', 'configMap', 'downwardAPI', 'secret', 'projected', 'persistentVolumeClaim', 'ephemeral', 'image'])).join(',')) + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, dyn(one).filter(field, !(field in ['configMap', 'downwardAPI', 'secret', 'serviceAccountToken', 'clusterTrustBundle'])).join(',')).join(',')) + variables.containers.map(container, (container.?env.orValue([]).filter(one, has(one.valueFrom)).map(one, one.valueFrom) + container.?envFrom.orValue([])) .map(one, dyn(one).filter(field, !(field in ['fieldRef', 'resourceFieldRef', 'fileKeyRef', 'configMapKeyRef', 'secretKeyRef', 'prefix', 'configMapRef', 'secretRef'])) .join(',')).join(',')) + (has(object.spec.resourceClaims) ? ['resourceClaims'] : [])) .join(',').split(',').filter(field, field != '')"
+      expression: "variables.isTooLarge ? [] : (variables.volumes.map(volume, dyn(volume).filter(field, !(field in ['name', 'emptyDir', 'configMap', 'downwardAPI', 'secret', 'projected', 'persistentVolumeClaim', 'ephemeral', 'image'])).join(',')) + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, dyn(one).filter(field, !(field in ['configMap', 'downwardAPI', 'secret', 'serviceAccountToken', 'clusterTrustBundle'])).join(',')).join(',')) + variables.containers.map(container, (container.?env.orValue([]).filter(one, has(one.valueFrom)).map(one, one.valueFrom) + container.?envFrom.orValue([])) .map(one, dyn(one).filter(field, !(field in ['fieldRef', 'resourceFieldRef', 'fileKeyRef', 'configMapKeyRef', 'secretKeyRef', 'prefix', 'configMapRef', 'secretRef'])) .join(',')).join(',')) + (has(object.spec.resourceClaims) ? ['resourceClaims'] : [])) .join(',').split(',').filter(field, field != '')"
     - name: priority
       expression: object.spec.?priority.orValue(0)
     - name: highestPriority
@@ -1311,13 +1311,13 @@ spec:
     - expression: variables.account in variables.allowedAccounts
       reason: Forbidden
       messageExpression: "'This namespace is dedicated to redis-ha, and its pods cannot use the ServiceAccount ' + variables.account + '. An administrator can allow it: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/allowed-service-accounts=' + (variables.allowedAccounts + [variables.account]).join(',')"
-    - expression: variables.isTooLarge || variables.refusedSecrets.size() == 0
+    - expression: variables.refusedSecrets.size() == 0
       reason: Forbidden
       messageExpression: "'This namespace is dedicated to redis-ha, and its pods cannot use the Secret ' + variables.refusedSecrets[0] + '. An administrator can allow it: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/allowed-secrets=' + (variables.allowedSecrets + [variables.refusedSecrets[0]]).join(',')"
-    - expression: variables.isTooLarge || variables.refusedPullSecrets.size() == 0
+    - expression: variables.refusedPullSecrets.size() == 0
       reason: Forbidden
       messageExpression: "'This namespace is dedicated to redis-ha, and its pods cannot use the pull Secret ' + variables.refusedPullSecrets[0] + '. An administrator can allow it: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/allowed-pull-secrets=' + (variables.allowedPullSecrets + [variables.refusedPullSecrets[0]]).join(',')"
-    - expression: variables.isTooLarge || variables.refusedFields.size() == 0
+    - expression: variables.refusedFields.size() == 0
       reason: Forbidden
       messageExpression: "'This namespace is dedicated to redis-ha, and its pods cannot use ' + variables.refusedFields[0] + ', which could reach other credentials. Use a PersistentVolumeClaim or an allowed Secret.'"
 ---
@@ -1360,7 +1360,7 @@ spec:
   validations:
     - expression: (object.spec.?externalIPs.orValue([]).size() == 0 || object.spec.?externalIPs == oldObject.spec.?externalIPs) && (object.spec.type != 'ExternalName' || object.spec == oldObject.spec)
       reason: Forbidden
-      message: This namespace is dedicated to redis-ha, and its master Services cannot get externalIPs or an external name. Create another Service.
+      message: This namespace is dedicated to redis-ha, and its master Services cannot get externalIPs or an external name. They can only keep or remove all their externalIPs. Create another Service.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

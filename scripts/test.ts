@@ -13,7 +13,7 @@ interface Stage {
   readonly limitMinutes: number;
   /**
    * If set, this stage runs in the background. The value names a later stage, which starts only after this stage has
-   * ended. With the value "end", no stage waits.
+   * ended.
    */
   readonly inBackgroundUntil?: string;
   /** true: in the background, the stage gets only the CPU time that the other stages do not use */

@@ -39,7 +39,7 @@ spec:
       expression: object.spec.containers + object.spec.?initContainers.orValue([])
     - name: volumes
       expression: object.spec.?volumes.orValue([])
-    # The time of a CEL loop grows with the square of its length. So each validation with a loop checks this variable first.
+    # The time of a CEL loop grows with the square of its length. So each expression with a loop checks this variable first.
     - name: isTooLarge
       expression: >-
         [object.spec.containers.size(), object.spec.?initContainers.orValue([]).size(), variables.volumes.size(),
@@ -52,6 +52,7 @@ spec:
     # of the three Secrets of a group: GROUP-redis-ha-key is only for the handlers.
     - name: refusedSecrets
       expression: >-
+        variables.isTooLarge ? [] :
         (variables.containers.map(container,
         (container.?env.orValue([]).map(one, one.?valueFrom.?secretKeyRef.?name.orValue('')) +
         container.?envFrom.orValue([]).map(one, one.?secretRef.?name.orValue(''))).join(',')) +
@@ -62,12 +63,14 @@ spec:
         .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')
     - name: refusedPullSecrets
       expression: >-
+        variables.isTooLarge ? [] :
         object.spec.?imagePullSecrets.orValue([]).map(one, one.?name.orValue(''))
         .filter(name, name != '' && !(name in variables.allowedPullSecrets))
         .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')
     # Lists the allowed types of volumes and sources, so that the policy also refuses types of a later Kubernetes.
     - name: refusedFields
       expression: >-
+        variables.isTooLarge ? [] :
         (variables.volumes.map(volume, dyn(volume).filter(field, !(field in
         ['name', 'emptyDir', 'configMap', 'downwardAPI', 'secret', 'projected', 'persistentVolumeClaim', 'ephemeral', 'image'])).join(',')) +
         variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, dyn(one).filter(field, !(field in
@@ -135,19 +138,19 @@ spec:
         'This namespace is dedicated to redis-ha, and its pods cannot use the ServiceAccount ' + variables.account +
         '. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
         ' --overwrite redis-ha.io/allowed-service-accounts=' + (variables.allowedAccounts + [variables.account]).join(',')
-    - expression: variables.isTooLarge || variables.refusedSecrets.size() == 0
+    - expression: variables.refusedSecrets.size() == 0
       reason: Forbidden
       messageExpression: >-
         'This namespace is dedicated to redis-ha, and its pods cannot use the Secret ' + variables.refusedSecrets[0] +
         '. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
         ' --overwrite redis-ha.io/allowed-secrets=' + (variables.allowedSecrets + [variables.refusedSecrets[0]]).join(',')
-    - expression: variables.isTooLarge || variables.refusedPullSecrets.size() == 0
+    - expression: variables.refusedPullSecrets.size() == 0
       reason: Forbidden
       messageExpression: >-
         'This namespace is dedicated to redis-ha, and its pods cannot use the pull Secret ' + variables.refusedPullSecrets[0] +
         '. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
         ' --overwrite redis-ha.io/allowed-pull-secrets=' + (variables.allowedPullSecrets + [variables.refusedPullSecrets[0]]).join(',')
-    - expression: variables.isTooLarge || variables.refusedFields.size() == 0
+    - expression: variables.refusedFields.size() == 0
       reason: Forbidden
       messageExpression: >-
         'This namespace is dedicated to redis-ha, and its pods cannot use ' + variables.refusedFields[0] +
@@ -194,7 +197,7 @@ spec:
       reason: Forbidden
       message: >-
         This namespace is dedicated to redis-ha, and its master Services cannot get externalIPs or an external name.
-        Create another Service.
+        They can only keep or remove all their externalIPs. Create another Service.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
