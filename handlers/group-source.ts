@@ -187,7 +187,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
       askingEndpoints = true;
       askSlices(kube, namespace, master())
         .then((found) => {
-          for (const slice of found) slices.learn(slice);
+          for (const slice of found ?? []) slices.learn(slice);
         })
         .catch(logFault(log, "the EndpointSlices of the master Service could not be processed", { namespace, cluster }))
         .finally(() => {

@@ -51,7 +51,8 @@ async function untilAddresses(
 
 /** The addresses behind the master Service, as the API server reports them; empty if it does not answer. */
 async function askedAddresses(context: ActContext): Promise<ReadonlySet<string>> {
-  return servedAddresses(await askSlices(context.kube, context.group.namespace, context.facts.masterService?.name ?? ""));
+  const slices = await askSlices(context.kube, context.group.namespace, context.facts.masterService?.name ?? "");
+  return servedAddresses(slices ?? []);
 }
 
 /** A former master. */

@@ -8,7 +8,7 @@ import { ANNOTATION, LABEL, MANAGED_BY, masterServiceName } from "../../model/na
 import type { GroupSettings } from "../../model/settings.ts";
 import { shell } from "../../model/shell.ts";
 import type { Rival } from "../watch/rivals.ts";
-import { ownerOf, serviceFact } from "../watch/service-fact.ts";
+import { MOST_ORIGINAL_LABELS, ownerOf, serviceFact } from "../watch/service-fact.ts";
 
 /** The possible names of the master Service: the one in the annotation, then the default. */
 export function masterServiceNames({ cluster }: GroupId, { masterService }: GroupSettings): readonly [string, ...string[]] {
@@ -49,6 +49,8 @@ export function objection({ group, service, byAnnotation, pods, endpointsByHand 
   if (owner !== undefined && owner !== group.cluster) return usedBy(owner, another);
   if (namespace === "default" && name === "kubernetes") return `it leads to the Kubernetes API; ${another}`;
   if (service.spec?.type === "ExternalName") return `its type is ExternalName, so it cannot lead to pods; ${another}`;
+  if (Object.keys(service.spec?.selector ?? {}).length > MOST_ORIGINAL_LABELS)
+    return `its selector has more than ${MOST_ORIGINAL_LABELS} labels, so redis-ha could not restore it; ${another}`;
   if (endpointsByHand) return `it has no selector, and its endpoints were made by hand; ${another}`;
   const port = pods.find(({ hasRedis }) => hasRedis)?.port;
   if (port !== undefined && !leadsToPort(service, pods))

@@ -43,7 +43,7 @@ export interface TakeOverRequest {
 
 /**
  * taken: the watch will show the Service with the group's label.
- * changed: the group has the Service already, or another program wrote to it; try again in the next round.
+ * changed: try again in the next round. The group has the Service already, the Service changed, or a read failed.
  * refused: why the group may not use the Service. If `waits` is true, the group creates no other master Service.
  */
 export type TakeOverResult = "taken" | "changed" | { readonly refused: string; readonly waits?: boolean };
@@ -60,8 +60,9 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverReque
     const plan = await readPart(kube, path, (service: Service) => planTakeOver(service, group, wanted));
     // The group has this Service already, and the watch will show it soon.
     if (plan === undefined) return "changed";
-    const endpointsByHand =
-      !plan.hasSelector && (await askSlices(kube, group.namespace, name)).some(({ endpoints }) => (endpoints ?? []).length > 0);
+    const slices = plan.hasSelector ? [] : await askSlices(kube, group.namespace, name);
+    if (slices === undefined) return "changed";
+    const endpointsByHand = slices.some(({ endpoints }) => (endpoints ?? []).length > 0);
     const refused = endpointsByHand ? plan.objectionWithEndpoints : plan.objection;
     if (refused !== undefined) return { refused, waits: plan.waits };
     await kube.mergePatch(path, plan.patch);

@@ -16,9 +16,10 @@ const PAGE = 100;
 const MOST_BYTES = 256 * 1024;
 
 /**
- * Reads the EndpointSlices of a Service from the API server, in case the watch is silent. Empty if there is no answer.
+ * Reads the EndpointSlices of a Service from the API server, in case the watch is silent. Returns undefined if the
+ * request fails.
  */
-export async function askSlices(kube: Kube, namespace: string, service: string): Promise<readonly EndpointSlice[]> {
+export async function askSlices(kube: Kube, namespace: string, service: string): Promise<readonly EndpointSlice[] | undefined> {
   const query = { labelSelector: `kubernetes.io/service-name=${service}` };
   const slices: EndpointSlice[] = [];
   let bytes = 0;
@@ -32,7 +33,7 @@ export async function askSlices(kube: Kube, namespace: string, service: string):
       }
     return slices;
   } catch {
-    return [];
+    return undefined;
   }
 }
 

@@ -1,7 +1,9 @@
 /** Converts a Service of the API server into a fact. Pure. An invalid record counts as absent. */
+
 import type { Service } from "../../kube/types.ts";
 import type { GroupId, MasterRecord, ServiceFact } from "../../model/facts.ts";
 import { withoutInvisible } from "../../model/invisible.ts";
+import { parseJson } from "../../model/long-values.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
 import { isTime } from "../../model/timeline.ts";
 import { selectorManager } from "./selector-manager.ts";
@@ -75,7 +77,7 @@ function exposure({ metadata, spec, status }: Service): Pick<ServiceFact, "type"
 function parse(text: string | undefined): unknown {
   if (text === undefined) return undefined;
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch {
     return undefined;
   }
@@ -85,12 +87,12 @@ function parse(text: string | undefined): unknown {
  * An original selector (MARK.originalSelector) with more labels than this is ignored. A parsed selector needs ten times
  * the memory of its annotation, but the memory budget counts only the annotation.
  */
-const MOST_LABELS = 64;
+export const MOST_ORIGINAL_LABELS = 64;
 
 function asSelector(value: unknown): Record<string, string> | undefined {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
   const labels = Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string");
-  return labels.length > MOST_LABELS ? undefined : Object.fromEntries(labels);
+  return labels.length > MOST_ORIGINAL_LABELS ? undefined : Object.fromEntries(labels);
 }
 
 /** How many former masters the master Service stores. */

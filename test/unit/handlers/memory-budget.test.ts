@@ -176,5 +176,5 @@ test("of many large EndpointSlices of a Service only the first ones are kept", a
   const api = await newApi();
   const slice = { metadata: {}, endpoints: Array(1000).fill({ addresses: ["10.0.0.1"] }) };
   for (let at = 0; at < 20; at += 1) api.put(PATH.endpointSlices("a", `s${at}`), slice);
-  expect((await askSlices(api.kube, "a", "cache-master")).length).toBeLessThan(3);
+  expect((await askSlices(api.kube, "a", "cache-master"))?.length).toBeLessThan(3);
 });

@@ -118,6 +118,7 @@ test("another group's default name is reserved for that group, also while the Se
   expect(stored("carts-master")).toBeUndefined();
 });
 
+const LONG_SELECTOR = Object.fromEntries(Array.from({ length: 65 }, (_, at) => [`k${at}`, "v"]));
 const HAND_MADE = {
   metadata: { name: "db-1", labels: { "kubernetes.io/service-name": "db" } },
   endpoints: [{ addresses: ["10.0.9.9"] }],
@@ -126,11 +127,20 @@ test.each([
   ["of type ExternalName", { type: "ExternalName", externalName: "db.example" }, "ExternalName"],
   ["without a port for Redis", { ...PLAIN, ports: [{ port: 80, targetPort: 8080 }] }, "none of its ports"],
   ["without a selector, with endpoints made by hand", { ports: [{ port: 6379 }] }, "endpoints were made by hand"],
+  ["with 65 labels in its selector", { ...PLAIN, ...CONSENT, selector: LONG_SELECTOR }, "more than 64 labels"],
 ])("a Service %s is refused, with the remedy", async (_, spec, why) => {
   put("db", spec);
   api.put(`${PATH.endpointSlices("shop")}/db-1`, HAND_MADE as never);
   await group("db").rounds(2);
   expect(reports.join("\n")).toContain(why);
+  expect(stored("db")?.metadata?.labels).toBeUndefined();
+});
+
+test("a Service without a selector is not taken over while its endpoints cannot be read", async () => {
+  put("db", { ports: [{ port: 6379 }], ...CONSENT });
+  api.put(`${PATH.endpointSlices("shop")}/db-1`, HAND_MADE as never);
+  api.fault = ({ url = "" }, response) => url.includes("endpointslices") && Boolean(response.writeHead(503).end());
+  await group("db").rounds(2);
   expect(stored("db")?.metadata?.labels).toBeUndefined();
 });
 
