@@ -853,7 +853,7 @@ webhooks:
       - name: changes-the-selector
         expression: object.spec.?selector.orValue({}) != oldObject.spec.?selector.orValue({})
       - name: does-not-follow-the-record
-        expression: object.spec.?selector.orValue({}).size() != 2 || !object.spec.selector[?'redis-ha.io/cluster'].hasValue() || !object.spec.selector[?'redis-ha.io/instance'].hasValue() || !object.metadata.annotations['redis-ha.io/master'].contains('"instance":"' + object.spec.selector['redis-ha.io/instance'] + '"')
+        expression: object.spec.?selector.orValue({}).size() != 2 || !object.spec.selector[?'redis-ha.io/cluster'].hasValue() || !object.spec.selector[?'redis-ha.io/instance'].hasValue() || object.spec.selector['redis-ha.io/instance'].size() > 63 || object.metadata.annotations['redis-ha.io/master'].size() > 4096 || !object.metadata.annotations['redis-ha.io/master'].contains('"instance":"' + object.spec.selector['redis-ha.io/instance'] + '"')
     namespaceSelector:
       matchExpressions:
         - key: kubernetes.io/metadata.name
@@ -993,9 +993,9 @@ spec:
     - name: oldAnnotations
       expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
     - name: changedLabels
-      expression: variables.labels.filter(key, !(key in variables.oldLabels) || variables.labels[key] != variables.oldLabels[key]) + variables.oldLabels.filter(key, !(key in variables.labels))
+      expression: "variables.labels.size() + variables.oldLabels.size() > 4000 ? ['(over 2000 labels)'] : variables.labels.filter(key, !(key in variables.oldLabels) || variables.labels[key] != variables.oldLabels[key]) + variables.oldLabels.filter(key, !(key in variables.labels))"
     - name: changedAnnotations
-      expression: variables.annotations.filter(key, !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) + variables.oldAnnotations.filter(key, !(key in variables.annotations))
+      expression: "variables.annotations.size() + variables.oldAnnotations.size() > 4000 ? ['(over 2000 annotations)'] : variables.annotations.filter(key, !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) + variables.oldAnnotations.filter(key, !(key in variables.annotations))"
     - name: allowedKeys
       expression: "namespaceObject == null || !has(namespaceObject.metadata.annotations) || !('redis-ha.io/allowed-keys' in namespaceObject.metadata.annotations) ? [] : namespaceObject.metadata.annotations['redis-ha.io/allowed-keys'].split(',').map(key, key.trim())"
     - name: isSecretOfWebhook
@@ -1177,9 +1177,9 @@ spec:
     - name: oldOriginal
       expression: variables.oldAnnotations[?'redis-ha.io/original-selector'].orValue('')
     - name: recordsOldSelector
-      expression: 'variables.oldSelector.size() == 0 ? variables.original == ''{}'' : variables.original.split('','').size() == variables.oldSelector.size() && variables.oldSelector.all(key, ''"'' + key + ''":"'' + variables.oldSelector[key] + ''"'' in variables.original.replace(''{'', '''').replace(''}'', '''').split('',''))'
+      expression: 'variables.oldSelector.size() == 0 ? variables.original == ''{}'' : variables.oldSelector.size() <= 64 && variables.original.split('','').size() == variables.oldSelector.size() && variables.oldSelector.all(key, ''"'' + key + ''":"'' + variables.oldSelector[key] + ''"'' in variables.original.replace(''{'', '''').replace(''}'', '''').split('',''))'
     - name: restoresOriginal
-      expression: 'variables.selector.size() == 0 ? variables.oldOriginal == ''{}'' : variables.oldOriginal.split('','').size() == variables.selector.size() && variables.selector.all(key, ''"'' + key + ''":"'' + variables.selector[key] + ''"'' in variables.oldOriginal.replace('' '', '''').replace(''{'', '''').replace(''}'', '''').split('',''))'
+      expression: 'variables.selector.size() == 0 ? variables.oldOriginal == ''{}'' : variables.selector.size() <= 64 && variables.oldOriginal.split('','').size() == variables.selector.size() && variables.selector.all(key, ''"'' + key + ''":"'' + variables.selector[key] + ''"'' in variables.oldOriginal.replace('' '', '''').replace(''{'', '''').replace(''}'', '''').split('',''))'
   validations:
     - expression: request.resource.resource != 'services' || !(request.namespace == 'default' && request.name == 'kubernetes') && (object.spec.?externalIPs.orValue([]) == [] || oldObject != null && object.spec.?externalIPs == oldObject.spec.?externalIPs)
       reason: Forbidden
@@ -1187,7 +1187,7 @@ spec:
     - expression: request.resource.resource != 'pods' || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({})
       reason: Forbidden
       message: The handlers of redis-ha can change only pods of groups.
-    - expression: request.resource.resource != 'pods' || [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' || field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) && dyn(object).status.?conditions.orValue([]).filter(one, one.type != 'redis-ha.io/in-sync') == dyn(oldObject).status.?conditions.orValue([]).filter(one, one.type != 'redis-ha.io/in-sync')
+    - expression: request.resource.resource != 'pods' || dyn(object).status.?conditions.orValue([]).size() + dyn(oldObject).status.?conditions.orValue([]).size() <= 4000 && [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' || field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) && dyn(object).status.?conditions.orValue([]).filter(one, one.type != 'redis-ha.io/in-sync') == dyn(oldObject).status.?conditions.orValue([]).filter(one, one.type != 'redis-ha.io/in-sync')
       reason: Forbidden
       message: In the status of a pod, the handlers of redis-ha can change only the condition redis-ha.io/in-sync.
     - expression: request.resource.resource != 'secrets' || object.metadata.name.matches('-redis-ha(-key|-system)?$')
@@ -1199,7 +1199,7 @@ spec:
     - expression: "request.resource.resource in ['services', 'secrets', 'pods'] || (oldObject == null ? object : oldObject).metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha'"
       reason: Forbidden
       message: The handlers of redis-ha can write only their own objects of this kind.
-    - expression: request.resource.resource != 'networkpolicies' || 'redis-ha.io/cluster' in object.spec.?podSelector.?matchLabels.orValue({}) || object.spec.?podSelector.?matchExpressions.orValue([]).exists(one, one.key == 'redis-ha.io/cluster' && one.operator == 'Exists')
+    - expression: request.resource.resource != 'networkpolicies' || 'redis-ha.io/cluster' in object.spec.?podSelector.?matchLabels.orValue({}) || object.spec.?podSelector.?matchExpressions.orValue([]).size() <= 64 && object.spec.?podSelector.?matchExpressions.orValue([]).exists(one, one.key == 'redis-ha.io/cluster' && one.operator == 'Exists')
       reason: Forbidden
       message: A NetworkPolicy of redis-ha can select only pods of groups.
     - expression: request.resource.resource != 'networkpolicies' || object.spec.?policyTypes.orValue([]) == ['Ingress'] && object.spec.?egress.orValue([]) == []
@@ -1208,7 +1208,7 @@ spec:
     - expression: request.resource.resource != 'poddisruptionbudgets' || !has(object.spec.selector) || 'redis-ha.io/cluster' in object.spec.selector.?matchLabels.orValue({})
       reason: Forbidden
       message: A PodDisruptionBudget of redis-ha can select only pods of groups.
-    - expression: request.resource.resource != 'rolebindings' || object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'redis-ha-secrets' && object.subjects.all(one, one.kind == 'ServiceAccount' && request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
+    - expression: request.resource.resource != 'rolebindings' || object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'redis-ha-secrets' && object.subjects.size() == 1 && object.subjects.all(one, one.kind == 'ServiceAccount' && request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
       reason: Forbidden
       message: The handlers of redis-ha can bind only the role redis-ha-secrets, and only to their own account.
     - expression: request.resource.resource != 'services' || oldObject != null || object.spec.type == 'ClusterIP' && 'redis-ha.io/cluster' in object.spec.?selector.orValue({})
@@ -1229,7 +1229,7 @@ spec:
     - expression: variables.foreignKeys.size() == 0
       reason: Forbidden
       messageExpression: "'The handlers of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') + '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'"
-    - expression: "object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) && (oldObject != null ? object.metadata.?ownerReferences.orValue([]) == oldObject.metadata.?ownerReferences.orValue([]) : object.metadata.?ownerReferences.orValue([]).all(owner, owner.apiVersion == 'v1' && owner.kind == 'Service' && request.resource.resource in ['networkpolicies', 'poddisruptionbudgets']))"
+    - expression: "object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) && (oldObject != null ? object.metadata.?ownerReferences.orValue([]) == oldObject.metadata.?ownerReferences.orValue([]) : object.metadata.?ownerReferences.orValue([]).size() <= 1 && object.metadata.?ownerReferences.orValue([]).all(owner, owner.apiVersion == 'v1' && owner.kind == 'Service' && request.resource.resource in ['networkpolicies', 'poddisruptionbudgets']))"
       reason: Forbidden
       message: The handlers of redis-ha cannot change owners or finalizers.
 ---
@@ -1279,10 +1279,12 @@ spec:
       expression: object.spec.?volumes.orValue([])
     - name: isTooLarge
       expression: "[object.spec.containers.size(), object.spec.?initContainers.orValue([]).size(), variables.volumes.size(), object.spec.?tolerations.orValue([]).size(), object.spec.?imagePullSecrets.orValue([]).size(), object.metadata.?annotations.orValue({}).size(), object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).size()].max() > 250 || variables.containers.map(container, container.?env.orValue([]).size() + container.?envFrom.orValue([]).size()).sum() + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).size()).sum() > 3000"
+    - name: secrets
+      expression: "variables.isTooLarge ? [] : variables.containers.map(container, container.?env.orValue([]).map(one, one.?valueFrom.?secretKeyRef.?name.orValue('')) + container.?envFrom.orValue([]).map(one, one.?secretRef.?name.orValue(''))) + variables.volumes.map(volume, [volume.?secret.?secretName.orValue('')] + volume.?projected.?sources.orValue([]).map(one, one.?secret.?name.orValue('')))"
     - name: refusedSecrets
-      expression: "variables.isTooLarge ? [] : (variables.containers.map(container, (container.?env.orValue([]).map(one, one.?valueFrom.?secretKeyRef.?name.orValue('')) + container.?envFrom.orValue([]).map(one, one.?secretRef.?name.orValue(''))).join(',')) + variables.volumes.map(volume, volume.?secret.?secretName.orValue('')) + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, one.?secret.?name.orValue('')).join(','))) .join(',').split(',') .filter(name, name != '' && !(name in variables.allowedSecrets) && !name.matches('^[a-z0-9-]+-redis-ha(-system)?$')) .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')"
+      expression: "variables.secrets.map(names, names.filter(name, name.size() > 253 || name != '' && !(name in variables.allowedSecrets) && !name.matches('^[a-z0-9-]+-redis-ha(-system)?$'))) .filter(names, names.size() > 0) .map(names, names[0].size() <= 253 && names[0].matches('^[a-z0-9.-]+$') ? names[0] : 'NAME')"
     - name: refusedPullSecrets
-      expression: "variables.isTooLarge ? [] : object.spec.?imagePullSecrets.orValue([]).map(one, one.?name.orValue('')) .filter(name, name != '' && !(name in variables.allowedPullSecrets)) .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')"
+      expression: "variables.isTooLarge ? [] : object.spec.?imagePullSecrets.orValue([]).map(one, one.?name.orValue('')) .filter(name, name != '' && !(name in variables.allowedPullSecrets)) .map(name, name.size() <= 253 && name.matches('^[a-z0-9.-]+$') ? name : 'NAME')"
     - name: refusedFields
       expression: "variables.isTooLarge ? [] : (variables.volumes.map(volume, dyn(volume).filter(field, !(field in ['name', 'emptyDir', 'configMap', 'downwardAPI', 'secret', 'projected', 'persistentVolumeClaim', 'ephemeral', 'image'])).join(',')) + variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, dyn(one).filter(field, !(field in ['configMap', 'downwardAPI', 'secret', 'serviceAccountToken', 'clusterTrustBundle'])).join(',')).join(',')) + variables.containers.map(container, (container.?env.orValue([]).filter(one, has(one.valueFrom)).map(one, one.valueFrom) + container.?envFrom.orValue([])) .map(one, dyn(one).filter(field, !(field in ['fieldRef', 'resourceFieldRef', 'fileKeyRef', 'configMapKeyRef', 'secretKeyRef', 'prefix', 'configMapRef', 'secretRef'])) .join(',')).join(',')) + (has(object.spec.resourceClaims) ? ['resourceClaims'] : [])) .join(',').split(',').filter(field, field != '')"
     - name: priority

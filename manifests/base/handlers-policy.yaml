@@ -131,14 +131,15 @@ spec:
     - name: oldOriginal
       expression: variables.oldAnnotations[?'redis-ha.io/original-selector'].orValue('')
     # CEL cannot parse JSON. Labels contain no commas or quotes, so the pairs of a selector can be compared as texts.
+    # The limit of 64 labels is MOST_ORIGINAL_LABELS in handlers/watch/service-fact.ts.
     - name: recordsOldSelector
       expression: >-
-        variables.oldSelector.size() == 0 ? variables.original == '{}' :
+        variables.oldSelector.size() == 0 ? variables.original == '{}' : variables.oldSelector.size() <= 64 &&
         variables.original.split(',').size() == variables.oldSelector.size() && variables.oldSelector.all(key,
         '"' + key + '":"' + variables.oldSelector[key] + '"' in variables.original.replace('{', '').replace('}', '').split(','))
     - name: restoresOriginal
       expression: >-
-        variables.selector.size() == 0 ? variables.oldOriginal == '{}' :
+        variables.selector.size() == 0 ? variables.oldOriginal == '{}' : variables.selector.size() <= 64 &&
         variables.oldOriginal.split(',').size() == variables.selector.size() && variables.selector.all(key,
         '"' + key + '":"' + variables.selector[key] + '"' in
         variables.oldOriginal.replace(' ', '').replace('{', '').replace('}', '').split(','))
@@ -156,6 +157,7 @@ spec:
     # The condition is IN_SYNC_GATE in model/names.ts.
     - expression: >-
         request.resource.resource != 'pods' ||
+        dyn(object).status.?conditions.orValue([]).size() + dyn(oldObject).status.?conditions.orValue([]).size() <= 4000 &&
         [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' ||
         field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) &&
         dyn(object).status.?conditions.orValue([]).filter(one, one.type != 'redis-ha.io/in-sync') ==
@@ -183,6 +185,7 @@ spec:
     - expression: >-
         request.resource.resource != 'networkpolicies' ||
         'redis-ha.io/cluster' in object.spec.?podSelector.?matchLabels.orValue({}) ||
+        object.spec.?podSelector.?matchExpressions.orValue([]).size() <= 64 &&
         object.spec.?podSelector.?matchExpressions.orValue([]).exists(one, one.key == 'redis-ha.io/cluster' && one.operator == 'Exists')
       reason: Forbidden
       message: A NetworkPolicy of redis-ha can select only pods of groups.
@@ -199,7 +202,7 @@ spec:
       message: A PodDisruptionBudget of redis-ha can select only pods of groups.
     - expression: >-
         request.resource.resource != 'rolebindings' ||
-        object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'redis-ha-secrets' &&
+        object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'redis-ha-secrets' && object.subjects.size() == 1 &&
         object.subjects.all(one, one.kind == 'ServiceAccount' &&
         request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
       reason: Forbidden
@@ -246,6 +249,7 @@ spec:
     - expression: >-
         object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) &&
         (oldObject != null ? object.metadata.?ownerReferences.orValue([]) == oldObject.metadata.?ownerReferences.orValue([]) :
+        object.metadata.?ownerReferences.orValue([]).size() <= 1 &&
         object.metadata.?ownerReferences.orValue([]).all(owner, owner.apiVersion == 'v1' && owner.kind == 'Service' &&
         request.resource.resource in ['networkpolicies', 'poddisruptionbudgets']))
       reason: Forbidden

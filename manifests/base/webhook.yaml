@@ -3,7 +3,8 @@
 # joins a group without the boot script.
 #
 # Each loop over a map follows a check of its size. The time of a CEL loop grows with the square of its length, and a pod
-# with 87,000 annotations would take 20 s.
+# with 87,000 annotations would take 20 s. The same holds for a search in a text. The API server validates an object only
+# after these conditions.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -148,6 +149,8 @@ webhooks:
           object.spec.?selector.orValue({}).size() != 2 ||
           !object.spec.selector[?'redis-ha.io/cluster'].hasValue() ||
           !object.spec.selector[?'redis-ha.io/instance'].hasValue() ||
+          object.spec.selector['redis-ha.io/instance'].size() > 63 ||
+          object.metadata.annotations['redis-ha.io/master'].size() > 4096 ||
           !object.metadata.annotations['redis-ha.io/master'].contains('"instance":"' + object.spec.selector['redis-ha.io/instance'] + '"')
     namespaceSelector:
       matchExpressions:

@@ -127,6 +127,12 @@ test("a pod of a dedicated namespace gets only allowed credentials, and a comman
     await expectAll([{ serviceAccountName: "deployer" }, { serviceAccount: "deployer" }], "the ServiceAccount deployer.");
     const code = "$(id)-redis-ha";
     await expectAll([volume({ secret: { secretName: code } }), { imagePullSecrets: [{ name: code }] }], "secrets=NAME");
+    // The policy must treat each of these texts as one name, and must not loop over its parts.
+    const longNames = ["a,".repeat(150_000), `${"a".repeat(500_000)}-redis-ha`, "a-redis-ha,b-redis-ha"];
+    await expectAll(
+      longNames.map((secretName) => volume({ secret: { secretName } })),
+      "secrets=NAME",
+    );
 
     const env = Array.from({ length: 250 }, () => variable("cache-redis-ha"));
     const large = { containers: Array.from({ length: 10 }, (_, at) => container({ env }, `c${at}`)) };

@@ -393,6 +393,10 @@ test("the handlers cannot expose other pods in several steps, but can give a Ser
 
   for (const forged of ['{"app":"cache"}', '{"app":"cache","tier":"a""app":"database"}', "{}"])
     expect(await attempt(recording(forged))).toContain(notRecorded);
+  const long = Object.fromEntries(Array.from({ length: 65 }, (_, at) => [`k${at}`, "v"]));
+  await k8s.kube.mergePatch(path, selecting(long));
+  expect(await attempt(recording(JSON.stringify(long))), "the policy loops over at most 64 labels").toContain(notRecorded);
+  await k8s.kube.jsonPatch(path, [{ op: "replace", path: "/spec/selector", value: workload }]);
   await change(recording(JSON.stringify(workload)));
   await change(selecting(spec.selector));
   for (const more of [exposed, { ports: [{ port: 22 }] }]) expect(await attempt({ spec: more })).toContain(notRecorded);

@@ -37,12 +37,15 @@ spec:
       expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
     - name: oldAnnotations
       expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
+    # The time of a CEL loop grows with the square of its length. So the policy refuses an object with thousands of keys.
     - name: changedLabels
       expression: >-
+        variables.labels.size() + variables.oldLabels.size() > 4000 ? ['(over 2000 labels)'] :
         variables.labels.filter(key, !(key in variables.oldLabels) || variables.labels[key] != variables.oldLabels[key]) +
         variables.oldLabels.filter(key, !(key in variables.labels))
     - name: changedAnnotations
       expression: >-
+        variables.annotations.size() + variables.oldAnnotations.size() > 4000 ? ['(over 2000 annotations)'] :
         variables.annotations.filter(key,
         !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) +
         variables.oldAnnotations.filter(key, !(key in variables.annotations))

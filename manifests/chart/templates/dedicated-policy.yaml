@@ -48,26 +48,30 @@ spec:
         object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).size()].max() > 250 ||
         variables.containers.map(container, container.?env.orValue([]).size() + container.?envFrom.orValue([]).size()).sum() +
         variables.volumes.map(volume, volume.?projected.?sources.orValue([]).size()).sum() > 3000
-    # Kubernetes 1.30 cannot flatten lists, so this expression and the last one join and split them. Pods need only two
-    # of the three Secrets of a group: GROUP-redis-ha-key is only for the handlers.
-    - name: refusedSecrets
+    # One list of names for each container and volume. Kubernetes allows any text as the name of a volume's Secret.
+    - name: secrets
       expression: >-
         variables.isTooLarge ? [] :
-        (variables.containers.map(container,
-        (container.?env.orValue([]).map(one, one.?valueFrom.?secretKeyRef.?name.orValue('')) +
-        container.?envFrom.orValue([]).map(one, one.?secretRef.?name.orValue(''))).join(',')) +
-        variables.volumes.map(volume, volume.?secret.?secretName.orValue('')) +
-        variables.volumes.map(volume, volume.?projected.?sources.orValue([]).map(one, one.?secret.?name.orValue('')).join(',')))
-        .join(',').split(',')
-        .filter(name, name != '' && !(name in variables.allowedSecrets) && !name.matches('^[a-z0-9-]+-redis-ha(-system)?$'))
-        .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')
+        variables.containers.map(container,
+        container.?env.orValue([]).map(one, one.?valueFrom.?secretKeyRef.?name.orValue('')) +
+        container.?envFrom.orValue([]).map(one, one.?secretRef.?name.orValue(''))) +
+        variables.volumes.map(volume, [volume.?secret.?secretName.orValue('')] +
+        volume.?projected.?sources.orValue([]).map(one, one.?secret.?name.orValue('')))
+    # Pods need only two of the three Secrets of a group: GROUP-redis-ha-key is only for the handlers.
+    - name: refusedSecrets
+      expression: >-
+        variables.secrets.map(names, names.filter(name, name.size() > 253 ||
+        name != '' && !(name in variables.allowedSecrets) && !name.matches('^[a-z0-9-]+-redis-ha(-system)?$')))
+        .filter(names, names.size() > 0)
+        .map(names, names[0].size() <= 253 && names[0].matches('^[a-z0-9.-]+$') ? names[0] : 'NAME')
     - name: refusedPullSecrets
       expression: >-
         variables.isTooLarge ? [] :
         object.spec.?imagePullSecrets.orValue([]).map(one, one.?name.orValue(''))
         .filter(name, name != '' && !(name in variables.allowedPullSecrets))
-        .map(name, name.matches('^[a-z0-9.-]+$') ? name : 'NAME')
+        .map(name, name.size() <= 253 && name.matches('^[a-z0-9.-]+$') ? name : 'NAME')
     # Lists the allowed types of volumes and sources, so that the policy also refuses types of a later Kubernetes.
+    # Kubernetes 1.30 cannot flatten lists, so the expression joins and splits the names of the fields.
     - name: refusedFields
       expression: >-
         variables.isTooLarge ? [] :

@@ -37,6 +37,19 @@ describe("base", () => {
     expect(resources.toSorted()).toEqual(files.toSorted());
   });
 
+  test("a condition of the webhooks checks the size of each map that it loops over, and of each text that it searches", () => {
+    const { webhooks = [] } = named<V1MutatingWebhookConfiguration>("MutatingWebhookConfiguration", "redis-ha");
+    const costly = /([\w.]+(?:\['[^']*'\])?)\.(?:all|exists|exists_one|filter|map|contains|indexOf|matches|split|replace)\(/g;
+    const uses = webhooks
+      .flatMap(({ matchConditions = [] }) => matchConditions)
+      .map(({ expression }) => expression.replaceAll(/\?|\.orValue\(\{\}\)/g, ""))
+      .flatMap((plain) =>
+        [...plain.matchAll(costly)].map(({ 1: operand, index }) => ({ operand, before: plain.slice(0, index) })),
+      );
+    expect(uses.length).toBeGreaterThan(5);
+    for (const { operand, before } of uses) expect(before).toContain(`${operand}.size()`);
+  });
+
   test("every namespaced object is in the namespace of redis-ha", () => {
     const clusterScoped = [
       "Namespace",
