@@ -1,7 +1,7 @@
 /** Doctor's checks of a group's size and settings that can lose data or block writes. Pure. */
 
 import { settingsPod } from "../../handlers/watch/valid-settings.ts";
-import { selects } from "../../kube/selector.ts";
+import { areCostly, selects } from "../../kube/selector.ts";
 import type { Pod } from "../../kube/types.ts";
 import { ANNOTATION, budgetName, LABEL } from "../../model/names.ts";
 import { minReplicasFor } from "../../model/settings.ts";
@@ -163,13 +163,16 @@ function settings({ name, redis }: GroupPods): Finding[] {
 function disruption({ name, namespace, cluster, redis }: GroupPods, { budgets }: Facts): Finding[] {
   if (budgets === undefined) return [];
   // For speed, first drop the budgets that name another group. With many groups, these are most of the budgets.
-  const near = budgets.filter(({ selector }) => (selector?.matchLabels?.[LABEL.cluster] ?? cluster) === cluster);
+  const near = budgets.filter(
+    (one) => one.namespace === namespace && (one.selector?.matchLabels?.[LABEL.cluster] ?? cluster) === cluster,
+  );
+  const selectors = near.map(({ selector }) => selector);
+  if (areCostly(selectors, redis.length)) {
+    const message = `${name}: the selectors of the PodDisruptionBudgets are too long to check`;
+    return [finding("warning", "disruption", message, shell`kubectl -n ${namespace} get poddisruptionbudgets`)];
+  }
   const over = (pod: Pod): string[] =>
-    near
-      .filter(
-        (one) => one.namespace === namespace && one.selector !== undefined && selects(one.selector, pod.metadata?.labels ?? {}),
-      )
-      .map((one) => one.name);
+    near.filter((one) => one.selector !== undefined && selects(one.selector, pod.metadata?.labels ?? {})).map((one) => one.name);
   const some = redis[0]?.pod;
   const twice = redis.map(({ pod }) => over(pod)).find((names) => names.length > 1);
   if (twice !== undefined) {
@@ -180,8 +183,8 @@ function disruption({ name, namespace, cluster, redis }: GroupPods, { budgets }:
       finding(
         "broken",
         "disruption",
-        `${name}: the PodDisruptionBudgets ${twice.join(" and ")} select the same pods: Kubernetes refuses every eviction, so no drain ends`,
-        `${kubectlFor(some)} delete poddisruptionbudget ${twice.flatMap((one) => (one === kept ? [] : shell`${one}`)).join(" ")}   (keeps ${kept})`,
+        `${name}: the PodDisruptionBudgets ${twice.join(" and ")} select the same pods: Kubernetes refuses every eviction, so no drain ends. Keep only ${kept}`,
+        `${kubectlFor(some)} delete poddisruptionbudget ${twice.flatMap((one) => (one === kept ? [] : shell`${one}`)).join(" ")}`,
       ),
     ];
   }

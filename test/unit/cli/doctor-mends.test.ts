@@ -4,11 +4,11 @@ import { examine } from "../../../cli/doctor/examine.ts";
 import type { Facts, Finding } from "../../../cli/doctor/findings.ts";
 import { annotate, workloadOf } from "../../../cli/doctor/group-pods.ts";
 import type { NetworkPolicy } from "../../../cli/doctor/network.ts";
-import { ANNOTATION } from "../../../model/names.ts";
+import { ANNOTATION, MARK } from "../../../model/names.ts";
 import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
 import { apply, contextAt } from "../webhook/support.ts";
-import { DENY_ALL, event, healthy, redis } from "./doctor-facts.ts";
+import { budget, DENY_ALL, event, group, healthy, redis, service } from "./doctor-facts.ts";
 
 const quoted = (command: string): unknown => JSON.parse(/'(.*)'/.exec(command)?.[1] ?? "");
 const networkFindings = (policies: readonly NetworkPolicy[], facts: Facts = healthy()): Finding[] =>
@@ -95,4 +95,32 @@ test("names and images from the cluster are quoted in the printed commands", () 
   expect(mends).toContain(`kubectl -n shop scale statefulset '${evil}' --replicas=3`);
   expect(mends).toContain(`kubectl -n shop set image statefulset '${evil}' redis='redis;id>/tmp/pwned;#':VERSION`);
   for (const mend of mends) expect(mend.replaceAll(/'[^']*'/g, "")).not.toMatch(/curl|pwned/);
+});
+
+/** Copies of a JSON value. In each copy, `text` is appended to one string. */
+function withEachString(value: unknown, text: string): unknown[] {
+  if (typeof value === "string") return [value + text];
+  if (Array.isArray(value)) return value.flatMap((one, at) => withEachString(one, text).map((copy) => value.with(at, copy)));
+  if (typeof value !== "object" || value === null) return [];
+  return Object.entries(value).flatMap(([key, one]) => withEachString(one, text).map((copy) => ({ ...value, [key]: copy })));
+}
+
+test("no text of a tenant's objects is outside quotes in a fix", () => {
+  const annotations = { [ANNOTATION.minReplicasToWrite]: "0", [MARK.status]: '{"version":"0.0.1"}' };
+  const ofTenant = {
+    pods: [
+      ...["a", "b"].map((name) => redis(name, { node: "one", image: "redis", annotations })),
+      redis("c", { cluster: "other", annotations: { [ANNOTATION.quorum]: "many" } }),
+    ],
+    budgets: [budget("shop", "first"), budget("shop", "second")],
+    services: [service("plain", { app: "cache" }, { ports: [{ port: 6379 }] })],
+    policies: [DENY_ALL],
+    events: [event(5, 0)],
+    groups: [group("halted", { halted: "HaltedNoMajority: a", freshest: "a", service: "cache-master", pods: [] })],
+    tlsSecrets: [{ namespace: "shop", cluster: "cache", secret: "tls", service: "cache-master", data: undefined }],
+  };
+  const findings = withEachString(ofTenant, "$(id)").flatMap((part) => examine({ ...healthy(), ...(part as Partial<Facts>) }));
+  const mends = new Set(findings.map(({ mend }) => mend));
+  expect([...mends].filter((mend) => mend.includes("$(id)")).length).toBeGreaterThan(10);
+  expect([...mends].filter((mend) => mend.replaceAll(/'[^']*'/g, "").includes("$(id)"))).toEqual([]);
 });

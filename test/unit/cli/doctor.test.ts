@@ -301,7 +301,7 @@ const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string
     "broken",
     "disruption",
     /mine and cache-redis-ha select the same pods/,
-    /^kubectl -n shop delete poddisruptionbudget cache-redis-ha /,
+    /^kubectl -n shop delete poddisruptionbudget cache-redis-ha$/,
   ],
 ];
 
