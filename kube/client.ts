@@ -6,11 +6,12 @@
 
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
+import { parseJson } from "../model/long-values.ts";
 import { type Access, inClusterAccess } from "./access.ts";
 import { errorFromAnswer } from "./error.ts";
 import { fewAtOnce, type Wait } from "./few-at-once.ts";
 import { LARGE, largeReadsInTurns } from "./large-reads.ts";
-import { parseList, parseObject } from "./parse.ts";
+import { DEPTH, parseList, parseObject } from "./parse.ts";
 import { type LineStream, streamLines } from "./stream.ts";
 import { createTransport, type RawRequest, type RawResponse } from "./transport.ts";
 import type { KubeList, PatchOperation } from "./types.ts";
@@ -27,7 +28,7 @@ export interface KubeRequest {
   contentType?: string;
   /** To ask for another form of the answer, such as metadata only. Default: JSON of the whole objects. */
   accept?: string;
-  /** The most characters in the answer. With more, the request rejects with the reason TooLarge. Default: no limit. */
+  /** The most bytes in the answer. With more, the request rejects with the reason TooLarge. Default: no limit. */
   most?: number;
   /** Limit until the whole answer has arrived. Default: `timeoutMs` of ConnectOptions. */
   timeoutMs?: number;
@@ -107,8 +108,8 @@ export interface ConnectOptions {
   userAgent?: string;
   /**
    * Protects a process that reads the objects of all namespaces. The client empties oversized lists and maps in objects
-   * (parse.ts), and drops a large answer to a patch. After a dropped answer, `mergePatch` reads the object with a GET,
-   * and other patches return undefined.
+   * (answer-text.ts, parse.ts), and drops a large answer to a patch. After a dropped answer, `mergePatch` reads the
+   * object with a GET, and other patches return undefined.
    */
   limitValues?: boolean;
   /** Called after each request, but not for `stream` and `open`. `status` is 0 if there was no complete answer. */
@@ -123,6 +124,8 @@ const KEEP_WARM_MS = 20_000;
  * connections to the API server, so a tenant with many objects must not occupy them all.
  */
 const AT_ONCE = { podPatches: 4, others: 32 } as const;
+/** An empty segment, `.` or `..` in a path. With such a name, a request for one object would reach its whole list. */
+const INVALID_SEGMENT = /\/\.{0,2}(\/|$)/;
 const NAMESPACE_AND_KIND = /\/namespaces\/[^/]+\/[^/]+/;
 
 /** Creates a client. Nothing is read or sent before the first request. */
@@ -138,15 +141,16 @@ export function connectKube(options: ConnectOptions = {}): Kube {
    * With `limitValues`, queues the requests of each namespace, and drops large answers to patches. The answer to a
    * patch is the whole object, and a tenant can make that object several megabytes large.
    */
-  function send(wanted: KubeRequest): Promise<RawResponse> {
+  function send(wanted: KubeRequest, shortenAt: number): Promise<RawResponse> {
     const { method, path, timeoutMs = defaultTimeoutMs } = wanted;
-    const key = options.limitValues === true ? NAMESPACE_AND_KIND.exec(path)?.[0] : undefined;
-    if (key === undefined) return transport.send(rawRequest(wanted, timeoutMs));
+    if (options.limitValues !== true) return transport.send(rawRequest(wanted, timeoutMs));
     const sendNow = async (): Promise<RawResponse> => {
       // Serialize the body only now, so that waiting requests need little memory.
-      const raw = rawRequest(wanted, timeoutMs);
-      return await transport.send(method === "PATCH" ? { ...raw, dropAfter: LARGE.characters } : raw);
+      const raw = { ...rawRequest(wanted, timeoutMs), shortenAt };
+      return await transport.send(method === "PATCH" ? { ...raw, dropAfter: LARGE.bytes } : raw);
     };
+    const key = NAMESPACE_AND_KIND.exec(path)?.[0];
+    if (key === undefined) return sendNow();
     return (method === "PATCH" && key.endsWith("/pods") ? inPodQueue : inQueue)(key, sendNow, waitOf(wanted));
   }
 
@@ -158,20 +162,22 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     return { what: `${method} ${path}`, withinMs: timeoutMs, signal };
   }
 
-  const readInTurn = <T>(wanted: KubeRequest, parse?: (text: string) => unknown): Promise<T> =>
-    inTurn(wanted.path, (limit) => request<T>({ ...wanted, ...limit }, parse), waitOf(wanted));
+  const readInTurn = <T>(wanted: KubeRequest, isList?: boolean): Promise<T> =>
+    inTurn(wanted.path, (limit) => request<T>({ ...wanted, ...limit }, isList), waitOf(wanted));
   const get: Kube["get"] = (path, rest) => readInTurn({ method: "GET", path, ...rest });
 
-  async function request<T>(wanted: KubeRequest, parseLimited: (text: string) => unknown = parseObject): Promise<T> {
+  async function request<T>(wanted: KubeRequest, isList = false): Promise<T> {
+    if (INVALID_SEGMENT.test(wanted.path))
+      throw errorFromAnswer(`${wanted.method} ${wanted.path}`, 400, "a name in the path is empty or invalid", undefined);
     const startedAt = performance.now();
     let status = 0;
     try {
-      const answer = await send(wanted);
+      const answer = await send(wanted, isList ? DEPTH.inList : DEPTH.alone);
       status = answer.status;
       if (status < 200 || status > 299) {
         throw errorFromAnswer(`${wanted.method} ${wanted.path}`, status, answer.body, answer.retryAfter);
       }
-      const parse = options.limitValues === true ? parseLimited : JSON.parse;
+      const parse = options.limitValues !== true ? parseJson : isList ? parseList : parseObject;
       return (answer.body === "" ? undefined : await parse(answer.body)) as T;
     } finally {
       options.onRequest?.(wanted.method, status, (performance.now() - startedAt) / 1000);
@@ -194,7 +200,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   return {
     request,
     get,
-    list: (path, rest) => (rest?.inTurns === true ? readInTurn : request)({ method: "GET", path, ...rest }, parseList),
+    list: (path, rest) => (rest?.inTurns === true ? readInTurn : request)({ method: "GET", path, ...rest }, true),
     create: (path, body, rest) => request({ method: "POST", path, body, ...rest }),
     replace: (path, body, rest) => request({ method: "PUT", path, body, ...rest }),
     jsonPatch: (path, body, rest) =>
@@ -206,7 +212,8 @@ export function connectKube(options: ConnectOptions = {}): Kube {
       const preconditions = uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion };
       await request({ method: "DELETE", path, body: { preconditions, gracePeriodSeconds }, ...common });
     },
-    stream: (stream) => streamLines(transport, stream),
+    stream: (stream) =>
+      streamLines(transport, { ...stream, shortenAt: options.limitValues === true ? DEPTH.inEvent : undefined }),
     open: (path, { timeoutMs = defaultTimeoutMs, ...rest } = {}) => transport.open({ method: "GET", path, timeoutMs, ...rest }),
     warm,
     keepWarm: () => {

@@ -6,8 +6,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { KubeError, TOO_LARGE } from "./error.ts";
 import { fewAtOnce, type Wait } from "./few-at-once.ts";
 
-/** An answer longer than `characters` is large. After a large read, the next one in that namespace waits `pauseMs`. */
-export const LARGE = { characters: 128 * 1024, pauseMs: 100 } as const;
+/** An answer longer than `bytes` is large. After a large read, the next one in that namespace waits `pauseMs`. */
+export const LARGE = { bytes: 128 * 1024, pauseMs: 100 } as const;
 
 type Read<T> = (limit: { readonly most?: number }) => Promise<T>;
 
@@ -19,7 +19,7 @@ export function largeReadsInTurns(): <T>(path: string, read: Read<T>, wait: Wait
   const inTurn = fewAtOnce(1);
   return async (path, read, wait) => {
     try {
-      return await read({ most: LARGE.characters });
+      return await read({ most: LARGE.bytes });
     } catch (error) {
       if (!(error instanceof KubeError && error.reason === TOO_LARGE)) throw error;
     }

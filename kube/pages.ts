@@ -1,9 +1,10 @@
-import type { Kube, RequestOptions } from "./client.ts";
+import type { Kube, Query, RequestOptions } from "./client.ts";
 import { KubeError, TOO_LARGE } from "./error.ts";
-import type { KubeList } from "./types.ts";
+import { trim } from "./trim.ts";
+import type { KubeList, KubeObject } from "./types.ts";
 
 /**
- * The most characters in a page. A page with only one object has no limit. A parsed page takes up to 20 times as much
+ * The most bytes in a page. A page with only one object has no limit. A parsed page takes up to 20 times as much
  * memory as its text.
  */
 const MOST = 2 * 1024 * 1024;
@@ -35,4 +36,20 @@ export async function* pagesOf<T>(kube: Kube, path: string, size: number, option
     if (usedTokens.has(next)) throw new Error(`the list of ${path} repeats a page: look for an object with an invalid name`);
     usedTokens.add(next);
   }
+}
+
+/** Reads a whole list in pages. Keeps only the objects that `isWanted` accepts, without their unused parts (trim.ts). */
+export async function listTrimmed<T extends KubeObject>(
+  kube: Kube,
+  path: string,
+  query: Query,
+  isWanted: (object: T) => boolean = () => true,
+): Promise<T[]> {
+  const kept: T[] = [];
+  for await (const { items } of pagesOf<T>(kube, path, 250, { query }))
+    for (const object of items.filter(isWanted)) {
+      trim(object, { keepManagedFields: false });
+      kept.push(object);
+    }
+  return kept;
 }

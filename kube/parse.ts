@@ -1,6 +1,6 @@
 /** Parses answers of the API server in short steps, so that a tenant's large objects do not delay a failover. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { scan, withoutLongValues } from "../model/long-values.ts";
+import { parseJson, scan, withoutLongValues } from "../model/long-values.ts";
 
 /**
  * The most JSON values to parse in one step. The webhook admits objects with up to 20,000 values, and a running pod has
@@ -10,16 +10,18 @@ const MOST_VALUES = 30_000;
 /** A text with fewer characters is parsed at once. */
 const SHORT_TEXT = 128 * 1024;
 
+/** How deeply an object is nested in the JSON of an answer. */
+export const DEPTH = { alone: 1, inEvent: 2, inList: 3 } as const;
+
 /**
  * Parses one object. Lists and maps such as `metadata.labels` or `spec.containers` are emptied if they have too many
  * values together. trim.ts empties oversized fields in the same way.
- * @param depth the depth of the object in the text: 2 in an event of a watch
  */
-export function parseObject(text: string, depth = 1): unknown {
-  if (text.length < SHORT_TEXT) return JSON.parse(text);
+export function parseObject(text: string, depth: number = DEPTH.alone): unknown {
+  if (text.length < SHORT_TEXT) return parseJson(text);
   const short = withoutLongValues(text, depth + 2, inAll(MOST_VALUES));
   // If too many values remain, also empty the top-level fields, such as the `data` of a Secret.
-  return JSON.parse(
+  return parseJson(
     short.values > 2 * MOST_VALUES ? withoutLongValues(short.text, depth + 1, inAll(2 * MOST_VALUES)).text : short.text,
   );
 }
@@ -29,9 +31,9 @@ const inAll = (all: number): { each: number; all: number } => ({ each: all, all 
 /** Parses a list item by item, and lets other work run in between. */
 export async function parseList(text: string): Promise<unknown> {
   const found: { readonly start: number; readonly end: number; readonly values: number }[] = [];
-  if (text.length >= SHORT_TEXT) scan(text, 3, (start, end, values) => found.push({ start, end, values }));
+  if (text.length >= SHORT_TEXT) scan(text, DEPTH.inList, (start, end, values) => found.push({ start, end, values }));
   const [first, last] = [found[0], found.at(-1)];
-  if (first === undefined || last === undefined) return JSON.parse(text);
+  if (first === undefined || last === undefined) return parseJson(text);
   const items: unknown[] = [];
   let inStep = 0;
   for (const { start, end, values } of found) {
@@ -42,5 +44,5 @@ export async function parseList(text: string): Promise<unknown> {
     }
     items.push(parseObject(text.slice(start, end)));
   }
-  return { ...(JSON.parse(text.slice(0, first.start) + text.slice(last.end)) as object), items };
+  return { ...(parseJson(text.slice(0, first.start) + text.slice(last.end)) as object), items };
 }

@@ -2,6 +2,7 @@
 
 import type { IncomingMessage } from "node:http";
 import { text as readText } from "node:stream/consumers";
+import { AnswerText } from "./answer-text.ts";
 import { errorFromAnswer, KubeError } from "./error.ts";
 import type { Transport } from "./transport.ts";
 
@@ -18,7 +19,11 @@ export interface LineStream {
   silentMs: number;
   /** The time limit for the headers of the answer. The body of an error answer gets at most the same time again. */
   openMs?: number;
+  /** Drop the oversized fields of the objects at this depth of each line (answer-text.ts). */
+  shortenAt?: number | undefined;
 }
+
+const NEWLINE = 0x0a;
 
 /**
  * Resolves when the server ends the stream. Rejects with a KubeError when it breaks, is silent for too long, or is
@@ -33,7 +38,6 @@ export async function streamLines(transport: Transport, stream: LineStream): Pro
     signal: stream.signal,
     ...(stream.accept === undefined ? {} : { headers: { accept: stream.accept } }),
   });
-  message.setEncoding("utf8");
   const status = message.statusCode ?? 0;
   if (status !== 200) {
     const body = await errorBody(message, Math.min(openMs, stream.silentMs));
@@ -47,18 +51,18 @@ export async function streamLines(transport: Transport, stream: LineStream): Pro
     };
     const fail = (reason: string, text: string): void => rejectWith(new KubeError({ status: 0, reason, message: text }));
     const silent = setTimeout(() => fail("Timeout", `no data for ${stream.silentMs} ms`), stream.silentMs);
-    let rest = "";
-    message.on("data", (chunk: string) => {
+    let line = new AnswerText(stream.shortenAt);
+    message.on("data", (piece: Buffer) => {
       silent.refresh();
-      // An object can have megabytes. Search only the new chunk: searching the whole line each time would take seconds.
-      if (!chunk.includes("\n")) {
-        rest += chunk;
-        return;
-      }
-      const lines = (rest + chunk).split("\n");
-      rest = lines.pop() ?? "";
       try {
-        for (const line of lines) if (line !== "") stream.onLine(line);
+        let start = 0;
+        for (let end = piece.indexOf(NEWLINE); end >= 0; end = piece.indexOf(NEWLINE, start)) {
+          line.add(piece.subarray(start, end));
+          const text = line.toString();
+          [line, start] = [new AnswerText(stream.shortenAt), end + 1];
+          if (text !== "") stream.onLine(text);
+        }
+        if (start < piece.length) line.add(piece.subarray(start));
       } catch (error) {
         rejectWith(error);
       }

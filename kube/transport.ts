@@ -7,6 +7,7 @@
 import { type ClientRequest, Agent as HttpAgent, request as httpRequest, type IncomingMessage } from "node:http";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
 import type { Access, Credentials } from "./access.ts";
+import { AnswerText } from "./answer-text.ts";
 import { KubeError, TOO_LARGE } from "./error.ts";
 
 export interface RawRequest {
@@ -17,10 +18,12 @@ export interface RawRequest {
   body?: string;
   /** Limit until the whole answer has arrived; for open(), until its headers have arrived. */
   timeoutMs: number;
-  /** The most characters in the answer. With more, the request rejects with the reason TooLarge. */
+  /** The most bytes in the answer. With more, the request rejects with the reason TooLarge. */
   most?: number;
-  /** Stop reading an answer after this many characters, and return its status with an empty body. */
+  /** Stop reading an answer after this many bytes, and return its status with an empty body. */
   dropAfter?: number;
+  /** Drop the oversized fields of the objects at this depth of the answer (answer-text.ts). */
+  shortenAt?: number;
   signal?: AbortSignal;
 }
 
@@ -37,6 +40,9 @@ export interface Transport {
   close(): void;
 }
 
+/** `leases` is a separate pool, so that the slow requests for some tenants cannot delay the renewal of the Lease. */
+type Pools = Readonly<Record<"requests" | "leases" | "streams", HttpAgent>>;
+
 /** Credentials older than this are read again. The kubelet replaces a token long before it expires. */
 const CREDENTIALS_MS = 30_000;
 /**
@@ -44,6 +50,7 @@ const CREDENTIALS_MS = 30_000;
  * could close a connection just as a request is sent.
  */
 const IDLE_MS = 60_000;
+const LEASES = "/apis/coordination.k8s.io/";
 
 export function createTransport(findAccess: () => Promise<Access>, userAgent: string): Transport {
   let access: Promise<Access> | undefined;
@@ -51,7 +58,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   let credentials: Credentials | undefined;
   let loadedAt = Number.NEGATIVE_INFINITY;
   let loading: Promise<Credentials> | undefined;
-  let agents: { requests: HttpAgent; streams: HttpAgent } | undefined;
+  let agents: Pools | undefined;
   /** when each connection last brought an answer, by performance.now() */
   const answeredAt = new WeakMap<object, number>();
 
@@ -85,16 +92,14 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
     return loading;
   }
 
-  function agentsFor(url: URL): { requests: HttpAgent; streams: HttpAgent } {
+  function agentsFor(url: URL): Pools {
     if (agents) return agents;
     // With lifo, a request uses the free connection that was used last. `maxFreeSockets` keeps all free connections
     // open for IDLE_MS, so that a burst of failovers does not wait for new TLS handshakes.
     const options = { keepAlive: true, maxSockets: 256, maxFreeSockets: 256, scheduling: "lifo", timeout: IDLE_MS } as const;
     const streams = { keepAlive: false, maxSockets: Number.POSITIVE_INFINITY };
-    agents =
-      url.protocol === "https:"
-        ? { requests: new HttpsAgent(options), streams: new HttpsAgent(streams) }
-        : { requests: new HttpAgent(options), streams: new HttpAgent(streams) };
+    const Agent = url.protocol === "https:" ? HttpsAgent : HttpAgent;
+    agents = { requests: new Agent(options), leases: new Agent(options), streams: new Agent(streams) };
     return agents;
   }
 
@@ -123,7 +128,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
     if (raw.body !== undefined) headers["content-length"] = Buffer.byteLength(raw.body);
     return new Promise((resolve, reject) => {
       const request = make({
-        agent: streaming ? pools.streams : pools.requests,
+        agent: pools[streaming ? "streams" : raw.path.startsWith(LEASES) ? "leases" : "requests"],
         hostname: url.hostname.replace(/^\[|\]$/g, ""),
         port: url.port || (url.protocol === "https:" ? 443 : 80),
         method: raw.method,
@@ -137,7 +142,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
         // If one connection hangs for this long, the idle connections are probably dead too. Close them, so that the
         // next request opens a new connection. Keep the connections that got an answer after this request was sent: the
         // API server may only be busy.
-        for (const sockets of Object.values(pools.requests.freeSockets))
+        for (const sockets of [pools.requests, pools.leases].flatMap(({ freeSockets }) => Object.values(freeSockets)))
           for (const socket of sockets ?? []) if ((answeredAt.get(socket) ?? 0) < sentAt) socket.destroy();
         request.destroy(
           new KubeError({ status: 0, reason: "Timeout", message: `${what(raw)}: no answer in ${raw.timeoutMs} ms` }),
@@ -159,22 +164,19 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   async function once(raw: RawRequest): Promise<RawResponse> {
     const { message, finish } = await head(raw, false);
     try {
-      message.setEncoding("utf8");
-      let body = "";
-      for await (const chunk of message) {
-        body += chunk;
-        if (body.length > (raw.dropAfter ?? Number.POSITIVE_INFINITY)) {
-          body = "";
-          break;
-        }
-        if (body.length > (raw.most ?? Number.POSITIVE_INFINITY))
+      const answer = { status: message.statusCode ?? 0, retryAfter: message.headers["retry-after"], body: "" };
+      const text = new AnswerText(raw.shortenAt);
+      for await (const piece of message) {
+        text.add(piece);
+        if (text.received > (raw.dropAfter ?? Number.POSITIVE_INFINITY)) return answer;
+        if (text.received > (raw.most ?? Number.POSITIVE_INFINITY))
           throw new KubeError({
             status: 0,
             reason: TOO_LARGE,
-            message: `${what(raw)}: the answer has more than ${raw.most} characters`,
+            message: `${what(raw)}: the answer has more than ${raw.most} bytes`,
           });
       }
-      return { status: message.statusCode ?? 0, retryAfter: message.headers["retry-after"], body };
+      return { ...answer, body: text.toString() };
     } catch (error) {
       throw failure(raw, error, false);
     } finally {
@@ -204,11 +206,12 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
     open: async (raw) => {
       const { message, finish } = await head(raw, true);
       finish();
+      // Read new credentials now, so that the next try of the caller has them.
+      if (message.statusCode === 401) current(true).catch(() => undefined);
       return message;
     },
     close: () => {
-      agents?.requests.destroy();
-      agents?.streams.destroy();
+      for (const agent of Object.values(agents ?? {})) agent.destroy();
     },
   };
 }

@@ -12,7 +12,7 @@ import { isGone, KubeError } from "./error.ts";
 import { identityOf } from "./event-pace.ts";
 import { OutdatedObjects } from "./outdated.ts";
 import { pagesOf } from "./pages.ts";
-import { parseObject } from "./parse.ts";
+import { DEPTH, parseObject } from "./parse.ts";
 import { type Change, createStore, versionOf } from "./store.ts";
 import { trim } from "./trim.ts";
 import { type KubeList, type KubeObject, keyOf } from "./types.ts";
@@ -178,7 +178,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
 
   /** Returns the resourceVersion of the event. */
   function applyLine(line: string): string | undefined {
-    const { type, object } = parseObject(line, 2) as {
+    const { type, object } = parseObject(line, DEPTH.inEvent) as {
       type: string;
       object: T & { code?: number; reason?: string; message?: string };
     };

@@ -1,6 +1,6 @@
 /**
- * Removes oversized lists and maps from a JSON text before it is parsed. One Kubernetes object can have so many keys
- * that JSON.parse blocks the process for most of a second. Pure.
+ * Removes oversized lists, maps and keys from a JSON text before it is parsed. One Kubernetes object can have so many
+ * keys, or such long keys, that JSON.parse blocks the process for a second. Pure.
  */
 
 const [QUOTE, COMMA, BACKSLASH] = [0x22, 0x2c, 0x5c] as const;
@@ -46,6 +46,28 @@ function endOfString(text: string, start: number): number {
   }
   return at;
 }
+
+/**
+ * The longest key of a map, in characters. V8 hashes a text of more than 16,383 characters only by its length, so it
+ * compares each such key with all earlier keys of the process that have this length.
+ */
+const LONGEST_KEY = 16_000;
+const COLON = /\s*:/y;
+
+/** Replaces each key that is longer than LONGEST_KEY with an empty key. */
+export function withoutLongKeys(text: string): string {
+  let [done, from] = ["", 0];
+  for (let start = text.indexOf('"'); start >= 0 && start < text.length - LONGEST_KEY; ) {
+    const end = endOfString(text, start) + 1;
+    COLON.lastIndex = end;
+    if (end - start > LONGEST_KEY && COLON.test(text)) [done, from] = [`${done}${text.slice(from, start)}""`, end];
+    start = text.indexOf('"', end);
+  }
+  return done + text.slice(from);
+}
+
+/** JSON.parse for a text that a tenant can write. An overlong key becomes "". Throws a SyntaxError if it is not JSON. */
+export const parseJson = (text: string): unknown => JSON.parse(withoutLongKeys(text));
 
 /**
  * Whether the text may have more than `most` values. Counts all commas and opening brackets, even inside strings. The

@@ -1,5 +1,6 @@
 /** Doctor's checks of the installation: facts in, findings out. Pure. */
 import { authoritiesOf } from "../../certs/inspect.ts";
+import { parseJson } from "../../model/long-values.ts";
 import { DEPLOYMENT, MARK, SERVICES_WEBHOOK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import { duration } from "../terminal.ts";
@@ -96,7 +97,7 @@ export const versions: Check = ({ deployments: { webhook: deployment }, version,
 
 function statusVersion(pod: { metadata?: { annotations?: Record<string, string> } }): string | undefined {
   try {
-    return (JSON.parse(pod.metadata?.annotations?.[MARK.status] ?? "") as { version?: string }).version;
+    return (parseJson(pod.metadata?.annotations?.[MARK.status] ?? "") as { version?: string }).version;
   } catch {
     return undefined;
   }

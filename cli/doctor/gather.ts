@@ -3,12 +3,14 @@
  * Errors of /readyz go to `readiness` instead.
  */
 import { isNotFound, isUnavailable } from "../../kube/error.ts";
+import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Labels } from "../../kube/selector.ts";
 import type {
   CoreEvent,
   Deployment,
   EndpointSlice,
+  KubeObject,
   Lease,
   MutatingWebhookConfiguration,
   Pod,
@@ -55,18 +57,18 @@ export async function gather(target: Target): Promise<Facts> {
         throw error;
       }),
     );
-  const items = async <T>(what: string, path: string, query = {}): Promise<T[] | undefined> =>
-    (await try_(what, kube.list<T>(path, { query })))?.items;
+  const items = <T extends KubeObject>(what: string, path: string, query = {}): Promise<T[] | undefined> =>
+    try_(what, listTrimmed<T>(kube, path, query));
 
   const before = Date.now();
   const review = try_(
     "the API server's clock",
     kube.create<{ metadata?: { creationTimestamp?: string } }>("/apis/authentication.k8s.io/v1/selfsubjectreviews", {}),
   ).then((answer) => ({ text: answer?.metadata?.creationTimestamp, now: (before + Date.now()) / 2 }));
-  const pods = items<Pod>("pods", PATH.pods(namespace));
+  const pods = try_("pods", listTrimmed<Pod>(kube, PATH.pods(namespace), {}, isConcerned));
   const systemPods = try_("pods of redis-ha", ownPods(target));
   const [clock, all, own] = await Promise.all([review, pods, systemPods]);
-  const concerned = (all ?? []).filter(isConcerned);
+  const concerned = all ?? [];
   const [
     ofWebhook,
     ofHandlers,
@@ -98,7 +100,7 @@ export async function gather(target: Target): Promise<Facts> {
     try_("the groups", readStatus(target)),
     try_("the rights of redis-ha", askRights(target, [...new Set(concerned.map(({ metadata }) => metadata?.namespace ?? ""))])),
     readyz(target, own ?? []),
-    readTlsSecrets(target, all ?? [], try_),
+    readTlsSecrets(target, concerned, try_),
     try_("the network", readProxy(kube)),
     try_("the labels of the namespaces", readNamespaceLabels(kube, namespace)),
   ]);
@@ -148,7 +150,7 @@ const collection = (group: string, namespace: string | undefined, plural: string
  */
 async function systemPolicies(
   { namespace, system }: Target,
-  items: <T>(what: string, path: string) => Promise<T[] | undefined>,
+  items: <T extends KubeObject>(what: string, path: string) => Promise<T[] | undefined>,
 ): Promise<NetworkPolicy[]> {
   if (namespace === undefined || namespace === system) return [];
   return (

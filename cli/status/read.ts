@@ -1,4 +1,5 @@
 /** Reads the status of groups: from the handlers, or from Kubernetes if the handlers have no status. */
+import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { LABEL } from "../../model/names.ts";
@@ -53,8 +54,8 @@ async function fallback(target: Target, why: string): Promise<PrintedGroup[]> {
 export async function groupObjects(target: Target, namespace: string | undefined): Promise<Objects> {
   const query = { labelSelector: LABEL.cluster };
   const [pods, services] = await Promise.all([
-    target.kube.list<Pod>(PATH.pods(namespace), { query }),
-    target.kube.list<Service>(PATH.services(namespace), { query }),
+    listTrimmed<Pod>(target.kube, PATH.pods(namespace), query),
+    listTrimmed<Service>(target.kube, PATH.services(namespace), query),
   ]);
-  return { pods: pods.items, services: services.items };
+  return { pods, services };
 }

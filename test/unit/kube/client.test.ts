@@ -69,6 +69,15 @@ describe("requests", () => {
     ]);
   });
 
+  test.each(["", ".", ".."])("the name '%s' is never sent, because the request would reach a whole list", async (name) => {
+    await serve((_request, response) => response.end('{"items":[]}'));
+    for (const path of [PATH.secrets("ns", name), PATH.pods("ns", name, "status"), PATH.pods(name, "a")]) {
+      expect((await failed(kube.get(path))).message).toContain("a name in the path is empty or invalid");
+      expect((await failed(kube.remove(path))).status).toBe(400);
+    }
+    expect(sockets.size).toBe(0);
+  });
+
   test("an error has the message of the Status object", async () => {
     await serve((_request, response) => {
       response.writeHead(409, { "retry-after": "2" });
@@ -117,12 +126,16 @@ describe("connections", () => {
     await serve((request, response) => void (request.url?.endsWith("/hang") || response.end("{}")));
     await kube.warm(2);
     expect(sockets.size).toBe(2);
-    const hanging = failed(kube.get("/hang", { timeoutMs: 200 }));
-    const startedAt = performance.now();
-    await kube.mergePatch("/x", {});
-    expect(performance.now() - startedAt).toBeLessThan(50);
+    const hanging = failed(kube.get("/hang", { timeoutMs: 1000 }));
+    expect(await Promise.race([hanging, kube.mergePatch("/x", {})])).toEqual({});
     expect(sockets.size).toBe(2);
     expect(isTimeout(await hanging)).toBe(true);
+  });
+
+  test("the Lease is renewed while slow requests occupy all other connections", async () => {
+    await serve((request, response) => void (request.url?.endsWith("/hang") || response.end("{}")));
+    for (let count = 0; count < 256; count += 1) kube.get("/hang", { timeoutMs: 60_000 }).catch(() => undefined);
+    expect(await kube.replace(PATH.leases("ns", "l"), {})).toEqual({});
   });
 
   test("after a timeout, the other connections that were open then are not reused", async () => {

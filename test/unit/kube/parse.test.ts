@@ -56,3 +56,15 @@ test("commas, brackets and quotes in a text do not count", async () => {
   expect(parseObject(JSON.stringify(object))).toEqual(object);
   expect(await parseList(JSON.stringify({ items: [object, object] }))).toEqual({ items: [object, object] });
 });
+
+test.each([
+  ["a plain key", "k".repeat(16_384)],
+  ["a key with quotes", 'k"'.repeat(10_000)],
+  ["a key that ends with a backslash", `${"€".repeat(20_000)}\\`],
+])("an overlong key never reaches JSON.parse, and an equally long value stays: %s", async (_, long) => {
+  const object = { metadata: { name: long, labels: { [long]: "a", b: long } } };
+  const expected = { metadata: { name: long, labels: { "": "a", b: long } } };
+  expect(parseObject(JSON.stringify(object).replaceAll('":"a', '" \n:"a'))).toEqual(expected);
+  for (const count of [1, 10])
+    expect(await parseList(JSON.stringify({ items: Array(count).fill(object) }))).toEqual({ items: Array(count).fill(expected) });
+});
