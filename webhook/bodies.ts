@@ -6,9 +6,10 @@
 
 import { isUtf8 } from "node:buffer";
 import type { Server } from "node:https";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { pino } from "pino";
-import { mayHaveMoreValues, withoutLongValues } from "../model/long-values.ts";
+import { mayHaveMoreValues, withoutLongKeys, withoutLongValues } from "../model/long-values.ts";
 import { connectionLimit } from "./connections.ts";
 import { namespaceOf } from "./namespace.ts";
 import { MOST_VALUES, OVERSIZED } from "./size-limits.ts";
@@ -39,6 +40,11 @@ const OPEN = { room: 60_000_000, ahead: 300_000 } as const;
 const LONG_ANSWER = 16 * 1024;
 /** How long a slow body may delay other requests, in ms. An API server sends even the largest body much faster. */
 const MAX_DELAY_MS = 1000;
+/**
+ * After a large review that took more than `afterMs`, the webhook reads no large body for the same time, up to `mostMs`.
+ * So usual reviews continue even if a tenant finds an object that takes long to check.
+ */
+const PAUSE = { afterMs: 50, mostMs: MAX_DELAY_MS / 2 } as const;
 
 /** How deeply `object` and `oldObject` are nested in the JSON of a review. The review itself has depth 1. */
 const OBJECT_DEPTH = 3;
@@ -58,6 +64,7 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
   const count = connectionLimit(OPEN.room);
   const largeTurns = new WeakMap<FastifyRequest, Turn>();
   const namespaces = new WeakMap<FastifyRequest, string>();
+  let pausedUntil = 0;
 
   /** Counts these bytes against `OPEN.room` until the response is sent. */
   const hold = (request: FastifyRequest, { raw }: FastifyReply, bytes: number): void => {
@@ -86,6 +93,7 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
     // `close` is also emitted if the caller disconnects or the body is refused, so the turn always ends.
     reply.raw.once("close", turn.end);
     await turn.begun;
+    if (bytes > LARGE && performance.now() < pausedUntil) await sleep(pausedUntil - performance.now());
     if (bytes > OPEN.ahead) hold(request, reply, bytes - OPEN.ahead);
     return payload;
   });
@@ -112,22 +120,36 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
       filled += piece.copy(body, filled);
     });
     payload.once("end", () => {
+      const began = performance.now();
       const turn = largeTurns.get(request);
       if (turn !== undefined) setImmediate(afterLarge, turn);
       // Treat invalid UTF-8 as an empty text, which is refused below. Decoding would turn each invalid byte into
       // U+FFFD, which takes three bytes if the answer quotes it.
       const text = isUtf8(body.subarray(0, filled)) ? body.toString("utf8", 0, filled) : "";
       body = NOTHING;
-      try {
-        if (!mayHaveMoreValues(text, MOST_VALUES)) return done(null, JSON.parse(text));
-        const short = withoutLongValues(text, OBJECT_DEPTH, VALUES, JSON.stringify(OVERSIZED));
-        if (short.values > VALUES.all) throw new Error("too many values");
-        done(null, JSON.parse(short.text));
-      } catch {
-        done(refusal(400, "the body is not JSON, or has too many values"));
-      }
+      const review = parseBody(text);
+      // done() runs the handler before it returns.
+      done(
+        review === undefined ? refusal(400, "the body is not JSON, has too many values, or has an overlong key") : null,
+        review,
+      );
+      const tookMs = performance.now() - began;
+      if (turn !== undefined && tookMs > PAUSE.afterMs) pausedUntil = performance.now() + Math.min(tookMs, PAUSE.mostMs);
     });
   });
+}
+
+/** Returns the parsed body, or undefined if it is not JSON or would take long to parse. */
+function parseBody(text: string): unknown {
+  if (withoutLongKeys(text).length < text.length) return undefined;
+  const short = mayHaveMoreValues(text, MOST_VALUES)
+    ? withoutLongValues(text, OBJECT_DEPTH, VALUES, JSON.stringify(OVERSIZED))
+    : { text, values: 0 };
+  try {
+    return short.values > VALUES.all ? undefined : JSON.parse(short.text);
+  } catch {
+    return undefined;
+  }
 }
 
 /** The length of the body in bytes. No Content-Length means no body, because gate.ts refuses chunked requests. */

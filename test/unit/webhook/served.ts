@@ -38,7 +38,9 @@ export function servedCertificates(): ReturnType<typeof certificates> {
 }
 
 /** Starts the server. The caller must close it. */
-export async function startServed(more: Pick<WebhookOptions, "clientCa" | "clientNames" | "maxDelayMs"> = {}): Promise<Served> {
+export async function startServed(
+  more: Pick<WebhookOptions, "clientCa" | "clientNames" | "maxDelayMs" | "now"> = {},
+): Promise<Served> {
   const { authority, pair } = await servedCertificates();
   const registry = new Registry();
   const lines: JsonObject[] = [];
