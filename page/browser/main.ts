@@ -44,7 +44,7 @@ let search = "";
 /** `namespace/cluster` from the address, or undefined for all groups. */
 function chosen(): string | undefined {
   const [, namespace, cluster] = location.hash.split("/");
-  return namespace && cluster ? `${decodeURIComponent(namespace)}/${decodeURIComponent(cluster)}` : undefined;
+  return namespace && cluster ? `${namespace}/${cluster}` : undefined;
 }
 
 const stream = new Stream({
