@@ -13,4 +13,11 @@ const OF_ONE_SERVER = new RegExp(
   ].join("|"),
 );
 
-export const isShared = (setting: string): boolean => !OF_ONE_SERVER.test(setting);
+/**
+ * The name of a real setting: lower case, or `module.name` as a module spells it. CONFIG SET ignores case, so
+ * `Requirepass` would otherwise be copied and change the password.
+ */
+const NAME = /^([a-z][a-z0-9_-]{0,63}|[\w-]{1,64}\.[\w.-]{1,64})$/;
+
+/** Whether redis-ha copies this setting. */
+export const isShared = (setting: string): boolean => NAME.test(setting) && !OF_ONE_SERVER.test(setting);

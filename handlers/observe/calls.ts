@@ -1,8 +1,9 @@
 /** Sends commands on an open connection, with one time limit for all of them. */
 import type { Redis } from "ioredis";
+import { short } from "../../model/short.ts";
 
 /**
- * A command could not be sent, or got no answer in time. An error that the server returned is a ReplyError of ioredis.
+ * A command could not be sent, or got no answer in time. An error that the server returned has the name ReplyError.
  */
 export class LinkError extends Error {
   override readonly name = "LinkError";
@@ -66,16 +67,33 @@ const BEFORE_PASSWORD = /^(masterauth|requirepass|auth-pass|sentinel-pass)$/i;
 const ACL_PASSWORD = /^[#!<>]/;
 
 /**
- * Removes passwords from a server's error, which may get into the log or an Event. Redis repeats the arguments of an
- * unknown command and of a wrong ACL rule, and a hostile server can repeat anything.
+ * Limits the work for one error. `text`: the length of the result. `compared`: the first characters of a password
+ * that identify it. `secrets`: the passwords in one command; with more of them, the whole text is hidden.
  */
-function withoutSecrets(error: Error, args: readonly string[]): Error {
+const MOST = { text: 512, compared: 64, secrets: 32 } as const;
+const HIDDEN = "(secret)";
+
+/**
+ * Returns a short copy of an error without passwords, for logs and Events. Redis repeats the arguments of an unknown
+ * command and of a wrong ACL rule, and a hostile server can repeat anything. The original is neither changed nor kept:
+ * ioredis attaches the command to it, and gives the same error to all commands of a closed connection.
+ */
+function withoutSecrets({ name, message }: Error, args: readonly string[]): Error {
   const secrets = args.filter((one, at) => one !== "" && (ACL_PASSWORD.test(one) || BEFORE_PASSWORD.test(args[at - 1] ?? "")));
-  const clean = (text: string): string =>
-    secrets.reduce((cleaned, secret) => cleaned.replaceAll(secret, "(secret)"), text.replaceAll(/,? with args [^\n]*/g, ""));
-  error.message = clean(error.message);
-  if (error.stack !== undefined) error.stack = clean(error.stack);
-  // ioredis attaches the whole command to the error, with its passwords.
-  Reflect.deleteProperty(error, "command");
-  return error;
+  const text = secrets.length > MOST.secrets ? HIDDEN : hide(message.replaceAll(/,? with args [^\n]*/g, ""), secrets);
+  return Object.assign(new Error(text), { name });
+}
+
+/** Replaces the passwords in one pass, longest first. A second pass could replace parts of HIDDEN again. */
+function hide(text: string, secrets: readonly string[]): string {
+  const known = secrets
+    .map((secret) => ({ start: secret.slice(0, MOST.compared), length: secret.length }))
+    .sort((one, other) => other.length - one.length);
+  let result = "";
+  for (let at = 0; at < text.length && result.length <= MOST.text; ) {
+    const secret = known.find(({ start }) => text.startsWith(start, at));
+    result += secret === undefined ? text.charAt(at) : HIDDEN;
+    at += secret?.length ?? 1;
+  }
+  return short(result, MOST.text);
 }

@@ -87,7 +87,7 @@ export class Link {
 
   /**
    * Sends one command. Rejects with LinkError if the link is down or no answer comes within `withinMs`, and with
-   * ioredis' ReplyError if the server returns an error.
+   * an error named ReplyError if the server returns an error.
    */
   async call(command: readonly string[], withinMs: number = CONNECTION.answerMs): Promise<unknown> {
     const [answer] = await this.all([command], withinMs);

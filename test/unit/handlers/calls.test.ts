@@ -40,6 +40,26 @@ test("other errors stay as the server sent them", async () => {
   expect((await refused(["SENTINEL", "RESET", "shop.cache"], message)).message).toBe(message);
 });
 
+test("an error that all commands of a closed connection share is not changed", async () => {
+  const shared = Object.assign(new Error("Connection is closed."), { name: "AbortError" });
+  const redis = { call: () => Promise.reject(shared) } as unknown as Redis;
+  const commands = Array.from({ length: 4 }, () => ["CONFIG", "SET", "requirepass", "e"]);
+  const answers = await callAll(redis, { commands, withinMs: 1000, server: "a", onLate: () => undefined });
+  expect(shared.message).toBe("Connection is closed.");
+  expect(answers.map(String)).toEqual(commands.map(() => "AbortError: Conn(secret)ction is clos(secret)d."));
+});
+
+test.each([
+  ["a password that is part of the replacement", ["e", "e", "e"], "ERR e", "ERR (secret)"],
+  ["a password that begins with another password", ["ab", "abcd"], "ERR abcd", "ERR (secret)"],
+  ["a password in each character", ["e"], "e".repeat(4000), `${"(secret)".repeat(64)}…`],
+  ["a password that is longer than the result", ["x".repeat(3000)], `ERR ${"x".repeat(3000)}!`, "ERR (secret)!"],
+  ["hundreds of passwords", Array.from({ length: 300 }, (_, at) => `p${at}`), "ERR p299", "(secret)"],
+])("an error stays short and has no password with %s", async (_, passwords, message, seen) => {
+  const command = ["CONFIG", "SET", ...passwords.flatMap((password) => ["requirepass", password])];
+  expect((await refused(command, message)).message).toBe(seen);
+});
+
 test("a server that does not read its commands gets no more", async () => {
   const call = vi.fn(() => Promise.resolve("PONG"));
   const redis = { call, stream: { writableLength: 1_000_000, cork: vi.fn(), uncork: vi.fn() } } as unknown as Redis;

@@ -18,6 +18,17 @@ test("settings that belong to one server, its role or its files are left out", (
   expect(reader.of("one")).toEqual({ timeout: "30", save: "" });
 });
 
+test("only names that a server or a module can have are kept", () => {
+  const reader = new SettingsReader();
+  const real = ["lua-time-limit", "ts-num-threads", "search-_numeric-compress", "server_cpulist", "bf.bloom-fp-rate", "My.Limit"];
+  const others = ["Requirepass", "DIR", "", "a b", "__proto__", "x".repeat(65)];
+  reader.take(
+    [...others, ...real].flatMap((name) => [name, "1"]),
+    "one",
+  );
+  expect(Object.keys(reader.of("one") ?? {})).toEqual(real);
+});
+
 test("a value that is too long is left out", () => {
   const reader = new SettingsReader();
   reader.take(["save", "1 1 ".repeat(1000), "timeout", "30"], "one");
