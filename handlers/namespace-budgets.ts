@@ -1,4 +1,4 @@
-/** The CPU time and the memory that each namespace may cost, and the reports about a namespace that needs more. */
+/** The CPU time, memory and output that each namespace may cost, and the reports about a namespace that needs more. */
 import { getHeapStatistics } from "node:v8";
 import { paceEvents } from "../kube/event-pace.ts";
 import { type Cost, MemoryBudget } from "../kube/memory-budget.ts";
@@ -9,6 +9,7 @@ import { LABEL } from "../model/names.ts";
 import { REASON } from "../model/reasons.ts";
 import type { Reporter } from "../report/report.ts";
 import { CertificateMemory } from "./group/certificate-memory.ts";
+import { OutputBudget } from "./group/output-budget.ts";
 import type { GroupOptions } from "./group/source.ts";
 import { CpuBudget } from "./observe/cpu-budget.ts";
 import { ReplyMemory } from "./observe/reply-memory.ts";
@@ -46,6 +47,9 @@ const MESSAGE = {
   changes:
     "the changes of objects in this namespace cost redis-ha too much CPU time. It sees them late, " +
     "so failovers in this namespace can be late. Look for a program that often changes large pods, Services or EndpointSlices",
+  writes:
+    "the groups of this namespace need too many writes to the API server. redis-ha updates the labels and readiness gates " +
+    "of their pods late. Look for pods of groups that run another program than Redis or Sentinel",
   memory:
     "redis-ha has no memory for some groups of this namespace, and does not manage them. " +
     "Delete groups or large objects, or give redis-ha more memory. redis-ha tries again every 5 minutes",
@@ -87,6 +91,7 @@ export class NamespaceBudgets {
   readonly #options: BudgetOptions;
   /** Changes of objects have their own budget, so that busy servers do not delay the events of their pods. */
   readonly #cpu = { cpu: new Map<string, CpuBudget>(), changes: new Map<string, CpuBudget>() };
+  readonly #output = new Map<string, OutputBudget>();
   readonly #exceeded = new Map<string, keyof typeof MESSAGE>();
   readonly #reportedAt = new Map<string, number>();
   /** for each namespace: an estimate of the bytes that it needs; undefined after the first lists have arrived */
@@ -132,8 +137,11 @@ export class NamespaceBudgets {
   }
 
   /** The limits for a new group of this namespace. */
-  forGroupIn(namespace: string): Required<Pick<GroupOptions, "cpu" | "replies" | "certificates" | "tls">> {
+  forGroupIn(namespace: string): Required<Pick<GroupOptions, "cpu" | "output" | "replies" | "certificates" | "tls">> {
+    const output = this.#output.get(namespace) ?? new OutputBudget(() => this.#exceeded.set(namespace, "writes"));
+    this.#output.set(namespace, output);
     return {
+      output,
       cpu: this.cpuOf(namespace),
       replies: () => new ReplyMemory(this.#replies, namespace),
       certificates: new CertificateMemory(this.memory.room, namespace, () => this.#exceeded.set(namespace, "tls")),
@@ -156,8 +164,8 @@ export class NamespaceBudgets {
   /** Reports exceeded budgets, and forgets the namespaces without groups. Call it every few seconds. */
   review(withGroups: ReadonlySet<string>): void {
     const now = steadyNow();
-    for (const budgets of Object.values(this.#cpu))
-      for (const [namespace, cpu] of budgets) if (!withGroups.has(namespace) && cpu.isUnused()) budgets.delete(namespace);
+    for (const budgets of [...Object.values(this.#cpu), this.#output])
+      for (const [namespace, budget] of budgets) if (!withGroups.has(namespace) && budget.isUnused()) budgets.delete(namespace);
     for (const [namespace, at] of this.#reportedAt) if (now - at > AGAIN_MS) this.#reportedAt.delete(namespace);
     for (const namespace of this.secondaryMemory.incomplete())
       if (withGroups.has(namespace)) this.#exceeded.set(namespace, "secondaryMemory");

@@ -63,5 +63,5 @@ export async function announceRecoveredMaster(
     return watched.flags.includes("s_down") && sameAddress(watched.address, master);
   };
   await remonitor(context, action.sentinels.filter(needsMonitor), master);
-  context.log.debug({ reason: REASON.SentinelConfigured }, "the recovered master was announced to the sentinels");
+  context.log(REASON.SentinelConfigured, "the recovered master was announced to the sentinels");
 }

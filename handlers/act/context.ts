@@ -4,7 +4,6 @@ import type { Service } from "../../kube/types.ts";
 import type { Address, GroupFacts, GroupId, MemberFact } from "../../model/facts.ts";
 import type { Reason } from "../../model/reasons.ts";
 import type { Timeline } from "../../model/timeline.ts";
-import type { Logger } from "../../report/log.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import type { Link } from "../observe/link.ts";
 import type { Endpoints } from "../watch/endpoints-view.ts";
@@ -13,7 +12,6 @@ export interface ActContext {
   readonly kube: Kube;
   readonly group: GroupId;
   readonly links: GroupLinks;
-  readonly log: Logger;
   readonly endpoints: Endpoints;
   /**
    * Whether this process has held the Lease without a break since the round began. During a break, another leader may
@@ -22,6 +20,8 @@ export interface ActContext {
   leading(): boolean;
   /** reports to people, with the same reason in the Event, the log and the metric */
   say(reason: Reason, message: string, fields?: Readonly<Record<string, unknown>>): void;
+  /** like `say`, but writes only a log line */
+  log(reason: Reason, message: string, fields?: Readonly<Record<string, unknown>>): void;
   /** stores a master Service that the API server returned, so that the next round need not wait for the watch */
   learnService(service: Service): void;
   /** stores the steps of a change of master: in the histograms, in memory and on the master Service */

@@ -47,7 +47,7 @@ export async function demoteUnused(context: ActContext, { member }: DemoteUnused
 export async function configureRedis(context: ActContext, action: ConfigureRedisAction): Promise<ActResult> {
   const result = await send(context, action.member, ["CONFIG", "SET", ...Object.entries(action.parameters).flat()]);
   if (result.outcome === "done")
-    context.log.info({ reason: REASON.ReplicaConfigured, pod: action.member.pod.name, ...action.parameters }, "parameters set");
+    context.log(REASON.ReplicaConfigured, "parameters set", { pod: action.member.pod.name, ...action.parameters });
   return result;
 }
 

@@ -48,10 +48,7 @@ export async function monitor(context: ActContext, action: MonitorAction): Promi
     // With the setting `promotion: sentinel`, redis-ha sends no hello messages. The sentinels then find each other
     // through the master and its replicas.
     if (context.facts.settings.promotion !== "sentinel") await meetPeers(context, action);
-    context.log.info(
-      { reason: REASON.SentinelConfigured, pod: action.member.pod.name, master: master.ip },
-      "sentinel watches the master",
-    );
+    context.log(REASON.SentinelConfigured, "sentinel watches the master", { pod: action.member.pod.name, master: master.ip });
     return DONE;
   } catch (error) {
     return failed(`sentinel ${action.member.pod.name}: ${messageOf(error)}`);
@@ -226,7 +223,7 @@ export async function giveSlot(context: ActContext, action: GiveSlotAction): Pro
       { op: "add", path, value: String(action.slot) },
     ]);
     gotSlot.add(action.pod);
-    context.log.info({ reason: REASON.SentinelSlotGiven, pod: action.pod.name, slot: action.slot }, "sentinel slot given");
+    context.log(REASON.SentinelSlotGiven, "sentinel slot given", { pod: action.pod.name, slot: action.slot });
     return DONE;
   } catch (error) {
     if (isConflict(error)) return refused(`${action.pod.name} now has another slot`);

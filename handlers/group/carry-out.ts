@@ -64,13 +64,21 @@ export class CarryOut {
 
   /**
    * Runs an action in the background, because a hanging API server must not delay a failover. Skips the action while an
-   * earlier one of the same kind still runs for the same pod or Service.
+   * earlier one of the same kind still runs for the same pod or Service, or if the namespace has no writes left.
+   * A later round plans the action again.
    */
   #later(context: ActContext, action: Action): void {
     const key = "pod" in action && action.pod !== undefined ? `${action.kind} ${action.pod.uid}` : action.kind;
     if (this.#inFlight.has(key)) return;
+    // Always remove a user's request, because the next round would otherwise carry it out again.
+    const removesRequest = action.kind === "mark-service" && action.clearRequests.length > 0;
+    if (!removesRequest && !this.#mayWrite()) return;
     this.#inFlight.add(key);
     context.background(this.#one(context, action).finally(() => this.#inFlight.delete(key)));
+  }
+
+  #mayWrite(): boolean {
+    return this.#options.output?.admit("writes") !== false;
   }
 
   async #one(context: ActContext, action: Action): Promise<ActResult["outcome"]> {
@@ -84,7 +92,7 @@ export class CarryOut {
   }
 
   #context(): ActContext {
-    const { kube, group, source, log } = this.#options;
+    const { kube, group, source } = this.#options;
     const background = (work: Promise<unknown>): void => {
       work.catch((error: unknown) => this.#notifier.logFailure("an action in the background failed", { err: messageOf(error) }));
     };
@@ -97,7 +105,7 @@ export class CarryOut {
       kube,
       group,
       links: this.#links,
-      log,
+      log: (reason, message, fields) => this.#notifier.log(reason, message, fields),
       endpoints: source.endpoints,
       get facts() {
         return newestFacts();
@@ -105,7 +113,7 @@ export class CarryOut {
       leading: () => source.leading() && source.term() === term,
       say: (reason, message, fields) => {
         // A report about a stopped group would create its metrics again, and nothing would remove them.
-        if (this.#links.isClosed) log.warn({ ...fields, ...group, reason }, message);
+        if (this.#links.isClosed) this.#notifier.log(reason, message, fields, "warn");
         else this.#notifier.report(reason, message, fields);
       },
       learnService: (service) => source.learnService(service),
@@ -113,7 +121,7 @@ export class CarryOut {
         if (this.#links.isClosed) return;
         this.#recordTimeline(timeline);
         const service = source.masterServiceName();
-        if (source.service(service) !== undefined) background(keepTimeline(kube, group, service, timeline));
+        if (source.service(service) !== undefined && this.#mayWrite()) background(keepTimeline(kube, group, service, timeline));
       },
       background,
     };

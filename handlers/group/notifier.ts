@@ -6,6 +6,7 @@ import { steadyNow } from "../../model/clock.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON, type Reason, WARNING } from "../../model/reasons.ts";
 import { short } from "../../model/short.ts";
+import type { ReportKind } from "./output-budget.ts";
 import type { GroupOptions } from "./source.ts";
 
 const BETWEEN = " ";
@@ -50,14 +51,14 @@ interface Reported {
 }
 
 export class GroupNotifier {
-  readonly #options: Pick<GroupOptions, "reporter" | "log" | "group" | "source">;
+  readonly #options: Pick<GroupOptions, "reporter" | "log" | "group" | "source" | "output">;
   /** by reason, and by subject if a reason can apply to several objects at once */
   readonly #reported = new Map<string, Reported>();
   /** the number of reports in the present period */
-  readonly #counts = new Map<Reason, number>();
+  readonly #counts = new Map<ReportKind, number>();
   #periodEndsAt = Number.NEGATIVE_INFINITY;
 
-  constructor(options: Pick<GroupOptions, "reporter" | "log" | "group" | "source">) {
+  constructor(options: Pick<GroupOptions, "reporter" | "log" | "group" | "source" | "output">) {
     this.#options = options;
   }
 
@@ -96,21 +97,26 @@ export class GroupNotifier {
     if (this.#admit(reason)) this.#send(reason, message, !BY_EVERY_PROCESS.has(reason) || this.#options.source.leading(), fields);
   }
 
-  /** Logs a failed action, within RATE, because a hostile server can cause a failure in each round. Writes no Event. */
-  logFailure(message: string, fields: Readonly<Record<string, unknown>>, level: "warn" | "info" = "warn"): void {
+  /** Logs a step, within RATE, because a hostile server can cause the step in each round. Writes no Event. */
+  log(reason: Reason, message: string, fields?: Readonly<Record<string, unknown>>, level: "warn" | "info" = "info"): void {
     const { log, group } = this.#options;
-    if (this.#admit(REASON.ActFailed)) log[level]({ ...group, ...fields, reason: REASON.ActFailed }, message);
+    if (this.#admit(`log ${reason}`)) log[level]({ ...group, ...fields, reason }, short(message));
   }
 
-  /** Counts a report. Returns whether it is within RATE. */
-  #admit(reason: Reason): boolean {
+  /** Logs a failed action. */
+  logFailure(message: string, fields: Readonly<Record<string, unknown>>, level: "warn" | "info" = "warn"): void {
+    this.log(REASON.ActFailed, message, fields, level);
+  }
+
+  /** Counts a report. Returns whether it is within RATE and within the budget of the namespace. */
+  #admit(kind: ReportKind): boolean {
     if (steadyNow() >= this.#periodEndsAt) {
       this.#counts.clear();
       this.#periodEndsAt = steadyNow() + RATE.periodMs;
     }
-    const count = (this.#counts.get(reason) ?? 0) + 1;
-    this.#counts.set(reason, count);
-    return count <= RATE.reports;
+    const count = (this.#counts.get(kind) ?? 0) + 1;
+    this.#counts.set(kind, count);
+    return count <= RATE.reports && this.#options.output?.admit(kind) !== false;
   }
 
   #send(reason: Reason, message: string, event: boolean, fields?: Readonly<Record<string, unknown>>): void {

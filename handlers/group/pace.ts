@@ -8,15 +8,18 @@
 const PACE = { atOnce: 50, everyMs: 50 } as const;
 
 export class Pace {
-  #allowed: number = PACE.atOnce;
+  #allowed: number;
   #at: number;
+  readonly #atOnce: number;
   readonly #everyMs: number;
 
   /**
    * @param at now, in ms since 1970
    * @param everyMs after this time one more round is allowed
+   * @param atOnce the size of the bucket
    */
-  constructor(at: number, everyMs: number = PACE.everyMs) {
+  constructor(at: number, everyMs: number = PACE.everyMs, atOnce: number = PACE.atOnce) {
+    this.#allowed = this.#atOnce = atOnce;
     this.#everyMs = everyMs;
     this.#at = at;
   }
@@ -26,8 +29,23 @@ export class Pace {
    * @param at now, in ms since 1970
    */
   next(at: number): number {
-    this.#allowed = Math.min(PACE.atOnce, this.#allowed + Math.max(0, at - this.#at) / this.#everyMs) - 1;
-    this.#at = at;
+    this.#allowed = this.#refill(at) - 1;
     return Math.max(0, -this.#allowed) * this.#everyMs;
+  }
+
+  /** Like `next`, for work that is skipped instead of delayed. Returns whether the work may run now. */
+  admit(at: number): boolean {
+    return this.#refill(at) >= 1 && this.next(at) === 0;
+  }
+
+  /** Whether the bucket is full, like a new one. */
+  isFull(at: number): boolean {
+    return this.#refill(at) === this.#atOnce;
+  }
+
+  #refill(at: number): number {
+    this.#allowed = Math.min(this.#atOnce, this.#allowed + Math.max(0, at - this.#at) / this.#everyMs);
+    this.#at = at;
+    return this.#allowed;
   }
 }

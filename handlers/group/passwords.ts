@@ -234,12 +234,10 @@ export class GroupPasswords {
         else await this.#use(step.login, this.#withHash(step.password), masterName);
       }),
     );
-    const { log, group } = this.#options;
     for (const [index, result] of results.entries()) {
       const step = steps[index];
       const where = { pod: step?.login.pod, part: step?.login.part, step: step?.kind };
-      if (result.status === "fulfilled")
-        log.info({ reason: REASON.PasswordChanging, ...group, ...where }, DONE[step?.kind ?? "accept"]);
+      if (result.status === "fulfilled") this.#notifier.log(REASON.PasswordChanging, DONE[step?.kind ?? "accept"], where);
       else this.#notifier.logFailure(messageOf(result.reason), where);
     }
     return results.every(({ status }) => status === "fulfilled");

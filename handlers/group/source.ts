@@ -19,6 +19,7 @@ import type { Endpoints } from "../watch/endpoints-view.ts";
 import type { Rival } from "../watch/rivals.ts";
 import type { OutsiderPods } from "../watch/workloads.ts";
 import type { CertificateMemory } from "./certificate-memory.ts";
+import type { OutputBudget } from "./output-budget.ts";
 import type { Schedule } from "./schedule.ts";
 
 /** What the group's loop reads from the watches. */
@@ -79,6 +80,8 @@ export interface GroupOptions {
   readonly handlersNamespace: string;
   /** limits the CPU time that the group's namespace may use; default: the group shares no budget with other groups */
   readonly cpu?: CpuBudget;
+  /** limits the background writes and the reports of the group's namespace; default: no limit */
+  readonly output?: OutputBudget;
   /** returns a counter that limits the memory for the replies of one server; default: no limit */
   readonly replies?: () => ReplyMemory;
   /** limits the memory for the group's certificates; default: no limit */

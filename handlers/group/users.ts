@@ -87,15 +87,13 @@ export class GroupUsers {
   }
 
   async #give(link: Link, pod: string, step: UsersStep): Promise<boolean> {
-    const { log, group } = this.#options;
     const { part, users } = step;
     const failure = await setUsers(link, step).catch(messageOf);
     const before = this.#done.get(link)?.users;
     this.#done.set(link, { users: failure === undefined ? users : undefined, at: steadyNow() });
-    const where = { ...group, pod, part, users };
+    const where = { pod, part, users };
     if (failure !== undefined) this.#notifier.logFailure(failure, where);
-    else if (before !== users)
-      log.info({ reason: REASON.UsersChanged, ...where }, "the server has the users that the group needs");
+    else if (before !== users) this.#notifier.log(REASON.UsersChanged, "the server has the users that the group needs", where);
     return failure === undefined;
   }
 

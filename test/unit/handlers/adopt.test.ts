@@ -11,7 +11,6 @@ import { KubeError } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { GroupFacts, MemberFact, OutsiderFact, RedisUp } from "../../../model/facts.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
-import { silentLog } from "../../../report/log.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 const facts = expand({
@@ -139,7 +138,7 @@ function setup(roles: { a: string; f: string }): Setup {
         kube: made.api,
         group: facts.group,
         facts: made.facts,
-        log: silentLog(),
+        log: () => undefined,
         links: {
           redisLink: () => made.member,
           outsiderLinkAt: () => ({ link: made.outsider, open: true }),

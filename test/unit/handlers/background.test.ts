@@ -38,7 +38,9 @@ function setUp() {
   const links = { isClosed: false, redisLink: () => link, redisLinkAt: () => link };
   const source = { term: () => 1, leading: () => true, endpoints: new EndpointsView(slices) };
   const options = { kube: { list }, group: FACTS.group, log: silentLog(), metrics: { acts: { inc: vi.fn() } }, source };
-  const carryOut = new CarryOut({ options, links, notifier: { report } } as unknown as ConstructorParameters<typeof CarryOut>[0]);
+  const carryOut = new CarryOut({ options, links, notifier: { report, log: vi.fn() } } as unknown as ConstructorParameters<
+    typeof CarryOut
+  >[0]);
   const round = async (actions: Action[], facts = FACTS): Promise<void> => {
     await Promise.all([carryOut.run(actions, facts, freshMemory(0)), vi.advanceTimersByTimeAsync(5000)]);
   };

@@ -9,7 +9,6 @@ import type { Link } from "../../../handlers/observe/link.ts";
 import { EndpointsView } from "../../../handlers/watch/endpoints-view.ts";
 import type { Kube } from "../../../kube/client.ts";
 import type { EndpointSlice } from "../../../kube/types.ts";
-import { silentLog } from "../../../report/log.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 const OLD = "10.0.0.1";
@@ -46,7 +45,7 @@ class Setup {
     kube: { list: () => Promise.resolve({ items: this.asked }) } as unknown as Kube,
     group: { namespace: "n", cluster: "cache" },
     links: undefined as never,
-    log: silentLog(),
+    log: () => undefined,
     endpoints: this.view,
     leading: () => true,
     say: () => undefined,

@@ -11,7 +11,6 @@ import { decide } from "../../../handlers/policies/decide.ts";
 import type { MemberFact } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { Action } from "../../../model/plan.ts";
-import { silentLog } from "../../../report/log.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 const facts = expand({
@@ -106,7 +105,7 @@ function setup(): Setup {
     },
     group: facts.group,
     facts,
-    log: silentLog(),
+    log: () => undefined,
     links: {
       masterName: "cache",
       redisLink: (uid: string) => servers.get(uid),

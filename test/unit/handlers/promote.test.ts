@@ -67,7 +67,7 @@ async function promotion(situation: Situation, duringVotes?: (world: World) => u
       redisLinkAt: () => (world.masterAnswers ? redis("a") : undefined),
       sentinelLink: (uid: string) => sentinel(uid.slice(-1)),
     },
-    notifier: { report: nothing, logFailure: nothing },
+    notifier: { log: () => undefined, report: nothing, logFailure: nothing },
     recordTimeline: nothing,
   } as unknown as ConstructorParameters<typeof CarryOut>[0]);
   const { actions, memory } = decide(facts, freshMemory(facts.at));

@@ -11,7 +11,6 @@ import type { Service } from "../../../kube/types.ts";
 import type { MasterRecord, PodFact } from "../../../model/facts.ts";
 import { selectorPatch } from "../../../model/master-selector.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
-import { silentLog } from "../../../report/log.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 const facts = expand({ redis: { a: "replica b 1000", b: "master 1000" }, pods: { b: "volume=data-b" } });
@@ -130,7 +129,7 @@ function contextOf(api: Api, learnService: ActContext["learnService"] = () => un
     kube: api as unknown as Kube,
     group: facts.group,
     links: undefined as never,
-    log: silentLog(),
+    log: () => undefined,
     endpoints: undefined as never,
     leading: () => true,
     say: () => undefined,

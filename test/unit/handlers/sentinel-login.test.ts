@@ -5,7 +5,6 @@ import { type LinkedLogin, use } from "../../../handlers/act/logins.ts";
 import { monitor } from "../../../handlers/act/sentinel-commands.ts";
 import type { MemberFact } from "../../../model/facts.ts";
 import { wantedSettings } from "../../../model/sentinel-settings.ts";
-import { silentLog } from "../../../report/log.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 /** A link to a sentinel. `writes` has the commands of each write to the connection. */
@@ -22,7 +21,7 @@ test("a sentinel gets MONITOR and the password in one write, because redis-ha ma
   const facts = expand({ redis: { a: "master 500" }, sentinels: { a: "idle" } });
   const { link, writes } = recordingLink();
   const links = { masterName: "cache", password: "secret", sentinelLink: () => link };
-  await monitor({ facts, links, log: silentLog() } as unknown as ActContext, {
+  await monitor({ facts, links, log: () => undefined } as unknown as ActContext, {
     kind: "monitor",
     member: facts.members[0] as MemberFact,
     master: { ip: "10.0.0.1", port: 6379 },
@@ -44,7 +43,7 @@ test.for([
   const member = facts.members[0] as MemberFact;
   const { link, writes } = recordingLink();
   const links = { masterName: "cache", sentinelLink: () => link };
-  await monitor({ facts, links, log: silentLog() } as unknown as ActContext, {
+  await monitor({ facts, links, log: () => undefined } as unknown as ActContext, {
     kind: "monitor",
     member,
     master: { ip: member.pod.ip ?? "", port: 6379 },

@@ -1,0 +1,92 @@
+/** The servers of one namespace cannot cause endless writes to the API server, or flood the log. */
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { CarryOut } from "../../../handlers/group/carry-out.ts";
+import { GroupNotifier } from "../../../handlers/group/notifier.ts";
+import { OUTPUT } from "../../../handlers/group/output-budget.ts";
+import type { GroupOptions } from "../../../handlers/group/source.ts";
+import { NamespaceBudgets } from "../../../handlers/namespace-budgets.ts";
+import type { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import { freshMemory } from "../../../model/memory.ts";
+import type { Action } from "../../../model/plan.ts";
+import { REASON } from "../../../model/reasons.ts";
+import { expand } from "../../scenarios/expand.ts";
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
+afterEach(() => void vi.useRealTimers());
+
+const FACTS = expand({ redis: { a: "master 1000" }, service: { selects: "a" } });
+const MARK = { kind: "mark-pod", pod: FACTS.members[0]?.pod, role: "master" } as Action;
+const CONFIGURE = { kind: "configure-redis", member: FACTS.members[0], parameters: {} } as Action;
+
+function setUp() {
+  const [write, info, report] = [vi.fn(async () => ({})), vi.fn(), vi.fn()];
+  const budgets = new NamespaceBudgets({
+    reporter: { report },
+    pods: () => [],
+    isRunning: () => true,
+    onRefused: vi.fn(),
+    onRoom: vi.fn(),
+  });
+  const common = {
+    kube: { request: write, mergePatch: write },
+    log: { info },
+    reporter: { report },
+    metrics: { acts: { inc: () => undefined } },
+    source: { term: () => 1, leading: () => true, involved: () => [] },
+  };
+  const links = { redisLink: () => ({ all: async () => ["OK"] }) } as unknown as GroupLinks;
+  /** Starts a group in the namespace. */
+  const groupIn = (namespace: string) => {
+    const options = { ...common, ...budgets.forGroupIn(namespace), group: { namespace } } as unknown as GroupOptions;
+    const notifier = new GroupNotifier(options);
+    const carryOut = new CarryOut({ options, links, notifier, recordTimeline: () => undefined });
+    return { notifier, run: (action: Action) => carryOut.run([action], FACTS, freshMemory(0)) };
+  };
+  /** Runs the action once in each of so many new groups. */
+  const inGroups = async (count: number, action: Action, namespace = "evil"): Promise<void> => {
+    for (let at = 0; at < count; at += 1) await groupIn(namespace).run(action);
+  };
+  return { write, info, report, budgets, groupIn, inGroups };
+}
+
+test("the groups of a namespace share a limit for background writes, also after they were deleted", async () => {
+  const { write, report, budgets, inGroups } = setUp();
+  await inGroups(OUTPUT.writes.atOnce + 100, MARK);
+  expect(write).toHaveBeenCalledTimes(OUTPUT.writes.atOnce);
+  budgets.review(new Set());
+  expect(report).toHaveBeenCalledWith(expect.objectContaining({ reason: REASON.NamespaceOverBudget, namespace: "evil" }));
+  write.mockClear();
+  vi.advanceTimersByTime(5 * OUTPUT.writes.everyMs);
+  await inGroups(100, MARK);
+  expect(write).toHaveBeenCalledTimes(5);
+  await inGroups(100, MARK, "shop");
+  expect(write).toHaveBeenCalledTimes(105);
+});
+
+test.each([
+  { kind: "claim", pod: FACTS.members[0]?.pod },
+  { kind: "mark-service", halted: undefined, clearRequests: ["handover"] },
+] as Action[])("a namespace without writes left still runs the action $kind", async (action) => {
+  const { write, inGroups } = setUp();
+  await inGroups(OUTPUT.writes.atOnce + 1, MARK);
+  write.mockClear();
+  await inGroups(1, action);
+  expect(write).toHaveBeenCalledOnce();
+});
+
+test("a group logs a repeated step at most 100 times in a minute", async () => {
+  const { info, groupIn } = setUp();
+  const { run } = groupIn("evil");
+  for (let round = 0; round < 150; round += 1) await run(CONFIGURE);
+  expect(info).toHaveBeenCalledTimes(100);
+});
+
+test("the groups of a namespace share a limit for the log lines of each reason", async () => {
+  const { info, report, groupIn, inGroups } = setUp();
+  await inGroups(OUTPUT.reports.atOnce + 100, CONFIGURE);
+  expect(info).toHaveBeenCalledTimes(OUTPUT.reports.atOnce);
+  groupIn("evil").notifier.report(REASON.ReplicaConfigured, "an Event has its own count");
+  expect(report).toHaveBeenCalledOnce();
+  await inGroups(1, CONFIGURE, "shop");
+  expect(info).toHaveBeenCalledTimes(OUTPUT.reports.atOnce + 1);
+});
