@@ -4,6 +4,7 @@
  * Service.
  */
 import type { Service } from "../../kube/types.ts";
+import { readOnce } from "../../model/derived.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { selectorPatch } from "../../model/master-selector.ts";
 import { LABEL, MARK } from "../../model/names.ts";
@@ -18,6 +19,10 @@ const PACE: Pace = { done: 1000, conflict: 0, failed: 10_000 };
 
 /** The most former master Services to change in one round. A tenant can create thousands of them. */
 const MOST_FORMER = 8;
+/** A selector with more keys is not repaired. Its patch names every key, and each round builds the patch again. */
+const MOST_SELECTOR_KEYS = 100;
+
+const hasHugeSelector = readOnce(({ spec }: Service) => Object.keys(spec?.selector ?? {}).length > MOST_SELECTOR_KEYS);
 
 /** The changes that the Services of a group need. */
 export function serviceRepairs(
@@ -47,7 +52,7 @@ function follow(master: Service | undefined, cluster: string, formerMasterServic
   const instance = master?.spec?.selector?.[LABEL.instance];
   if (instance === undefined) return [];
   return formerMasterServices()
-    .filter(({ spec }) => spec?.selector?.[LABEL.instance] !== instance)
+    .filter((service) => service.spec?.selector?.[LABEL.instance] !== instance && !hasHugeSelector(service))
     .slice(0, MOST_FORMER)
     .map(({ metadata: { name = "", resourceVersion } = {}, spec }) => {
       const selector = selectorPatch(cluster, instance, spec?.selector ?? {});
@@ -63,7 +68,7 @@ function repair(service: Service | undefined, { spec: wanted }: ServiceSpec, wit
   const { name = "", resourceVersion } = metadata ?? {};
   const patch: Record<string, unknown> = {};
   const wrong: string[] = [];
-  if (withSelector) {
+  if (withSelector && !hasHugeSelector(service)) {
     const present = spec.selector ?? {};
     const keys = [...new Set([...Object.keys(present), ...Object.keys(wanted.selector)])];
     if (keys.some((key) => present[key] !== wanted.selector[key])) {
