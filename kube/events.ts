@@ -1,7 +1,8 @@
 /**
  * Writes Kubernetes Events in the background, from a bounded queue and one at a time, so that reporting never delays or
  * fails the caller. An Event that is repeated within ten minutes raises the count of the first Event. Failed writes are
- * retried for a while, because Events matter most when the cluster has problems.
+ * retried for a while, because Events matter most when the cluster has problems. After a failed write only the Events
+ * of the same namespace wait, because the API server can limit the rate of Events for each namespace.
  */
 
 import { createHash, randomBytes } from "node:crypto";
@@ -86,6 +87,8 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   const queue = new Map<string, Waiting>();
   /** The Events written recently, oldest first. `remember` limits their number, because tenants can cause very many. */
   const written = new Map<string, Written>();
+  /** The namespaces that wait after a failed write. Each promise resolves at the end of the wait. */
+  const paused = new Map<string | undefined, Promise<void>>();
   let working: Promise<void> | undefined;
 
   async function write(key: string, waiting: Waiting): Promise<void> {
@@ -119,21 +122,24 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     }
   }
 
-  /** Puts the Event back into the queue, or drops it. Resolves when the next write may be tried. */
-  async function failed(key: string, waiting: Waiting, error: unknown): Promise<void> {
+  /** Puts the Event back into the queue, or drops it. Pauses its namespace if the write is tried again. */
+  function failed(key: string, waiting: Waiting, error: unknown): void {
     const again = AGAIN_MS[waiting.tries];
-    // A retry must not push a newer Event out of a full queue.
-    const room = queue.has(key) || queue.size < capacity;
-    if (again === undefined || !room || !(isThrottled(error) || isUnavailable(error))) {
+    if (again === undefined || !(isThrottled(error) || isUnavailable(error))) {
       options.onDropped?.();
       log.debug({ err: error, reason: waiting.event.reason }, "an Event could not be written");
       return;
     }
     const newer = queue.get(key);
     const times = waiting.times + (newer?.times ?? 0);
-    queue.set(key, { ...waiting, times, lastAt: newer?.lastAt ?? waiting.lastAt, tries: waiting.tries + 1 });
+    put(key, { ...waiting, times, lastAt: newer?.lastAt ?? waiting.lastAt, tries: waiting.tries + 1 });
     const asked = error instanceof KubeError ? error.retryAfterMs : undefined;
-    await pause(Math.min(Math.max(asked ?? 0, again), MAX_RETRY_AFTER_MS));
+    const { namespace } = waiting.event.involved;
+    const over = pause(Math.min(Math.max(asked ?? 0, again), MAX_RETRY_AFTER_MS)).then(() => {
+      paused.delete(namespace);
+      start();
+    });
+    paused.set(namespace, over);
   }
 
   function put(key: string, waiting: Waiting): void {
@@ -148,14 +154,16 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     options.onDropped?.();
   }
 
+  const nextDue = (): [string, Waiting] | undefined => [...queue].find(([, { event }]) => !paused.has(event.involved.namespace));
+
   async function work(): Promise<void> {
-    for (let next = queue.entries().next(); !next.done; next = queue.entries().next()) {
-      const [key, waiting] = next.value;
+    for (let next = nextDue(); next !== undefined; next = nextDue()) {
+      const [key, waiting] = next;
       queue.delete(key);
       try {
         await write(key, waiting);
       } catch (error) {
-        await failed(key, waiting, error);
+        failed(key, waiting, error);
       }
     }
   }
@@ -163,7 +171,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   function start(): void {
     working ??= work().finally(() => {
       working = undefined;
-      if (queue.size > 0) start();
+      if (nextDue() !== undefined) start();
     });
   }
 
@@ -176,7 +184,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
       start();
     },
     flush: async () => {
-      while (working) await working;
+      while (working || paused.size > 0) await Promise.all([working, ...paused.values()]);
     },
   };
 }

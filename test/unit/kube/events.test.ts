@@ -167,6 +167,31 @@ describe("createEventRecorder", () => {
     expect(pauses.slice(3)).toEqual([250, 500, 1000, 2000, 4000, 8000]);
   });
 
+  test("a throttled namespace waits alone, and its full queue does not prevent the retry of another namespace", async () => {
+    const tried: string[] = [];
+    const resume: (() => void)[] = [];
+    const create = async (_path: string, { metadata }: CoreEvent): Promise<void> => {
+      tried.push(metadata.namespace ?? "");
+      if (tried.length <= 2) throw new KubeError({ status: 429, reason: "TooManyRequests", message: "limit reached" });
+    };
+    const pause = () => new Promise<void>((resolve) => resume.push(resolve));
+    const events = createEventRecorder({ kube: { create } as unknown as Kube, log: silentLog(), capacity: 4, pause });
+    const flood = (): void => {
+      for (let at = 0; at < 20; at += 1)
+        events.record({ ...event(`number ${at}`), involved: { ...event().involved, namespace: "hostile" } });
+    };
+    flood();
+    await expect.poll(() => resume.length).toBe(1);
+    events.record(event());
+    flood();
+    await expect.poll(() => resume.length).toBe(2);
+    resume[1]?.();
+    await expect.poll(() => tried).toEqual(["hostile", "ns", "ns"]);
+    resume[0]?.();
+    await events.flush();
+    expect(tried.slice(3)).toEqual(["hostile", "hostile", "hostile"]);
+  });
+
   test("a write with a lost answer does not create a second Event", async () => {
     const events = recorder();
     const create = api.kube.create.bind(api.kube);
