@@ -8,9 +8,9 @@ import { Pace } from "./pace.ts";
 
 /**
  * `atOnce` are allowed without a pause, and then one every `everyMs`. A new pod needs up to four writes, so the writes
- * are enough for 200 groups of six pods that start together. Each reason has its own limit for `reports`.
+ * are enough for 1,000 groups of five pods that start together. Each reason has its own limit for `reports`.
  */
-export const OUTPUT = { writes: { atOnce: 5000, everyMs: 200 }, reports: { atOnce: 2000, everyMs: 1000 } } as const;
+export const OUTPUT = { writes: { atOnce: 20_000, everyMs: 200 }, reports: { atOnce: 2000, everyMs: 1000 } } as const;
 
 /** Lines that are only logged have their own count, so that they never displace an Event with the same reason. */
 export type ReportKind = Reason | `log ${Reason}`;
