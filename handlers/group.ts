@@ -11,6 +11,7 @@ import type { GroupSettings } from "../model/settings.ts";
 import { mergeTimelines, type Timeline } from "../model/timeline.ts";
 import { FAILOVER, ROUTINE, ROUTING } from "../model/timing.ts";
 import { CarryOut } from "./group/carry-out.ts";
+import { stillCounted } from "./group/last-facts.ts";
 import { GroupNotifier } from "./group/notifier.ts";
 import { GroupObjects } from "./group/objects.ts";
 import { Outsiders } from "./group/outsiders.ts";
@@ -52,6 +53,7 @@ export class Group {
   #waitsForTls = false;
   #memory: Memory;
   #facts: GroupFacts | undefined;
+  /** the last plan, without its actions, because they refer to facts */
   #plan: Plan | undefined;
 
   constructor(options: GroupOptions) {
@@ -63,6 +65,7 @@ export class Group {
       replies: options.replies,
       addressState: (pod) => options.source.addressState(pod),
       wake: () => this.wake(),
+      onRelease: () => this.#dropUncounted(),
       onEvent: (event) => {
         this.#hints.add(event, this.#links.masterName);
         this.wake();
@@ -76,6 +79,7 @@ export class Group {
       options,
       links: this.#links,
       notifier: this.#notifier,
+      facts: () => this.#facts,
       recordTimeline: (timeline) => this.#record(timeline),
     });
     this.#rounds = new Rounds({
@@ -162,8 +166,11 @@ export class Group {
     this.#waitsForTls = false;
     const pods = source.pods();
     const settings = source.settings();
-    // A halted group must not keep its connections to pods that are gone.
-    if (!(await this.#prepared(pods, settings)) || this.#rounds.isStopped) return this.#links.closeUnused(pods);
+    if (!(await this.#prepared(pods, settings)) || this.#rounds.isStopped) {
+      // A halted group must not keep its connections to pods that are gone.
+      this.#links.closeUnused(pods);
+      return this.#endWithoutFacts();
+    }
     const { passwords, users } = this.#objects;
     await passwords.carryOut(this.#facts?.members ?? [], this.#links, this.#plan);
     // A group that was stopped meanwhile must not open connections, or act on what it has read.
@@ -178,15 +185,15 @@ export class Group {
     if (this.#rounds.isStopped) return;
     // While the TLS process is interrupted, a missing answer says nothing about a server (ADR 0102).
     this.#waitsForTls = this.#objects.tls.isInterrupted;
-    if (this.#waitsForTls) return;
+    if (this.#waitsForTls) return this.#endWithoutFacts();
     const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts);
-    if (outsiders === undefined || this.#rounds.isStopped) return;
+    if (outsiders === undefined || this.#rounds.isStopped) return this.#endWithoutFacts();
     const facts = this.#gather(members, settings, outsiders, masterService);
     const decided = performance.now();
     const decision = decide(facts, this.#memory);
     const plan = { ...decision, notices: [...decision.notices, ...passwords.notices] };
     this.#facts = facts;
-    this.#plan = plan;
+    this.#plan = { ...plan, actions: [] };
     this.#memory = plan.memory;
     this.#notifier.reportRound(plan.notices);
     const { endpointsLate } = plan.memory;
@@ -200,6 +207,18 @@ export class Group {
     metrics.loopSeconds.observe({ phase: "observe" }, (decided - observed) / 1000);
     metrics.loopSeconds.observe({ phase: "decide" }, (acting - decided) / 1000);
     metrics.loopSeconds.observe({ phase: "act" }, (performance.now() - acting) / 1000);
+  }
+
+  #dropUncounted(): void {
+    this.#facts &&= stillCounted(this.#facts, this.#options.source.pods(), this.#links);
+  }
+
+  /** The last facts may now stay for any time, so they must not keep old versions of watched objects. */
+  #endWithoutFacts(): void {
+    const { source } = this.#options;
+    const masterService = source.masterService(source.masterServiceName());
+    this.#facts &&= { ...this.#facts, settings: source.settings(), masterService, endpoints: source.endpoints.pods() };
+    this.#dropUncounted();
   }
 
   /** Prepares Secret, Services and password. Returns whether the round can go on. */
@@ -217,6 +236,7 @@ export class Group {
   #emptied(): void {
     const { source } = this.#options;
     this.#objects.onEmpty();
+    this.#memory = { ...this.#memory, deadSince: new Map() };
     if (source.service(source.masterServiceName()) !== undefined) return;
     this.#memory = freshMemory(steadyNow());
     this.#hints.forgetEpoch();

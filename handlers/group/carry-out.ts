@@ -29,22 +29,24 @@ export class CarryOut {
   readonly #notifier: GroupNotifier;
   readonly #recordTimeline: (timeline: Timeline) => void;
   readonly #inFlight = new Set<string>();
-  #newestFacts: GroupFacts | undefined;
+  readonly #facts: () => GroupFacts | undefined;
 
   constructor(parts: {
     options: GroupOptions;
     links: GroupLinks;
     notifier: GroupNotifier;
+    /** the newest facts of the group */
+    facts: () => GroupFacts | undefined;
     recordTimeline: (timeline: Timeline) => void;
   }) {
     this.#options = parts.options;
     this.#links = parts.links;
     this.#notifier = parts.notifier;
+    this.#facts = parts.facts;
     this.#recordTimeline = parts.recordTimeline;
   }
 
   async run(actions: readonly Action[], facts: GroupFacts, before: Memory): Promise<CarriedOut> {
-    this.#newestFacts = facts;
     const context = this.#context();
     const urgent = actions.filter(({ kind }) => ACTIONS[kind].phase === "first");
     const outcomes: ActResult["outcome"][] = [];
@@ -98,8 +100,9 @@ export class CarryOut {
     };
     const term = source.term();
     const newestFacts = (): GroupFacts => {
-      if (this.#newestFacts === undefined) throw new Error("an action ran before the first round");
-      return this.#newestFacts;
+      const facts = this.#facts();
+      if (facts === undefined) throw new Error("an action ran before the first round");
+      return facts;
     };
     return {
       kube,

@@ -39,6 +39,8 @@ interface Options extends Pick<LinkOptions, "cpu" | "replies"> {
   /** whether the pod still has the address in this fact; default: always */
   readonly addressState?: (pod: PodFact) => AddressState;
   readonly wake: () => void;
+  /** called after links were closed and before others replace them: their answers are not counted any more */
+  readonly onRelease?: () => void;
   readonly onEvent: (event: SentinelEvent) => void;
   /** the TLS connector for a server with the certificate of this Secret; undefined: not known yet */
   readonly tls?: (secretName: string) => TlsConnector | undefined;
@@ -88,6 +90,7 @@ export class GroupLinks {
    * address, or after ORPHAN_MS. Also closes them ORPHAN_MS after a pod has ended.
    */
   closeUnused(pods: readonly PodFact[]): void {
+    const before = this.#members.size;
     const present = new Set(pods.map((pod) => pod.uid));
     for (const [uid, member] of this.#members) {
       if (present.has(uid)) continue;
@@ -104,6 +107,7 @@ export class GroupLinks {
       if (moved || steadyNow() - (known.endedSince ?? steadyNow()) > ORPHAN_MS) this.#drop(pod.uid, known);
       else known.pod = pod;
     }
+    if (this.#members.size < before) this.#options.onRelease?.();
   }
 
   /**
@@ -224,6 +228,7 @@ export class GroupLinks {
     for (const [uid, member] of this.#members) this.#drop(uid, member);
     for (const { link } of this.#outsiders.values()) link.close();
     this.#outsiders.clear();
+    this.#options.onRelease?.();
   }
 
   /**

@@ -4,6 +4,7 @@
  * (sentinel-hints.ts).
  */
 import type { Address } from "../../model/facts.ts";
+import { copyOf } from "../../model/short.ts";
 import { Link, type LinkOptions } from "./link.ts";
 
 export interface SentinelEvent {
@@ -24,7 +25,7 @@ export function candidateOf(message: string): { name: string; address: Address }
   const [type, , ip, port] = words;
   const name = words[at + 1];
   if (type !== "slave" || ip === undefined || port === undefined || at < 0 || name === undefined) return undefined;
-  return { name, address: { ip, port: Number(port) } };
+  return { name, address: { ip: copyOf(ip), port: Number(port) } };
 }
 
 /** The epoch in `+new-epoch 7` or `+vote-for-leader RUNID 7`; undefined for other events. */

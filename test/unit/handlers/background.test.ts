@@ -38,10 +38,11 @@ function setUp() {
   const links = { isClosed: false, redisLink: () => link, redisLinkAt: () => link };
   const source = { term: () => 1, leading: () => true, endpoints: new EndpointsView(slices) };
   const options = { kube: { list }, group: FACTS.group, log: silentLog(), metrics: { acts: { inc: vi.fn() } }, source };
-  const carryOut = new CarryOut({ options, links, notifier: { report, log: vi.fn() } } as unknown as ConstructorParameters<
-    typeof CarryOut
-  >[0]);
+  let newest = FACTS;
+  const parts = { options, links, notifier: { report, log: vi.fn() }, facts: () => newest };
+  const carryOut = new CarryOut(parts as unknown as ConstructorParameters<typeof CarryOut>[0]);
   const round = async (actions: Action[], facts = FACTS): Promise<void> => {
+    newest = facts;
     await Promise.all([carryOut.run(actions, facts, freshMemory(0)), vi.advanceTimersByTimeAsync(5000)]);
   };
   const move = (): void => {

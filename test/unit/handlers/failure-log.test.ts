@@ -20,7 +20,13 @@ test("a group logs at most 100 failed actions in a minute, and the metric counts
   const source = { term: () => 1, leading: () => true };
   const options = { group: facts.group, log, metrics: { acts: { inc } }, source } as unknown as GroupOptions;
   const links = { redisLink: () => undefined } as unknown as GroupLinks;
-  const carryOut = new CarryOut({ options, links, notifier: new GroupNotifier(options), recordTimeline: () => undefined });
+  const carryOut = new CarryOut({
+    options,
+    links,
+    notifier: new GroupNotifier(options),
+    facts: () => undefined,
+    recordTimeline: () => undefined,
+  });
   const fence = { kind: "fence", member: facts.members[0], master: { ip: "10.0.0.2", port: 6379 }, message: "" } as Action;
   for (let round = 0; round < 150; round += 1) await carryOut.run([fence], facts, freshMemory(0));
   expect(lines).toHaveLength(100);

@@ -48,6 +48,7 @@ async function promotion(situation: Situation, duringVotes?: (world: World) => u
     });
   const nothing = (): undefined => undefined;
   const carryOut = new CarryOut({
+    facts: () => facts,
     options: {
       kube: { mergePatch: async () => ({}) },
       group: facts.group,

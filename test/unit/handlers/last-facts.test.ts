@@ -1,0 +1,74 @@
+/** A group keeps no facts that the budgets of its namespace do not count. */
+import { expect, onTestFinished, test, vi } from "vitest";
+import { GroupObjects } from "../../../handlers/group/objects.ts";
+import { Outsiders } from "../../../handlers/group/outsiders.ts";
+import { Group, type GroupOptions } from "../../../handlers/group.ts";
+import { Link } from "../../../handlers/observe/link.ts";
+import type { PodFact } from "../../../model/facts.ts";
+import { silentLog } from "../../../report/log.ts";
+import { createMetrics } from "../../../report/metrics.ts";
+import { expand } from "../../scenarios/expand.ts";
+
+const SOON = { timeout: 30_000 };
+
+/** Starts a group with the pods a, b and c, and waits for their answers. */
+async function startGroup() {
+  const { settings, members } = expand({ redis: { a: "master 1000", b: "master 1000", c: "master 1000" } });
+  const [a, b, c] = members.map(({ pod }, at) => ({ ...pod, ip: `127.0.0.${at + 1}`, port: 1, hasSentinel: false }));
+  if (a === undefined || b === undefined || c === undefined) throw new Error("the scenario has too few pods");
+  const ensure = vi.spyOn(GroupObjects.prototype, "ensure").mockResolvedValue(true);
+  const outsiders = vi.spyOn(Outsiders.prototype, "read").mockResolvedValue({ outsiders: [], outsiderSelector: undefined });
+  vi.spyOn(Link.prototype, "state", "get").mockReturnValue("up");
+  vi.spyOn(Link.prototype, "all").mockResolvedValue(["role:master", []]);
+  const source = {
+    pods: (): PodFact[] => [a, b, c],
+    masterService: () => undefined,
+    settings: () => settings,
+    leading: () => false,
+    term: () => 0,
+    addressState: () => "held",
+    endpoints: { pods: (): string[] => ["old"] },
+    proxiesFreeInMs: () => 0,
+    involved: () => [],
+    masterServiceName: () => "cache-master",
+    timelines: () => [],
+  };
+  const common = { kube: {}, reporter: { report: vi.fn() }, metrics: createMetrics(), log: silentLog(), source };
+  const group = new Group({ ...common, group: { namespace: "shop", cluster: "cache" } } as unknown as GroupOptions);
+  onTestFinished(() => {
+    group.stop();
+    vi.restoreAllMocks();
+  });
+  const answers = () => group.view().facts?.members.map(({ pod, redis }) => `${pod.name} ${redis?.state}`);
+  await expect.poll(answers, SOON).toEqual(["a up", "b up", "c up"]);
+  /** The pod b is deleted, a new pod d has its address, and c has another address. */
+  const replacePods = (): void => {
+    source.pods = () => [a, { ...c, ip: "127.0.0.9" }, { ...b, name: "d", uid: "d" }];
+    group.wake();
+  };
+  return { group, source, ensure, outsiders, answers, replacePods };
+}
+
+const ONLY_OPEN_LINKS = ["a up", "c undefined", "d undefined"];
+
+test("a halted group keeps only the answers of open links, and no old versions of watched objects", async () => {
+  const { group, source, ensure, answers, replacePods } = await startGroup();
+  ensure.mockResolvedValue(false);
+  source.endpoints.pods = () => [];
+  replacePods();
+  await expect.poll(answers, SOON).toEqual(ONLY_OPEN_LINKS);
+  expect(group.view().facts?.endpoints).toEqual([]);
+});
+
+test("a round that waits for the API server does not keep the answers of replaced links", async () => {
+  const { outsiders, answers, replacePods } = await startGroup();
+  outsiders.mockReturnValue(new Promise(() => undefined));
+  replacePods();
+  await expect.poll(answers, SOON).toEqual(ONLY_OPEN_LINKS);
+});
+
+test("a stopped group keeps no answers", async () => {
+  const { group, answers } = await startGroup();
+  group.stop();
+  expect(answers()).toEqual(["a undefined", "b undefined", "c undefined"]);
+});
