@@ -53,6 +53,9 @@ const MESSAGE = {
   memory:
     "redis-ha has no memory for some groups of this namespace, and does not manage them. " +
     "Delete groups or large objects, or give redis-ha more memory. redis-ha tries again every 5 minutes",
+  replies:
+    "redis-ha has no memory for the large replies of some servers of this namespace, so it cannot see these servers. " +
+    "Look for pods of groups that run another program than Redis or Sentinel, or give redis-ha more memory",
   tls:
     "redis-ha has no memory for some TLS connections of this namespace, so it cannot see these servers. " +
     "Use fewer pods with TLS or shorter certificate chains, or give redis-ha more memory",
@@ -143,7 +146,7 @@ export class NamespaceBudgets {
     return {
       output,
       cpu: this.cpuOf(namespace),
-      replies: () => new ReplyMemory(this.#replies, namespace),
+      replies: () => new ReplyMemory(this.#replies, namespace, () => this.#exceeded.set(namespace, "replies")),
       certificates: new CertificateMemory(this.memory.room, namespace, () => this.#exceeded.set(namespace, "tls")),
       tls: new NamespaceTls(this.#tls, namespace),
     };

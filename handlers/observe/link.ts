@@ -12,7 +12,7 @@ import type { TlsConnector } from "./charged-socket.ts";
 import { type ConnectionFault, faultOf, replyMeansUp, TLS_ERROR } from "./connection-error.ts";
 import { PasswordChoice } from "./password-choice.ts";
 import { type Endpoint, newClient, timeLimitMs } from "./redis-client.ts";
-import type { ReplyMemory } from "./reply-memory.ts";
+import { NO_MEMORY, type ReplyMemory, type ServerKind } from "./reply-memory.ts";
 import { RetryPause } from "./retry-pause.ts";
 import { SilenceWatch } from "./silence-watch.ts";
 
@@ -104,6 +104,14 @@ export class Link {
       return commands.map(() => new LinkError(`${this.#label()}: the server may belong to another pod`));
     if (commands.length === 0) return [];
     return callAll(redis, { commands, withinMs, server: this.#label(), onLate: (answer) => this.#silence?.noteLate(answer) });
+  }
+
+  /** Reserves memory for the facts about this server. Without room, closes the connection and returns false. */
+  keep(kind: ServerKind, bytes: number): boolean {
+    if (this.options.memory?.keep(kind, bytes) !== false) return true;
+    this.#invalidReply = NO_MEMORY;
+    if (this.#redis !== undefined) this.#giveUp(this.#redis, "invalid");
+    return false;
   }
 
   close(): void {

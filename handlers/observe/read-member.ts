@@ -1,8 +1,10 @@
 /** Reads the Redis and the sentinel of one pod into facts. */
+
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact, RedisFact, RedisUp, SentinelDown, SentinelFact } from "../../model/facts.ts";
 import { missedAnswer } from "../../model/members.ts";
 import { BOOT_REPORT_PARAMETER, TLS_REPLICATION } from "../../model/names.ts";
+import { sizeOf } from "../../model/size.ts";
 import { LinkError } from "./calls.ts";
 import { parseCharged } from "./cpu-budget.ts";
 import type { Link } from "./link.ts";
@@ -37,9 +39,10 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
     // Use a complete answer only: CONFIG GET returns the boot report, which identifies the process.
     const incomplete = info instanceof Error || config instanceof LinkError;
     const fact = incomplete ? undefined : parseCharged(link.options.cpu, () => redisFact(info, config));
-    if (fact !== undefined) {
+    if (fact !== undefined && isDue) member.settings.take(all, fact.runId);
+    if (fact !== undefined && !link.keep("redis", sizeOf(fact) + member.settings.bytes)) member.settings.forget();
+    else if (fact !== undefined) {
       member.missedAt.redis = undefined;
-      if (isDue) member.settings.take(all, fact.runId);
       member.lastRedis = { ...fact, settings: withSettings ? member.settings.of(fact.runId) : undefined };
       return member.lastRedis;
     }
@@ -73,9 +76,10 @@ export async function readSentinel(member: Member, name: string): Promise<Sentin
     const idle = master instanceof Error && /No such master/i.test(master.message);
     const read = (idle ? [myId, info] : replies).every((reply) => !(reply instanceof Error));
     const parse = (): SentinelFact => sentinelFact(myId, info, master, sentinels, replicas, debug, current, name);
-    if (read) {
+    const fact = read ? parseCharged(link.options.cpu, parse) : undefined;
+    if (fact !== undefined && link.keep("sentinel", sizeOf(fact))) {
       member.missedAt.sentinel = undefined;
-      return parseCharged(link.options.cpu, parse);
+      return fact;
     }
   }
   return noteMissed(member, "sentinel", link);

@@ -7,6 +7,7 @@ import { parseBootReport } from "../../model/boot-report.ts";
 import type { Address, Monitored, PeerSeen, RedisUp, ReplicaSeen, SentinelUp } from "../../model/facts.ts";
 import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
 import { copyOf } from "../../model/short.ts";
+import { knownFlags } from "./sentinel-flags.ts";
 
 /** The CONFIG parameters that decide whether a server that cannot save refuses writes. */
 export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"];
@@ -15,7 +16,7 @@ export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"]
  * Limits for what is kept from replies. `text`: no real field that matters here has more characters. `id`: an ID has
  * 40 characters, and an IP address at most 45. `infoLines`: INFO has a line for each of up to 10,000 databases.
  */
-const MOST = { text: 1024, id: 64, peerFlags: 128, infoLines: 20_000, peers: 128, flags: 20, masters: 16 } as const;
+const MOST = { text: 1024, id: 64, infoLines: 20_000, peers: 128, flags: 256, masters: 16 } as const;
 
 /**
  * The text of a scalar reply; empty for a list, an error or any other object (String() of a foreign object may throw).
@@ -46,7 +47,8 @@ function byText<R>(read: (text: string) => R): (text: string) => R {
 }
 
 const readable = byText((text) => text.replace(/[^\x20-\x7e]/g, "?"));
-const flagsOf = byText((text): readonly string[] => text.split(",", MOST.flags));
+const cachedFlags = byText(knownFlags);
+const flagsOf = (text = ""): readonly string[] => cachedFlags(text.slice(0, MOST.flags));
 const bootReport = byText(parseBootReport);
 
 /** A printable copy of limited length. */
@@ -190,7 +192,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     ...(secondOffset > 0 ? { secondOffset } : {}),
     keys: keysOf(fields),
     // Keep at most 10 parameters: a hostile server may send more parameters than were asked for.
-    parameters: Object.fromEntries([...parameters].slice(0, 10)),
+    parameters: Object.fromEntries([...parameters].slice(0, 10).map(([name, value]) => [keptId(name), keptId(value)])),
     version: versionOf(fields),
     fullSyncs: number(fields.get("sync_full")),
     runId: keptId(fields.get("run_id")),
@@ -210,7 +212,7 @@ function peers(reply: unknown): PeerSeen[] {
     runId: keptId(flatField(entry, "runid")),
     ip: keptId(flatField(entry, "ip")),
     port: number(flatField(entry, "port")),
-    flags: flagsOf(flatField(entry, "flags").slice(0, MOST.peerFlags)),
+    flags: flagsOf(flatField(entry, "flags")),
   }));
 }
 
@@ -250,7 +252,7 @@ export function sentinelFact(
   name?: string,
 ): SentinelUp {
   const fields = flatFields(master);
-  const reported = flagsOf(fields.get("flags") ?? "");
+  const reported = flagsOf(fields.get("flags"));
   const promoted = promotedBySentinel(fields, current);
   // `s_down`, `o_down` and `last-ping-sent` describe the old master, not the new one.
   const flags = promoted === undefined ? reported : reported.filter((flag) => flag !== "s_down" && flag !== "o_down");

@@ -8,13 +8,28 @@ import { InvalidReply } from "./reply-reader.ts";
  */
 export const REPLY_BYTES = { usual: 48 * 1024, element: 16 } as const;
 
+/**
+ * The bytes of the facts about one server that are not counted. They are enough for a group of ten pods. The facts
+ * about a Redis include its settings.
+ */
+const USUAL_FACTS = { redis: 24 * 1024, sentinel: 8 * 1024 } as const;
+
+/** The kind of a server. */
+export type ServerKind = keyof typeof USUAL_FACTS;
+
+/** Why a server's connection is closed if its replies or facts do not fit. */
+export const NO_MEMORY = "large replies, for which its namespace has no more memory in redis-ha";
+
 export class ReplyMemory {
   readonly #room: MemoryRoom;
   readonly #holding: Holding;
+  readonly #onFull: (() => void) | undefined;
   #free: number = REPLY_BYTES.usual;
   #closed = false;
 
-  constructor(room: MemoryRoom, namespace: string) {
+  /** @param onFull called when replies or facts do not fit */
+  constructor(room: MemoryRoom, namespace: string, onFull?: () => void) {
+    this.#onFull = onFull;
     this.#room = room;
     this.#holding = { namespace, used: 0, reserved: 0 };
   }
@@ -24,9 +39,20 @@ export class ReplyMemory {
    * `close`. Throws InvalidReply if the namespace has no more memory.
    */
   need(bytes: number): void {
-    const more = bytes - this.#free;
-    if (more > this.#holding.used && (this.#closed || !this.#room.resize(this.#holding, more, true)))
-      throw new InvalidReply("large replies, for which its namespace has no more memory in redis-ha");
+    if (!this.#reserve(bytes - this.#free)) throw new InvalidReply(NO_MEMORY);
+  }
+
+  /** Like `need`, for the facts, which can be much larger than their replies. Returns whether they fit. */
+  keep(kind: ServerKind, bytes: number): boolean {
+    return this.#reserve(bytes - USUAL_FACTS[kind]);
+  }
+
+  #reserve(bytes: number): boolean {
+    if (bytes <= this.#holding.used) return true;
+    if (this.#closed) return false;
+    const fits = this.#room.resize(this.#holding, bytes, true);
+    if (!fits) this.#onFull?.();
+    return fits;
   }
 
   /**

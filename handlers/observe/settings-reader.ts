@@ -1,7 +1,10 @@
 /** Keeps the settings of one server, read with CONFIG GET *. The reply is long, so it is read less often than INFO. */
+
 import { steadyNow } from "../../model/clock.ts";
 import type { RedisUp } from "../../model/facts.ts";
 import { isShared } from "../../model/shared-settings.ts";
+import { copyOf } from "../../model/short.ts";
+import { sizeOf } from "../../model/size.ts";
 import { flatFields } from "./replies.ts";
 
 export const ALL_SETTINGS: readonly string[] = ["CONFIG", "GET", "*"];
@@ -16,19 +19,27 @@ const PERIOD_MS = { master: 1000, replica: 10_000 } as const;
 const REPLICA_ROUNDS = 10;
 
 /** No real server reaches these limits. A hostile server may send anything. */
-const MOST = { settings: 1000, text: 1000, refused: 100 } as const;
+const MOST = { settings: 1000, name: 100, text: 1000, refused: 100 } as const;
+
+interface Kept {
+  readonly settings: RedisUp["settings"];
+  readonly bytes: number;
+}
 
 /** The settings that were read last, from any server. Servers with equal settings share this object of about 15 KiB. */
-let latest: { readonly text: string; readonly settings: RedisUp["settings"] } | undefined;
+let latest: { readonly text: string; readonly kept: Kept } | undefined;
 
-function settingsOf(entries: readonly [string, string][]): RedisUp["settings"] {
+function settingsOf(entries: readonly [string, string][]): Kept {
   const text = JSON.stringify(entries);
-  if (latest?.text !== text) latest = { text, settings: Object.fromEntries(entries) };
-  return latest.settings;
+  if (latest?.text === text) return latest.kept;
+  // Copy the values, because a substring keeps its whole reply in memory.
+  const settings = Object.fromEntries(entries.map(([name, value]) => [name, copyOf(value)]));
+  latest = { text, kept: { settings, bytes: sizeOf(settings, true) } };
+  return latest.kept;
 }
 
 export class SettingsReader {
-  #settings: RedisUp["settings"];
+  #kept: Kept | undefined;
   #readAt = Number.NEGATIVE_INFINITY;
   #roundsLeft = 0;
   #runId = "";
@@ -49,9 +60,9 @@ export class SettingsReader {
   take(reply: unknown, runId: string): void {
     if (!Array.isArray(reply)) return;
     const shared = [...flatFields(reply)].filter(
-      ([name, value]) => isShared(name) && value.length < MOST.text && !this.#ignored.has(name),
+      ([name, value]) => isShared(name) && name.length < MOST.name && value.length < MOST.text && !this.#ignored.has(name),
     );
-    this.#settings = settingsOf(shared.slice(0, MOST.settings));
+    this.#kept = settingsOf(shared.slice(0, MOST.settings));
     this.#roundsLeft = REPLICA_ROUNDS;
     this.#runId = runId;
     this.#readAt = steadyNow();
@@ -59,7 +70,17 @@ export class SettingsReader {
 
   /** The shared settings of the process with this run ID; undefined: not read yet, or not compared any more. */
   of(runId: string): RedisUp["settings"] {
-    return runId === this.#runId ? this.#settings : undefined;
+    return runId === this.#runId ? this.#kept?.settings : undefined;
+  }
+
+  /** The memory that the settings and the names of the refused settings use. */
+  get bytes(): number {
+    return (this.#kept?.bytes ?? 0) + sizeOf([...this.#ignored]);
+  }
+
+  /** Frees the memory of the settings until they are read again. */
+  forget(): void {
+    this.#kept = undefined;
   }
 
   readAgain(): void {
@@ -71,6 +92,6 @@ export class SettingsReader {
   ignore(name: string): void {
     this.#ignored.add(name);
     // Stop comparing the settings of a server that refuses more than MOST.refused of them.
-    if (this.#ignored.size > MOST.refused) this.#settings = undefined;
+    if (this.#ignored.size > MOST.refused) this.forget();
   }
 }

@@ -1,0 +1,69 @@
+/** The facts about a server count against the memory of its namespace, even if its replies are small. */
+import { expect, onTestFinished, test, vi } from "vitest";
+import { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import { Link } from "../../../handlers/observe/link.ts";
+import { sentinelFact } from "../../../handlers/observe/replies.ts";
+import { ReplyMemory } from "../../../handlers/observe/reply-memory.ts";
+import type { PodFact } from "../../../model/facts.ts";
+import { MemoryRoom } from "../../../model/memory-room.ts";
+import { expand } from "../../scenarios/expand.ts";
+
+const USUAL = { settings: 150, peers: 9 };
+
+/** Reads a pod twice, in a namespace without room. The second read includes the settings. */
+async function read(counts: typeof USUAL) {
+  const peer = ["runid", "a".repeat(40), "ip", "10.100.100.100", "flags", "sentinel"];
+  const replies: Record<string, unknown> = {
+    INFO: "role:master\r\nrun_id:a",
+    "CONFIG GET syslog-ident": ["syslog-ident", "redis-ha uid=a conf=1"],
+    "CONFIG GET *": Array.from({ length: counts.settings }, (_, at) => [`a-usual-setting-${at}`, "1000"]).flat(),
+    "SENTINEL MASTER m": ["ip", "10.0.0.1"],
+    "SENTINEL SENTINELS m": Array(counts.peers).fill(peer),
+    "SENTINEL REPLICAS m": Array(counts.peers).fill(peer),
+  };
+  vi.spyOn(Link.prototype, "state", "get").mockReturnValue("up");
+  vi.spyOn(Link.prototype, "all").mockImplementation(async (all) => all.map((one) => replies[one.slice(0, 3).join(" ")]));
+  const [room, onFull] = [new MemoryRoom(0), vi.fn()];
+  vi.spyOn(room, "resize").mockReturnValue(false);
+  const links = new GroupLinks({
+    masterName: "m",
+    wake: vi.fn(),
+    onEvent: vi.fn(),
+    replies: () => new ReplyMemory(room, "a", onFull),
+  });
+  onTestFinished(() => {
+    links.close();
+    vi.restoreAllMocks();
+  });
+  const pod = {
+    ...expand({ redis: { a: "master 1000" } }).members[0]?.pod,
+    ip: "127.0.0.1",
+    port: 1,
+    hasSentinel: true,
+  } as PodFact;
+  links.sync([pod], undefined);
+  await links.read([pod]);
+  const [member] = await links.read([pod]);
+  return {
+    redis: member?.redis?.state === "up",
+    sentinel: member?.sentinel?.state === "up",
+    isReported: onFull.mock.calls.length > 0,
+  };
+}
+
+test("the facts about a pod in a group of ten pods need no room", async () => {
+  expect(await read(USUAL)).toEqual({ redis: true, sentinel: true, isReported: false });
+});
+
+test("without room, many small settings are not kept", async () => {
+  expect(await read({ ...USUAL, settings: 1000 })).toEqual({ redis: false, sentinel: true, isReported: true });
+});
+
+test("without room, many peers are not kept", async () => {
+  expect(await read({ ...USUAL, peers: 128 })).toEqual({ redis: true, sentinel: false, isReported: true });
+});
+
+test("only the flags that Sentinel has are kept", () => {
+  const { master } = sentinelFact("", "", ["ip", "10.0.0.1", "flags", "x,s_down,s_down,master_down"], [], []);
+  expect(master?.flags).toEqual(["s_down", "master_down"]);
+});
