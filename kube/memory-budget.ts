@@ -1,23 +1,8 @@
 /** Counts the objects of several watches against one memory limit, by group (ADR 0083). */
+
 import { type Holding, MemoryRoom } from "../model/memory-room.ts";
+import { BYTES, sizeOf } from "../model/size.ts";
 import { type KubeObject, keyOf } from "./types.ts";
-
-/**
- * Upper estimates of V8's memory use, in bytes. V8 stores the field names of similar objects only once. So keys count
- * only in the fields that MAPS lists, where users choose the keys.
- */
-const BYTES = { object: 64, value: 32, key: 64 } as const;
-const MAPS: ReadonlySet<string> = new Set(["labels", "annotations", "selector", "matchLabels"]);
-
-/** Estimates the memory of a parsed JSON value, in bytes. */
-export function sizeOf(value: unknown, isMap = false): number {
-  if (typeof value === "string") return BYTES.value + value.length * (/[\u0100-\uffff]/.test(value) ? 2 : 1);
-  if (typeof value !== "object" || value === null) return BYTES.value;
-  let size: number = BYTES.object;
-  if (Array.isArray(value)) for (const one of value) size += sizeOf(one);
-  else for (const key in value) size += sizeOf(Reflect.get(value, key), MAPS.has(key)) + (isMap ? BYTES.key + key.length : 0);
-  return size;
-}
 
 /**
  * A group is refused if one of its objects does not fit into the budget. At most this many refused groups are

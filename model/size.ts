@@ -4,7 +4,7 @@
  * Upper estimates of V8's memory use, in bytes. V8 stores the field names of similar objects only once. So keys count
  * only in the fields that MAPS lists, where users choose the keys.
  */
-const BYTES = { object: 64, value: 32, key: 64 } as const;
+export const BYTES = { object: 64, value: 32, key: 64 } as const;
 const MAPS: ReadonlySet<string> = new Set(["labels", "annotations", "selector", "matchLabels"]);
 
 /** Estimates the memory of a parsed JSON value, in bytes. */

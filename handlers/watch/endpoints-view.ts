@@ -3,10 +3,10 @@
  */
 
 import type { Kube } from "../../kube/client.ts";
-import { sizeOf } from "../../kube/memory-budget.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { EndpointSlice } from "../../kube/types.ts";
+import { sizeOf } from "../../model/size.ts";
 import { usedOfSlice } from "./used-fields.ts";
 
 /** How long to wait for each answer of the API server. */

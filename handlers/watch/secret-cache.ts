@@ -1,8 +1,8 @@
 /** With `--watch-secrets`, a Secret is requested again only if a watch of the metadata shows a change (ADR 0089). */
 import type { Kube, RequestOptions } from "../../kube/client.ts";
-import { sizeOf } from "../../kube/memory-budget.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { ObjectWatch } from "../../kube/watch.ts";
+import { sizeOf } from "../../model/size.ts";
 
 const SECRET = /^\/api\/v1\/namespaces\/([^/]+)\/secrets\/([^/]+)$/;
 /** A larger Secret is not cached: a tenant can make each Secret a megabyte large. */

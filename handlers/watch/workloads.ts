@@ -5,13 +5,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube, RequestOptions } from "../../kube/client.ts";
 import { fewAtOnce } from "../../kube/few-at-once.ts";
-import { sizeOf } from "../../kube/memory-budget.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
 import type { Deployment, ObjectRef, Pod, ReplicaSet, Service } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { LABEL, LONGEST_NAME, REDIS_PORT } from "../../model/names.ts";
+import { sizeOf } from "../../model/size.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import { serviceFact } from "./service-fact.ts";
 

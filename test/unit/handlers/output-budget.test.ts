@@ -39,7 +39,7 @@ function setUp() {
   const groupIn = (namespace: string) => {
     const options = { ...common, ...budgets.forGroupIn(namespace), group: { namespace } } as unknown as GroupOptions;
     const notifier = new GroupNotifier(options);
-    const carryOut = new CarryOut({ options, links, notifier, recordTimeline: () => undefined });
+    const carryOut = new CarryOut({ options, links, notifier, facts: () => FACTS, recordTimeline: () => undefined });
     return { notifier, run: (action: Action) => carryOut.run([action], FACTS, freshMemory(0)) };
   };
   /** Runs the action once in each of so many new groups. */
