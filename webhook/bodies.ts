@@ -6,12 +6,12 @@
 
 import { isUtf8 } from "node:buffer";
 import type { Server } from "node:https";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { pino } from "pino";
 import { mayHaveMoreValues, withoutLongKeys, withoutLongValues } from "../model/long-values.ts";
 import { connectionLimit } from "./connections.ts";
 import { namespaceOf } from "./namespace.ts";
+import { Pauses } from "./pauses.ts";
 import { MOST_VALUES, OVERSIZED } from "./size-limits.ts";
 import { createTurns, type Turn } from "./turns.ts";
 
@@ -40,11 +40,6 @@ const OPEN = { room: 60_000_000, ahead: 300_000 } as const;
 const LONG_ANSWER = 16 * 1024;
 /** How long a slow body may delay other requests, in ms. An API server sends even the largest body much faster. */
 const MAX_DELAY_MS = 1000;
-/**
- * After a large review that took more than `afterMs`, the webhook reads no large body for the same time, up to `mostMs`.
- * So usual reviews continue even if a tenant finds an object that takes long to check.
- */
-const PAUSE = { afterMs: 50, mostMs: MAX_DELAY_MS / 2 } as const;
 
 /** How deeply `object` and `oldObject` are nested in the JSON of a review. The review itself has depth 1. */
 const OBJECT_DEPTH = 3;
@@ -59,12 +54,12 @@ const TOO_MANY = "HTTP/1.1 429 Too Many Requests\r\nconnection: close\r\ncontent
 
 /** @param maxDelayMs how long a slow body may delay others */
 export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, maxDelayMs: number = MAX_DELAY_MS): void {
-  const usual = createTurns(USUAL_ROOM, maxDelayMs, USUAL_SHARE);
-  const large = createTurns(LARGE_ROOM, maxDelayMs);
+  const pauses = new Pauses();
+  const usual = createTurns(USUAL_ROOM, maxDelayMs, USUAL_SHARE, pauses);
+  const large = createTurns(LARGE_ROOM, maxDelayMs, LARGE_ROOM, pauses);
   const count = connectionLimit(OPEN.room);
   const largeTurns = new WeakMap<FastifyRequest, Turn>();
   const namespaces = new WeakMap<FastifyRequest, string>();
-  let pausedUntil = 0;
 
   /** Counts these bytes against `OPEN.room` until the response is sent. */
   const hold = (request: FastifyRequest, { raw }: FastifyReply, bytes: number): void => {
@@ -93,7 +88,6 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
     // `close` is also emitted if the caller disconnects or the body is refused, so the turn always ends.
     reply.raw.once("close", turn.end);
     await turn.begun;
-    if (bytes > LARGE && performance.now() < pausedUntil) await sleep(pausedUntil - performance.now());
     if (bytes > OPEN.ahead) hold(request, reply, bytes - OPEN.ahead);
     return payload;
   });
@@ -120,21 +114,18 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
       filled += piece.copy(body, filled);
     });
     payload.once("end", () => {
-      const began = performance.now();
       const turn = largeTurns.get(request);
       if (turn !== undefined) setImmediate(afterLarge, turn);
-      // Treat invalid UTF-8 as an empty text, which is refused below. Decoding would turn each invalid byte into
-      // U+FFFD, which takes three bytes if the answer quotes it.
-      const text = isUtf8(body.subarray(0, filled)) ? body.toString("utf8", 0, filled) : "";
-      body = NOTHING;
-      const review = parseBody(text);
-      // done() runs the handler before it returns.
-      done(
-        review === undefined ? refusal(400, "the body is not JSON, has too many values, or has an overlong key") : null,
-        review,
-      );
-      const tookMs = performance.now() - began;
-      if (turn !== undefined && tookMs > PAUSE.afterMs) pausedUntil = performance.now() + Math.min(tookMs, PAUSE.mostMs);
+      // done() runs the handler before it returns, so the charge covers the whole review.
+      pauses.charge(request.ip, namespaces.get(request) ?? "", () => {
+        // Treat invalid UTF-8 as an empty text, which is refused. Decoding would turn each invalid byte into U+FFFD,
+        // which takes three bytes if the answer quotes it.
+        const text = isUtf8(body.subarray(0, filled)) ? body.toString("utf8", 0, filled) : "";
+        body = NOTHING;
+        const review = parseBody(text);
+        if (review === undefined) done(refusal(400, "the body is not JSON, has too many values, or has an overlong key"));
+        else done(null, review);
+      });
     });
   });
 }

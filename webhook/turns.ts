@@ -1,6 +1,7 @@
 /**
  * Limits how many bytes of request bodies are processed at once. A turn is one request's permission to read its body.
  */
+import { Pauses } from "./pauses.ts";
 
 export interface Turn {
   /** resolves when the turn begins; undefined if the turn began immediately */
@@ -29,8 +30,9 @@ interface Caller {
  * caller. The turns of one namespace begin in order of arrival. After `maxDelayMs` the bytes of a slow turn no longer
  * count, so that it does not delay the others.
  * @param share the most bytes for one caller, so that it cannot take all of `room`. A larger turn counts as `share`
+ * @param pauses the namespaces whose turns cannot begin now
  */
-export function createTurns(room: number, maxDelayMs: number, share: number = room): Turns {
+export function createTurns(room: number, maxDelayMs: number, share: number = room, pauses = new Pauses()): Turns {
   const callers = new Map<string, Caller>();
   let free = room;
   const moveToEnd = (address: string, caller: Caller): void => {
@@ -40,15 +42,16 @@ export function createTurns(room: number, maxDelayMs: number, share: number = ro
   const beginTurns = (): void => {
     // If an entry moves to the end of the Map, this loop visits it again. So a caller can begin several turns.
     for (const [address, caller] of callers) {
-      const [queue] = caller.waiting.values();
+      const [, queue] = [...caller.waiting].find(([namespace]) => !pauses.has(address, namespace)) ?? [];
       const [next] = queue ?? [];
-      if (next === undefined && caller.held === 0) callers.delete(address);
+      if (caller.waiting.size === 0 && caller.held === 0) callers.delete(address);
       if (next === undefined || caller.held + next.bytes > share) continue;
       if (next.bytes > free) return;
       moveToEnd(address, caller);
       next.begin();
     }
   };
+  pauses.onEnd(beginTurns);
   return (size, address, namespace) => {
     const bytes = Math.min(size, share);
     const caller = callers.get(address) ?? { held: 0, waiting: new Map() };

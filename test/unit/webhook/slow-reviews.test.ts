@@ -14,21 +14,32 @@ test("an overlong key is refused before the body is parsed, and an equally long 
   expect((await post({ a: long })).json).toHaveProperty("response.allowed", true);
 });
 
-test("after a slow large review, the next large review waits as long", async () => {
-  const slowMs = 200;
-  const began: number[] = [];
-  let isSlow = true;
+test("after a costly review, the next review of that namespace waits, and that of another namespace does not", async () => {
+  let isCostly = true;
   const now = (): number => {
-    began.push(performance.now());
-    if (isSlow) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, slowMs);
-    isSlow = false;
+    const before = process.threadCpuUsage();
+    while (isCostly && process.threadCpuUsage(before).user < 700_000) Math.sqrt(Math.random());
+    isCostly = false;
     return NOW;
   };
   const served = await startServed({ now });
   onTestFinished(() => served.close());
-  const large = review(redisPod(undefined, { nodeSelector: { a: "v".repeat(200_000) } }));
-  await served.client.post("/mutate/pods", large);
-  const ofFirst = began.length;
-  await served.client.post("/mutate/pods", large);
-  expect((began[ofFirst] ?? 0) - (began[0] ?? 0)).toBeGreaterThan(1.9 * slowMs);
+  const answered: string[] = [];
+  const post = async (namespace: string): Promise<void> => {
+    const body = JSON.stringify(review(redisPod())).replace(/"namespace":"[^"]*"/, `"namespace":"${namespace}"`);
+    expect((await served.client.post("/mutate/pods", body)).status).toBe(200);
+    answered.push(namespace);
+  };
+  await post("evil");
+  await Promise.all([post("evil"), post("shop").then(() => post("shop"))]);
+  expect(answered).toEqual(["evil", "shop", "shop", "evil"]);
+});
+
+test.each([
+  { "x-forwarded-uri": "/api/v1/namespaces/evil/pods/https:ended:8443/proxy/mutate/pods" },
+  { connection: "Upgrade", upgrade: "websocket" },
+])("a request through the API server's proxy is refused, because its caller can forge the namespace: %o", async (headers) => {
+  const served = await startServed();
+  onTestFinished(() => served.close());
+  expect((await served.client.post("/mutate/pods", review(redisPod()), headers)).status).toBe(403);
 });
