@@ -22,6 +22,8 @@ export interface Holding {
   readonly namespace: string;
   used: number;
   reserved: number;
+  /** the highest use while the group runs; only `resize` sets this field */
+  highest?: number;
 }
 
 export class MemoryRoom {
@@ -37,20 +39,22 @@ export class MemoryRoom {
 
   /**
    * Changes how many bytes a holding uses. Returns false, and changes nothing, if there is no room.
-   * @param isRunning whether the holding belongs to a running group. Its reservation then never shrinks, and it may use
-   *   more than it has reserved (`SHARE.growth`)
+   * @param isRunning whether the holding belongs to a running group, which may use more than it has reserved
+   *   (`SHARE.growth`). Its highest use counts, because its rounds can still hold older versions of its objects
    * @param least the smallest reservation
    */
   resize(holding: Holding, used: number, isRunning = false, least = 0): boolean {
     const sums = this.#namespaces.get(holding.namespace) ?? { reserved: 0, beyond: 0 };
-    const wanted = Math.max(used, least, isRunning ? holding.reserved : 0);
+    const before = holding.highest ?? holding.used;
+    const highest = Math.max(used, isRunning ? before : 0);
+    const wanted = Math.max(highest, least, isRunning ? holding.reserved : 0);
     const fits = wanted <= holding.reserved || this.#hasRoom(sums.reserved, wanted - holding.reserved);
     const reserved = fits ? wanted : holding.reserved;
-    const beyond = sums.beyond + Math.max(0, used - reserved) - Math.max(0, holding.used - holding.reserved);
-    if (!fits && used > holding.used && !(isRunning && beyond <= SHARE.small + SHARE.growth * sums.reserved)) return false;
+    const beyond = sums.beyond + Math.max(0, highest - reserved) - Math.max(0, before - holding.reserved);
+    if (!fits && highest > before && !(isRunning && beyond <= SHARE.small + SHARE.growth * sums.reserved)) return false;
     this.#reserved += reserved - holding.reserved;
     Object.assign(sums, { beyond, reserved: sums.reserved + reserved - holding.reserved });
-    Object.assign(holding, { used, reserved });
+    Object.assign(holding, { used, reserved, highest });
     if (sums.reserved + beyond === 0) this.#namespaces.delete(holding.namespace);
     else this.#namespaces.set(holding.namespace, sums);
     return true;

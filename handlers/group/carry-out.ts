@@ -48,7 +48,10 @@ export class CarryOut {
 
   async run(actions: readonly Action[], facts: GroupFacts, before: Memory): Promise<CarriedOut> {
     const context = this.#context();
-    const urgent = actions.filter(({ kind }) => ACTIONS[kind].phase === "first");
+    // A fake master can report a new replication ID in each round. So a route that only records it counts as a write.
+    const urgent = actions
+      .filter(({ kind }) => ACTIONS[kind].phase === "first")
+      .filter((action) => action.kind !== "route" || !action.recordOnly || this.#mayWrite());
     const outcomes: ActResult["outcome"][] = [];
     for (const action of urgent) outcomes.push(await this.#one(context, action));
     // If the promotion did not succeed, skip `mark-service`. A user's request then stays on the Service for the next

@@ -1,6 +1,6 @@
 /** Sends commands on an open connection, with one time limit for all of them. */
 import type { Redis } from "ioredis";
-import { short } from "../../model/short.ts";
+import { copyOf, short } from "../../model/short.ts";
 
 /**
  * A command could not be sent, or got no answer in time. An error that the server returned has the name ReplyError.
@@ -95,5 +95,6 @@ function hide(text: string, secrets: readonly string[]): string {
     result += secret === undefined ? text.charAt(at) : HIDDEN;
     at += secret?.length ?? 1;
   }
-  return short(result, MOST.text);
+  // Copy the result, because V8 keeps a concatenated string as a tree of its parts.
+  return copyOf(short(result, MOST.text));
 }

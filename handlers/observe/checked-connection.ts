@@ -80,6 +80,7 @@ function costLimit(): (reply: Reply) => number {
 function open(target: Target, client: () => Redis): Socket {
   const reader = new ReplyReader();
   const waitAfter = costLimit();
+  const countWaiting = target.memory?.countWaiting();
   let batchBytes = 0;
   const count = (bytes: number): void => {
     batchBytes += bytes;
@@ -95,12 +96,14 @@ function open(target: Target, client: () => Redis): Socket {
         if (socket.destroyed || socket.writableEnded) break;
         const problem = problemOf(reply, client());
         if (problem !== undefined) throw new InvalidReply(problem);
-        count(REPLY_BYTES.element * reply.elements);
+        count(REPLY_BYTES.element * reply.elements + REPLY_BYTES.error * reply.errors);
         // ioredis reads replies from "data" events. `read` intercepts the bytes of the socket, so emit the event here.
         socket.emit("data", forClient(reply, client()));
         if (client().commandQueue.length === 0) batchBytes = 0;
         waitMs = waitAfter(reply);
       }
+      // `count` has reserved the bytes above `REPLY_BYTES.usual`. Decoded replies take about twice their counted size.
+      if (!socket.destroyed) countWaiting?.(Math.min(2 * batchBytes + reader.heldBytes, 3 * REPLY_BYTES.usual));
     } catch (error) {
       // An error other than InvalidReply is a bug of redis-ha that this server can trigger. Treat it as an invalid
       // reply, so that only this connection is closed.
@@ -111,7 +114,10 @@ function open(target: Target, client: () => Redis): Socket {
     return waitMs;
   };
   const socket: Socket = target.tls === undefined ? connectCharged(target, read) : target.tls.connect(target, read);
-  socket.once("close", () => reader.clear());
+  socket.once("close", () => {
+    reader.clear();
+    countWaiting?.(0);
+  });
   return socket;
 }
 

@@ -4,9 +4,9 @@ import { InvalidReply } from "./reply-reader.ts";
 
 /**
  * Sizes in bytes. The first `usual` bytes of a batch of replies are not counted. That is enough for INFO with CONFIG
- * GET *, or for a sentinel's list of ten peers. Each array element adds `element` bytes to the count.
+ * GET *, or for a sentinel's list of ten peers. Each array element and each error adds bytes to the count.
  */
-export const REPLY_BYTES = { usual: 48 * 1024, element: 16 } as const;
+export const REPLY_BYTES = { usual: 48 * 1024, element: 16, error: 1024 } as const;
 
 /**
  * The bytes of the facts about one server that are not counted. They are enough for a group of ten pods. The facts
@@ -45,6 +45,19 @@ export class ReplyMemory {
   /** Like `need`, for the facts, which can be much larger than their replies. Returns whether they fit. */
   keep(kind: ServerKind, bytes: number): boolean {
     return this.#reserve(bytes - USUAL_FACTS[kind]);
+  }
+
+  /**
+   * Returns a counter for one connection. Call it with the bytes that wait for the rest of a reply or a batch, and with
+   * 0 after that. These bytes always count, because all pods of a tenant can wait at once. It throws like `need`.
+   */
+  countWaiting(): (bytes: number) => void {
+    const holding: Holding = { namespace: this.#holding.namespace, used: 0, reserved: 0 };
+    return (bytes) => {
+      if (bytes === holding.used || this.#room.resize(holding, bytes, bytes > 0)) return;
+      this.#onFull?.();
+      throw new InvalidReply(NO_MEMORY);
+    };
   }
 
   #reserve(bytes: number): boolean {

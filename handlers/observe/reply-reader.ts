@@ -21,6 +21,7 @@ export interface Reply {
   readonly bytes: Buffer;
   /** number of elements in all its arrays together */
   readonly elements: number;
+  readonly errors: number;
   /** whether it is an array of strings only, like a published message */
   readonly onlyStrings: boolean;
 }
@@ -61,14 +62,19 @@ export class ReplyReader {
       if (this.#open.length > 0 || this.#bulk !== undefined) continue;
       const bytes = Buffer.from(this.#bytes.subarray(this.#start, this.#at));
       const onlyStrings = bytes[0] === TYPE.array && this.#onlyStrings;
-      const elements = this.#elements;
+      const [elements, errors] = [this.#elements, this.#errors];
       this.#start = this.#at;
       this.#elements = this.#errors = 0;
       this.#onlyStrings = true;
-      yield { bytes, elements, onlyStrings };
+      yield { bytes, elements, errors, onlyStrings };
     }
     if (this.#end - this.#start > REPLY_LIMITS.bytes) throw tooLong();
     if (this.#start === this.#end) this.clear();
+  }
+
+  /** The memory that an incomplete reply uses, in bytes. */
+  get heldBytes(): number {
+    return this.#bytes.length;
   }
 
   /** Frees the memory of an incomplete reply. */

@@ -3,6 +3,7 @@
  * They are written in the background, so that no round waits for them.
  */
 import { steadyNow } from "../../model/clock.ts";
+import type { Reason } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
@@ -13,10 +14,10 @@ export class Reconciler {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
   /**
-   * Maps the name of each object to its pending change. `since` is the start of the last write, in ms since 1970.
-   * Before the first write, `since` is the time at which the object first needed a change.
+   * The objects that need a change, by name. `since` is the start of the last write, or else the time at which the
+   * object first needed a change. The change itself is not kept, because no memory budget would count its patch.
    */
-  readonly #needs = new Map<string, { readonly change: Change; readonly since: number }>();
+  readonly #needs = new Map<string, { readonly refusedAs: Reason | undefined; readonly since: number }>();
   readonly #notBefore = new Map<string, number>();
 
   constructor(options: GroupOptions, notifier: GroupNotifier) {
@@ -31,23 +32,23 @@ export class Reconciler {
   keep(changes: readonly Change[] | undefined): void {
     if (changes === undefined || !this.#options.source.leading()) return;
     const now = steadyNow();
-    for (const [name, { change }] of this.#needs) {
+    for (const [name, { refusedAs }] of this.#needs) {
       if (changes.some((one) => one.name === name)) continue;
       this.#needs.delete(name);
-      if (change.refused !== undefined) this.#notifier.clear(change.refused.reason, name);
+      if (refusedAs !== undefined) this.#notifier.clear(refusedAs, name);
     }
     for (const [name, at] of this.#notBefore) if (at <= now) this.#notBefore.delete(name);
     for (const change of changes) {
       const { name, steadyMs = 0 } = change;
       const since = this.#needs.get(name)?.since ?? now;
-      this.#needs.set(name, { change, since });
-      if (now >= Math.max(since + steadyMs, this.#notBefore.get(name) ?? 0)) this.#write(change, now);
+      const isDue = now >= Math.max(since + steadyMs, this.#notBefore.get(name) ?? 0);
+      this.#needs.set(name, { refusedAs: change.refused?.reason, since: isDue ? now : since });
+      if (isDue) this.#write(change, now);
     }
   }
 
   #write(change: Change, now: number): void {
     const { name, pace, done } = change;
-    this.#needs.set(name, { change, since: now });
     this.#notBefore.set(name, now + pace.failed);
     writeChange(this.#options, change).then(
       (written) => {

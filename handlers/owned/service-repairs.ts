@@ -4,7 +4,6 @@
  * Service.
  */
 import type { Service } from "../../kube/types.ts";
-import { readOnce } from "../../model/derived.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { selectorPatch } from "../../model/master-selector.ts";
 import { LABEL, MARK } from "../../model/names.ts";
@@ -12,6 +11,7 @@ import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import type { GroupSource } from "../group/source.ts";
 import { selectorManager } from "../watch/selector-manager.ts";
+import { MOST_IN_SERVICE } from "../watch/used-fields.ts";
 import type { Change, Pace } from "./change.ts";
 import { type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 
@@ -19,10 +19,9 @@ const PACE: Pace = { done: 1000, conflict: 0, failed: 10_000 };
 
 /** The most former master Services to change in one round. A tenant can create thousands of them. */
 const MOST_FORMER = 8;
-/** A selector with more keys is not repaired. Its patch names every key, and each round builds the patch again. */
-const MOST_SELECTOR_KEYS = 100;
 
-const hasHugeSelector = readOnce(({ spec }: Service) => Object.keys(spec?.selector ?? {}).length > MOST_SELECTOR_KEYS);
+/** Such a selector is not repaired, because the watch keeps only a part of it. The same holds for the ports. */
+const hasHugeSelector = ({ spec }: Service): boolean => Object.keys(spec?.selector ?? {}).length > MOST_IN_SERVICE;
 
 /** The changes that the Services of a group need. */
 export function serviceRepairs(
@@ -92,7 +91,7 @@ function repair(service: Service | undefined, { spec: wanted }: ServiceSpec, wit
   }
   const ports = spec.ports ?? [];
   const [port] = wanted.ports;
-  if (!ports.some((one) => isPort(one, port))) {
+  if (ports.length <= MOST_IN_SERVICE && !ports.some((one) => isPort(one, port))) {
     const present = ports.find((one) => one.port === port.port);
     // Keep the other ports, because clients may use them. The names of a Service's ports must differ.
     const others = ports.filter((one) => one !== present);

@@ -71,13 +71,20 @@ export function usedOfPod(whole: Pod): Pod {
   return pod;
 }
 
-/** Reduces the managed fields to what shows who wrote the selector. */
+/** A Service with more ports or more keys in its selector is oversized. Its facts and patches would be large too. */
+export const MOST_IN_SERVICE = 100;
+const OF_MANAGER = { manager: true, time: true, fieldsV1: { "f:spec": { "f:selector": {} } } as object } as const;
+
+/**
+ * Reduces the managed fields to what shows who wrote the selector. Keeps one entry more than MOST_IN_SERVICE of the
+ * ports and the selector, so that callers can detect an oversized Service.
+ */
 export function usedOfService(service: Service): Service {
-  const { metadata } = service;
-  if (metadata?.managedFields === undefined) return service;
-  const fieldsV1: object = { "f:spec": { "f:selector": {} } };
-  const managedFields = pick(metadata.managedFields, { manager: true, time: true, fieldsV1 });
-  return { ...service, metadata: { ...metadata, managedFields } };
+  const [metadata, spec] = [{ ...service.metadata }, { ...service.spec }];
+  if (metadata.managedFields) metadata.managedFields = pick(metadata.managedFields, OF_MANAGER);
+  if (spec.ports) spec.ports = spec.ports.slice(0, MOST_IN_SERVICE + 1);
+  if (spec.selector) spec.selector = Object.fromEntries(Object.entries(spec.selector).slice(0, MOST_IN_SERVICE + 1));
+  return { ...service, metadata, spec };
 }
 
 /** Keeps which pods are behind the Service. */

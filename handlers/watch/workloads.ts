@@ -129,10 +129,12 @@ export class WorkloadRefs {
       if (outsider !== undefined) found.set(outsider.uid, outsider);
       isOneStarting ||= isStartingPlain(pod);
     };
-    for (const labelSelector of selectors) {
-      const options = { query: { labelSelector }, ...(signal === undefined ? {} : { signal }) };
-      await this.#inTurn(namespace, () => this.#eachPod(namespace, options, add), { what: "the list of plain pods", signal });
-    }
+    // All lists share one turn, so that a waiting search holds no pods in memory.
+    const listAll = async (): Promise<void> => {
+      for (const labelSelector of selectors)
+        await this.#eachPod(namespace, { query: { labelSelector }, ...(signal === undefined ? {} : { signal }) }, add);
+    };
+    if (selectors.size > 0) await this.#inTurn(namespace, listAll, { what: "the list of plain pods", signal });
     return { pods: [...found.values()], selector: own, isOneStarting, listedAt };
   }
 

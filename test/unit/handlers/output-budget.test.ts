@@ -19,7 +19,7 @@ const MARK = { kind: "mark-pod", pod: FACTS.members[0]?.pod, role: "master" } as
 const CONFIGURE = { kind: "configure-redis", member: FACTS.members[0], parameters: {} } as Action;
 
 function setUp() {
-  const [write, info, report] = [vi.fn(async () => ({})), vi.fn(), vi.fn()];
+  const [write, info, report, acts] = [vi.fn(async () => ({})), vi.fn(), vi.fn(), vi.fn()];
   const budgets = new NamespaceBudgets({
     reporter: { report },
     pods: () => [],
@@ -31,7 +31,7 @@ function setUp() {
     kube: { request: write, mergePatch: write },
     log: { info },
     reporter: { report },
-    metrics: { acts: { inc: () => undefined } },
+    metrics: { acts: { inc: acts } },
     source: { term: () => 1, leading: () => true, involved: () => [] },
   };
   const links = { redisLink: () => ({ all: async () => ["OK"] }) } as unknown as GroupLinks;
@@ -46,7 +46,7 @@ function setUp() {
   const inGroups = async (count: number, action: Action, namespace = "evil"): Promise<void> => {
     for (let at = 0; at < count; at += 1) await groupIn(namespace).run(action);
   };
-  return { write, info, report, budgets, groupIn, inGroups };
+  return { write, info, report, acts, budgets, groupIn, inGroups };
 }
 
 test("the groups of a namespace share a limit for background writes, also after they were deleted", async () => {
@@ -72,6 +72,15 @@ test.each([
   write.mockClear();
   await inGroups(1, action);
   expect(write).toHaveBeenCalledOnce();
+});
+
+test("a namespace without writes left does not record a new replication ID", async () => {
+  const { write, inGroups, acts } = setUp();
+  await inGroups(OUTPUT.writes.atOnce, MARK);
+  write.mockClear();
+  acts.mockClear();
+  await inGroups(1, { kind: "route", pod: FACTS.members[0]?.pod, recordOnly: true } as Action);
+  expect([write.mock.calls, acts.mock.calls]).toEqual([[], []]);
 });
 
 test("a group logs a repeated step at most 100 times in a minute", async () => {

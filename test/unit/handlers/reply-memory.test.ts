@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import { Link } from "../../../handlers/observe/link.ts";
 import { ReplyMemory } from "../../../handlers/observe/reply-memory.ts";
-import { MemoryRoom } from "../../../model/memory-room.ts";
+import { type Holding, MemoryRoom } from "../../../model/memory-room.ts";
 
 const LARGE = "x".repeat(900_000);
 const SOON = { timeout: 30_000 };
@@ -39,6 +39,36 @@ test("a namespace without room loses a connection, until it frees memory; anothe
   expect(await reads(await open("b"))).toBe(true);
   for (const link of [first, second]) link.close();
   expect(await reads(await open("a"))).toBe(true);
+});
+
+test.each([
+  ["an incomplete reply", `$48000\r\n${"a".repeat(47_000)}`],
+  ["small errors before a missing reply", `*40\r\n${"-\r\n".repeat(40)}`],
+])("many connections of a namespace cannot keep %s in memory", async (_, answer) => {
+  const server = createServer((socket) => {
+    socket.on("error", vi.fn()).on("data", (bytes) => {
+      const commands = String(bytes).split("*").slice(1);
+      socket.write(/echo/i.test(String(bytes)) ? answer : "+OK\r\n".repeat(commands.length));
+    });
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const [room, { port }] = [new MemoryRoom(0), server.address() as AddressInfo];
+  const options = { host: "127.0.0.1", port, name: "test", onChange: vi.fn(), replies: () => new ReplyMemory(room, "a") };
+  const links = Array.from({ length: 20 }, () => new Link(options));
+  for (const link of links) onTestFinished(() => link.close());
+  await expect.poll(() => links.every(({ state }) => state === "up"), SOON).toBe(true);
+  for (const link of links) void link.all([["ECHO"], ["ECHO"]], SOON.timeout);
+  await expect.poll(() => links.some(({ invalidReply }) => invalidReply?.includes("no more memory")), SOON).toBe(true);
+});
+
+test("a running group keeps the memory of its highest use, so other groups cannot use that memory again", () => {
+  const room = new MemoryRoom(0);
+  const [first, second] = [0, 1].map(() => ({ namespace: "a", used: 0, reserved: 0 })) as [Holding, Holding];
+  expect([room.resize(first, 900_000, true), room.resize(first, 1, true)]).toEqual([true, true]);
+  expect([room.resize(second, 900_000, true), room.resize(first, 900_000, true)]).toEqual([false, true]);
+  room.resize(first, 0);
+  expect(room.resize(second, 900_000, true)).toBe(true);
 });
 
 test("the groups of a namespace cannot open any number of connections to outsiders", async () => {

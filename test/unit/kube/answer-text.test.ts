@@ -22,6 +22,7 @@ function collected(value: unknown, depth: number | undefined, pieceBytes = 4099)
 
 test.each([
   ["a text", LONG, ""],
+  ["a text with long runs of backslashes and few quotes", `${"\u0001".repeat(99)}${"\\".repeat(333)}"`.repeat(999), ""],
   ["a list with a long text", [{ name: LONG }], []],
   ["a map with many short texts", many(7000, "v".repeat(100)), {}],
 ])("%s is emptied, and the other fields stay", (_, large, emptied) => {
