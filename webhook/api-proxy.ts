@@ -6,9 +6,12 @@
 import type { IncomingHttpHeaders } from "node:http";
 
 /**
- * The namespace whose proxy has forwarded the request; undefined: no such proxy. The API server overwrites the header
- * X-Forwarded-Uri (apimachinery, proxy/transport.go). It omits that header for an upgrade, so the result is then "".
+ * Whether the request may have come through that proxy. The API server overwrites the header X-Forwarded-Uri
+ * (apimachinery, proxy/transport.go), except in a request for an upgrade.
  */
+export const isProxied = (headers: IncomingHttpHeaders): boolean => (headers["x-forwarded-uri"] ?? headers.upgrade) !== undefined;
+
+/** The namespace of the pod whose proxy has forwarded the request. "": an upgrade. undefined: no namespace is named. */
 export function proxiedFor({ upgrade, "x-forwarded-uri": uri }: IncomingHttpHeaders): string | undefined {
   return upgrade === undefined ? /\/api\/v1\/namespaces\/([^/]*)/.exec(String(uri))?.[1] : "";
 }

@@ -7,7 +7,7 @@ import type { PeerCertificate, TLSSocket } from "node:tls";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { pino } from "pino";
 import { admit } from "./admit.ts";
-import { proxiedFor } from "./api-proxy.ts";
+import { isProxied } from "./api-proxy.ts";
 import { readBodies } from "./bodies.ts";
 import { type ClientCa, checkClients } from "./client-check.ts";
 import { prepareClosing } from "./closing.ts";
@@ -97,7 +97,7 @@ export function createWebhook(options: WebhookOptions): Webhook {
   gateRequests(app.server, { bodies: true });
   const closing = prepareClosing(app.server);
   app.addHook("onRequest", async ({ raw }, reply) => {
-    if (proxiedFor(raw.headers) === undefined) return limitTime(raw);
+    if (!isProxied(raw.headers)) return limitTime(raw);
     return reply.code(403).header("connection", "close").send({ error: "the webhook answers no request through a proxy" });
   });
   readBodies(app, logger, options.maxDelayMs);

@@ -83,3 +83,9 @@ test("with --client-ca only the API server gets an answer", async ({ k8s }) => {
     await giveBack(k8s);
   }
 }, 240_000);
+
+test("the webhook refuses a request through the API server's proxy for pods", async ({ k8s }) => {
+  const [pod] = await webhookPods(k8s);
+  const path = `${PATH.pods(SYSTEM)}/https:${pod?.metadata?.name}:8443/proxy/mutate/pods`;
+  await expect(k8s.kube.create(path, {})).rejects.toThrow("the webhook answers no request through a proxy");
+});
