@@ -41,7 +41,7 @@ let toTitle = false;
 /** the text in the search field of the overview */
 let search = "";
 
-/** `namespace/cluster` from the address, or undefined for all groups. */
+/** `namespace/cluster` from the address, or undefined for all groups. Valid names need no decoding. */
 function chosen(): string | undefined {
   const [, namespace, cluster] = location.hash.split("/");
   return namespace && cluster ? `${namespace}/${cluster}` : undefined;
