@@ -10,15 +10,12 @@ import { STATUS_VERSION, type StatusAnswer } from "../model/status.ts";
 import { servePage } from "../page/server/routes.ts";
 import { type PageSource, REUSE_FACTOR } from "../page/server/server-sent-events.ts";
 import type { Metrics } from "../report/metrics.ts";
-import { proxiedFor } from "../webhook/api-proxy.ts";
 import { connectionLimit, limitConnections } from "../webhook/connections.ts";
 import { gateRequests } from "../webhook/gate.ts";
 import { VERSION } from "./version.ts";
 
 export interface AdminOptions {
   metrics: Metrics;
-  /** The namespace of this pod. Requests through the API server's proxy for another namespace are refused. */
-  namespace: string;
   /** Why this pod is not ready; undefined if it is ready. */
   notReady: () => string | undefined;
   /** The data of /groups, /timelines and the page. */
@@ -30,7 +27,7 @@ export interface AdminOptions {
   idleMs?: number;
 }
 
-export function createAdmin({ metrics, namespace, notReady, page, idleMs = 10_000 }: AdminOptions): FastifyInstance {
+export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminOptions): FastifyInstance {
   const app = fastify({
     logger: false,
     forceCloseConnections: true,
@@ -41,7 +38,6 @@ export function createAdmin({ metrics, namespace, notReady, page, idleMs = 10_00
   gateRequests(app.server, { bodies: false });
   app.addHook("onRequest", async ({ headers, hostname }, reply) => {
     if (mayBeRebound(hostname, headers)) return reply.code(421).send("use localhost, an address, or a name that ends in .svc\n");
-    if ((proxiedFor(headers) ?? namespace) !== namespace) return reply.code(403).send(`use the proxy of a pod in ${namespace}\n`);
     return undefined;
   });
   const countUnsent = connectionLimit(MOST_UNSENT);

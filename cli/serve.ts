@@ -77,7 +77,7 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
     metrics.unhandledErrors.inc();
     log.error({ err: error }, "the code of the status page failed: this is a bug of redis-ha");
   };
-  const admin = createAdmin({ metrics, namespace: flags.namespace, notReady, page: { replica, groups, news, failed } });
+  const admin = createAdmin({ metrics, notReady, page: { replica, groups, news, failed } });
   await listen(admin, flags.adminPort);
   metrics.buildInfo.set({ version: VERSION }, 1);
   log.info({ version: VERSION, identity, webhook: flags.webhook, handlers: flags.handlers }, "starting");

@@ -6,12 +6,8 @@
 import type { IncomingHttpHeaders } from "node:http";
 
 /**
- * Whether the request may have come through that proxy. The API server overwrites the header X-Forwarded-Uri
- * (apimachinery, proxy/transport.go), except in a request for an upgrade.
+ * Whether the request came through that proxy. The proxy sets X-Forwarded-Uri, unless the header Connection contains
+ * "upgrade" (apimachinery: proxy/transport.go, and IsUpgradeRequest in httpstream). An admission request has neither.
  */
-export const isProxied = (headers: IncomingHttpHeaders): boolean => (headers["x-forwarded-uri"] ?? headers.upgrade) !== undefined;
-
-/** The namespace of the pod whose proxy has forwarded the request. "": an upgrade. undefined: no namespace is named. */
-export function proxiedFor({ upgrade, "x-forwarded-uri": uri }: IncomingHttpHeaders): string | undefined {
-  return upgrade === undefined ? /\/api\/v1\/namespaces\/([^/]*)/.exec(String(uri))?.[1] : "";
-}
+export const isProxied = (headers: IncomingHttpHeaders): boolean =>
+  headers["x-forwarded-uri"] !== undefined || /upgrade/i.test(headers.connection ?? "");

@@ -10,7 +10,7 @@ import { createMetrics } from "../../../report/metrics.ts";
 
 async function serveAdmin(groups: readonly unknown[] = [], idleMs = 10_000): Promise<{ admin: FastifyInstance; port: number }> {
   const page = { groups: () => groups, news: createNews(), failed: () => undefined } as unknown as PageSource;
-  const admin = createAdmin({ metrics: createMetrics(), namespace: "system", notReady: () => undefined, page, idleMs });
+  const admin = createAdmin({ metrics: createMetrics(), notReady: () => undefined, page, idleMs });
   await admin.listen({ port: 0, host: "127.0.0.1" });
   return { admin, port: (admin.server.address() as AddressInfo).port };
 }
@@ -89,16 +89,6 @@ test("public names are refused, except from the proxy of the API server", () => 
   const proxied = { "x-forwarded-uri": "/api/v1" };
   expect(mayBeRebound("api.example.com", proxied)).toBe(false);
   expect(mayBeRebound("api.example.com", { ...proxied, connection: "keep-alive" })).toBe(true);
-});
-
-test("the proxy of the API server can reach the admin port only through a pod in the namespace of redis-ha", async () => {
-  const { admin } = await serveAdmin([]);
-  const through = async (namespace: string): Promise<number> => {
-    const headers = { "x-forwarded-uri": `/api/v1/namespaces/${namespace}/pods/a:8080/proxy/groups` };
-    return (await admin.inject({ url: "/groups", headers })).statusCode;
-  };
-  expect([await through("system"), await through("evil")]).toEqual([200, 403]);
-  await admin.close();
 });
 
 test("facts that cause an error hide no group", async () => {

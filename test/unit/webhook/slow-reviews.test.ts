@@ -38,6 +38,7 @@ test("after a costly review, the next review of that namespace waits, and that o
 test.each([
   { "x-forwarded-uri": "/api/v1/namespaces/evil/pods/https:ended:8443/proxy/mutate/pods" },
   { "x-forwarded-uri": "/mutate/pods" },
+  { connection: "keep-alive, xUPGRADEx" },
   { connection: "Upgrade", upgrade: "websocket" },
 ])("a request through the API server's proxy is refused, because its caller can forge the namespace: %o", async (headers) => {
   const served = await startServed();
