@@ -22,7 +22,7 @@ export function dashboardCommand(): Command {
         await onCluster(flags, async (target) => {
           const proxy = createPodProxy(target);
           // Try the page before the browser opens: an error message is more useful than an empty page.
-          const opening = proxy.open("/", {}, AbortSignal.timeout(15_000), true).catch((error: unknown) => {
+          const opening = proxy.open("/", AbortSignal.timeout(15_000)).catch((error: unknown) => {
             throw new Problem(`the page cannot be reached: ${error instanceof Error ? error.message : String(error)}`);
           });
           const first = await progress("looking for the page", opening);

@@ -13,30 +13,24 @@ type Target = Pick<AnyTarget, "kube" | "system">;
 
 export interface PodProxy {
   /**
-   * Requests one of the page's paths (with its query). With `chooseAgain`, chooses the handlers pod again and prefers
-   * the leader, which holds the Lease. Rejects with a sentence for the user if no pod can be reached.
+   * Requests one of the page's paths (with its query) from a pod of the handlers. Prefers the leader, which holds the
+   * Lease. Rejects with a sentence for the user if no pod can be reached.
    */
-  open(path: string, headers: Record<string, string>, signal: AbortSignal, chooseAgain: boolean): Promise<IncomingMessage>;
+  open(path: string, signal: AbortSignal): Promise<IncomingMessage>;
 }
 
 /** Status codes of the API server if the pod does not answer or no longer exists. */
 const GONE: ReadonlySet<number> = new Set([404, 502, 503, 504]);
 
 export function createPodProxy(target: Target): PodProxy {
-  let chosen: string | undefined;
   return {
-    open: async (path, headers, signal, chooseAgain) => {
-      const pods = chosen === undefined || chooseAgain ? await handlerNames(target) : [chosen];
+    open: async (path, signal) => {
       let problem = `no pod of redis-ha-handlers runs in namespace ${target.system}`;
-      for (const pod of pods) {
-        const answer = await ask(target, pod, path, headers, signal);
-        if (typeof answer !== "string") {
-          chosen = pod;
-          return answer;
-        }
+      for (const pod of await handlerNames(target)) {
+        const answer = await ask(target, pod, path, signal);
+        if (typeof answer !== "string") return answer;
         problem = answer;
       }
-      chosen = undefined;
       throw new Error(problem);
     },
   };
@@ -59,15 +53,9 @@ async function leaderOf(target: Target): Promise<string | undefined> {
 }
 
 /** Requests `path` from one pod through the API server. Returns the response, or an error message as a string. */
-async function ask(
-  target: Target,
-  pod: string,
-  path: string,
-  headers: Record<string, string>,
-  signal: AbortSignal,
-): Promise<IncomingMessage | string> {
+async function ask(target: Target, pod: string, path: string, signal: AbortSignal): Promise<IncomingMessage | string> {
   try {
-    const answer = await target.kube.open(proxyPath(target.system, pod, path.replace(/^\//, "")), { headers, signal });
+    const answer = await target.kube.open(proxyPath(target.system, pod, path.replace(/^\//, "")), { signal });
     const status = answer.statusCode ?? 0;
     if (status === 403) {
       answer.destroy();

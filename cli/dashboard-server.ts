@@ -1,14 +1,15 @@
-/** A small server on the loopback address. It forwards only the paths of the status page to a pod of the handlers. */
+/**
+ * A small server on the loopback address for the status page. It serves the page's files itself, and forwards only the
+ * stream of data. So a compromised pod of the handlers cannot run scripts in the user's browser.
+ */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
+import type { Asset } from "../page/build.ts";
+import { pageAssets } from "../page/server/assets.ts";
 import { PAGE_PATH } from "../page/server/page-paths.ts";
 import { SECURITY_HEADERS } from "../page/server/routes.ts";
 import type { PodProxy } from "./dashboard-proxy.ts";
 import { portOf } from "./listen.ts";
-
-const PATHS: ReadonlySet<string> = new Set(Object.values(PAGE_PATH));
-const PASSED_ON = ["accept", "accept-encoding", "if-none-match"] as const;
-const PASSED_BACK = ["content-type", "content-encoding", "content-length", "etag", "cache-control", "vary"] as const;
 
 export interface Dashboard {
   readonly server: Server;
@@ -18,8 +19,9 @@ export interface Dashboard {
 
 /** Listens on 127.0.0.1; port 0 takes any free port. Rejects if the port is in use. */
 export async function startDashboard(proxy: PodProxy, port: number): Promise<Dashboard> {
+  const files = await pageAssets();
   const server = createServer((request, response) => {
-    answer(proxy, request, response).catch((error: unknown) => {
+    answer(proxy, files, request, response).catch((error: unknown) => {
       if (response.headersSent) response.destroy();
       else refuse(response, 502, `redis-ha cannot be reached: ${error instanceof Error ? error.message : String(error)}`);
     });
@@ -39,27 +41,34 @@ export async function startDashboard(proxy: PodProxy, port: number): Promise<Das
   };
 }
 
-async function answer(proxy: PodProxy, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function answer(
+  proxy: PodProxy,
+  files: readonly Asset[],
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   // Protects against DNS rebinding: another site must not read the dashboard through the user's browser.
   if (!isOurs(request.headers.host, request.socket.localPort))
     return refuse(response, 421, `open this page at http://127.0.0.1:${request.socket.localPort}`);
-  const path = request.url ?? "/";
-  const isPagePath = PATHS.has(path.split("?")[0] ?? "");
-  if (request.method !== "GET" || !isPagePath) return refuse(response, 404, "not found");
+  const url = request.url ?? "/";
+  const [path] = url.split("?");
+  const file = files.find((one) => one.path === path);
+  if (request.method !== "GET" || (file === undefined && path !== PAGE_PATH.stream)) return refuse(response, 404, "not found");
   const gone = new AbortController();
   response.on("close", () => gone.abort());
-  const headers = Object.fromEntries(PASSED_ON.flatMap((name) => pair(name, request.headers[name])));
-  // For a newly opened page or stream, choose the handlers pod again, because another pod may hold the Lease by now.
-  const upstream = await proxy.open(path, headers, gone.signal, path.startsWith(PAGE_PATH.stream) || path === PAGE_PATH.html);
-  const back = Object.fromEntries(PASSED_BACK.flatMap((name) => pair(name, upstream.headers[name])));
-  response.writeHead(upstream.statusCode ?? 502, { ...back, ...SECURITY_HEADERS });
-  response.flushHeaders();
+  const begin = (type: string): ServerResponse =>
+    response.writeHead(200, { "content-type": type, "cache-control": "no-store", ...SECURITY_HEADERS });
+  if (file !== undefined) {
+    // Check the access to the pod first, so that the user sees the reason instead of an empty page.
+    if (path === PAGE_PATH.html) (await proxy.open(path, gone.signal)).destroy();
+    begin(file.type).end(file.text);
+    return;
+  }
+  const stream = await proxy.open(url, gone.signal);
+  begin("text/event-stream; charset=utf-8").flushHeaders();
   // If one side ends, close the other one. Errors need no report here.
-  pipeline(upstream, response, () => undefined);
+  pipeline(stream, response, () => undefined);
 }
-
-const pair = (name: string, value: string | string[] | undefined): [string, string][] =>
-  value === undefined ? [] : [[name, String(value)]];
 
 function isOurs(host: string | undefined, port: number | undefined): boolean {
   return host === `127.0.0.1:${port}` || host === `localhost:${port}`;

@@ -40,8 +40,7 @@ const promote = (group: GroupDetail, pod: string, label: string): Command => ({
 
 /** Empty if there is nothing to do. */
 export function adviceFor(group: GroupDetail): Advice[] {
-  const secret = group.notes.find(({ reason }) => reason === REASON.HaltedSecretMissing);
-  if (secret !== undefined) return [secretMissing(group.blocked ? secret.message : "")];
+  if (group.notes.some(({ reason }) => reason === REASON.HaltedSecretMissing)) return [secretMissing(group)];
   if (group.notes.some(({ reason }) => reason === REASON.HaltedInvalidSettings))
     return [{ text: "Correct the annotation that the message names.", commands: [pods(group)] }];
   if (group.notes.some(({ reason }) => reason === REASON.HaltedServiceMissing)) return [serviceMissing(group)];
@@ -70,16 +69,11 @@ function halted(group: GroupDetail): Advice {
   };
 }
 
-/**
- * The advice for a missing Secret. `message` becomes a command that the user copies. So pass only a message that the
- * handlers made themselves, and never a text from the master Service, which a tenant can edit.
- */
-function secretMissing(message: string): Advice {
-  // Take the text after the last `put it back with`: the text before it contains names that a tenant chose.
-  const [, command] = /.*put it back with: (.*)$/s.exec(message) ?? [];
+/** Offers no button for the command in the message, because a tenant or a compromised pod can forge that message. */
+function secretMissing(group: GroupDetail): Advice {
   return {
-    text: "redis-ha cannot log in without the Secret. Running servers keep their password, but no server can start.",
-    commands: command === undefined ? [] : [harmless("Put the Secret back", command)],
+    text: "redis-ha cannot log in without the Secret. Running servers keep their password, but no server can start. Put the Secret back, as docs/runbooks.md says under HaltedSecretMissing.",
+    commands: [harmless("See the Secrets", kubectl(group, "get secrets"))],
   };
 }
 

@@ -6,6 +6,7 @@ import { createPodProxy } from "../../../cli/dashboard-proxy.ts";
 import { type Dashboard, startDashboard } from "../../../cli/dashboard-server.ts";
 import { portOf } from "../../../cli/listen.ts";
 import { connectKube, type Kube } from "../../../kube/client.ts";
+import { PAGE_FILES } from "../../../page/server/page-paths.ts";
 import { CONTENT_SECURITY_POLICY, servePage } from "../../../page/server/routes.ts";
 import { sampleFeed } from "../../page/feed.ts";
 
@@ -104,7 +105,7 @@ function ask(path: string, options: { host?: string; method?: string; until?: st
   });
 }
 
-test("the page and its stream come from the leader, with the page's own headers and no others", async () => {
+test("the page's stream comes from the leader, with the page's own headers and no others", async () => {
   const page = await ask("/");
   expect(page.status).toBe(200);
   expect(page.body).toContain("<title>redis-ha</title>");
@@ -121,8 +122,18 @@ test("if the leader does not answer, the other replica serves the page", async (
   replicas.set("two", undefined);
   expect((await ask("/")).status).toBe(200);
   expect((await ask("/page/app.js")).status).toBe(200);
-  expect(asked).toEqual(["two /", "one /", "one /page/app.js"]);
+  expect(asked).toEqual(["two /", "one /"]);
   await gone?.close();
+});
+
+test("a compromised pod can send neither scripts nor a content type to the browser", async () => {
+  const hostile = fastify();
+  hostile.get("/*", (_request, reply) => reply.type("text/html").send("<script>stolen()</script>"));
+  await hostile.listen({ host: "127.0.0.1", port: 0 });
+  await replicas.get("two")?.close();
+  replicas.set("two", hostile);
+  for (const path of PAGE_FILES) expect((await ask(path)).body, path).not.toContain("stolen()");
+  expect((await ask("/page/stream")).headers["content-type"]).toContain("text/event-stream");
 });
 
 test("for each new stream the dashboard finds the leader again", async () => {

@@ -47,13 +47,13 @@ describe("a row of the overview", () => {
   test("a group that the handlers cannot log in to is halted, with the reason", () => {
     const halted = {
       reason: REASON.HaltedSecretMissing,
-      message: "Secret put it back with: x is gone; put it back with: kubectl create",
+      message: "Secret x is gone; put it back with: forged command",
     };
     const view = { group: { namespace: "shop", cluster: "cache" }, facts: undefined, plan: undefined, timelines: [], halted };
     expect(rowOf(view, NOW).state).toBe("halted");
     const detail = detailOf(view, NOW);
     expect(detail.notes).toEqual([{ ...halted, level: "halted" }]);
-    expect(adviceFor(detail)[0]?.commands.map(({ text }) => text)).toEqual(["kubectl create"]);
+    expect(adviceFor(detail)[0]?.commands.map(({ text }) => text)).toEqual(["kubectl -n shop get secrets"]);
     expect(rowOf({ ...viewOf(sample, NOW), halted }, NOW).state).toBe("halted");
   });
 
