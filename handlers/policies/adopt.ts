@@ -184,7 +184,7 @@ function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly Re
   const step = wait(
     `${source.pod}, which runs without redis-ha, and ${listed(own.map(({ member }) => member.pod.name))} have different data. ` +
       `To keep the data of ${source.pod}, delete the pods of the group and their data. ` +
-      `To keep the data of a pod of the group, run: ${toChoose(facts.masterService?.name ?? "")}`,
+      `To keep the data of a pod of the group, run: ${toChoose(facts)}`,
   );
   const isUnwatched = sentinelMembers(facts).every(({ sentinel }) => sentinel?.state === "up" && sentinel.master === undefined);
   const unused = isUnwatched ? own.filter(({ redis }) => redis.role === "master") : [];

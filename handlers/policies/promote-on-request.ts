@@ -2,6 +2,7 @@
  * Promotes the pod that a person names with `redis-ha.io/promote: <pod>` on the master Service, in any state without a
  * master. The request is then removed.
  */
+import type { GroupFacts } from "../../model/facts.ts";
 import { highestEpoch, lastAnswer, missedAnswer, nameOf, redisMembers, redisUp, sentinelsUp } from "../../model/members.ts";
 import { REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -10,8 +11,8 @@ import { listed } from "../../model/short.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
 /** The command with which a person chooses a master, for messages. */
-export const toChoose = (service: string, pod = "POD"): string =>
-  shell`kubectl annotate service ${service} ${REQUEST.promote}=${pod}`;
+export const toChoose = ({ group, masterService }: GroupFacts, pod = "POD"): string =>
+  shell`kubectl -n ${group.namespace} annotate service ${masterService?.name ?? ""} ${REQUEST.promote}=${pod}`;
 
 export const promoteOnRequest: Policy = (context): Step => {
   const { facts, found } = context;

@@ -45,7 +45,7 @@ export const record: Policy = ({ facts, found, memory }) => {
   const pods = redisUp(facts).map(({ member, redis }) => `${member.pod.name} (${redis.keys} keys)`);
   const message =
     `Service ${service.name} has no record of a master. Sentinels that name ${address.ip} as the master: ${naming.length}; needed to restore the record: ${majority(facts)}. ` +
-    `Choose the master from ${listed(pods)} with: ${toChoose(service.name)}`;
+    `Choose the master from ${listed(pods)} with: ${toChoose(facts)}`;
   return {
     actions: [{ kind: "mark-service", halted: `${REASON.HaltedRecordMissing}: ${message}`, clearRequests: [] }],
     notices: [{ reason: REASON.HaltedRecordMissing, message }],

@@ -113,13 +113,12 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
   const volumeAbsent = record.volume !== undefined && lasts.length === 0;
   const best = rankForRecovery([...up, ...orphansWithMoreData(facts, up, newest)], newest)[0];
   if (best === undefined) return NOTHING;
-  const service = facts.masterService?.name ?? "";
 
   if (facts.settings.recovery === "manual") {
     return halt(
       REASON.HaltedManualRecovery,
       `recovery is manual. ${nameOf(best.member)} is the best choice for the master (${whyChosen(best, newest)}). ` +
-        `To promote this pod: ${toChoose(service, best.member.pod.name)}`,
+        `To promote this pod: ${toChoose(facts, best.member.pod.name)}`,
     );
   }
   const lacking = best.redis.keys === 0 ? lackingData(facts, { up, lasts, missing, record }) : undefined;
@@ -153,7 +152,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
   if (lacking !== undefined) {
     const halted = halt(
       REASON.HaltedDataMissing,
-      `no pod has data, and ${lacking}. Bring the data back, or start with an empty master: ${toChoose(service, best.member.pod.name)}`,
+      `no pod has data, and ${lacking}. Bring the data back, or start with an empty master: ${toChoose(facts, best.member.pod.name)}`,
     );
     // A StatefulSet may create the pod with the data only after these pods are Ready.
     return { ...halted, actions: [...halted.actions, ...up.flatMap(readyWhileWaiting)] };
@@ -263,7 +262,7 @@ function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFa
   const { name } = silent.pod;
   const message =
     `the last master ${nameOf(silent)} does not answer, but may still accept writes, so redis-ha promotes no other pod. ` +
-    `If ${name} is gone for good, run: ${shell`kubectl delete pod ${name} --force`}. Or choose a master: ${toChoose(facts.masterService?.name ?? "")}`;
+    `If ${name} is gone for good, run: ${shell`kubectl -n ${facts.group.namespace} delete pod ${name} --force`}. Or choose a master: ${toChoose(facts)}`;
   return { actions: [], notices: [{ reason: REASON.WaitingForLastMaster, message }], state: "masterless" };
 }
 

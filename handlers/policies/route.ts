@@ -80,7 +80,7 @@ export const route: Policy = (context): Step => {
   if (!routed) {
     const message = repaired
       ? `${service.selectorWriter ?? "another program"} changed the selector of Service ${service.name} (${wrong}); redis-ha sets it back to master ${pod.name}. ` +
-        `Remove spec.selector from what that program writes. To find the program, run: ${shell`kubectl get service ${service.name} -o yaml --show-managed-fields`}`
+        `Remove spec.selector from what that program writes. To find the program, run: ${shell`kubectl -n ${facts.group.namespace} get service ${service.name} -o yaml --show-managed-fields`}`
       : `Service ${service.name} leads to ${nameOf(found.member)}, the master of epoch ${found.epoch}${old === undefined ? "" : `; it led to ${memberAt(facts, old)?.pod.name ?? old.ip} before`}`;
     notices.push({ reason, message });
   }

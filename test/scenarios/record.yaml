@@ -35,7 +35,9 @@ a minority of the sentinels is not enough for a record:
       plan: [mark service halted HaltedRecordMissing]
       says: [HaltedRecordMissing]
       because:
-        ["Choose the master from b (40 keys), c (30 keys) with: kubectl annotate service cache-master redis-ha.io/promote=POD"]
+        [
+          "Choose the master from b (40 keys), c (30 keys) with: kubectl -n shop annotate service cache-master redis-ha.io/promote=POD",
+        ]
       state: halted
     - at: 20s
       service: { promote: b, halted: HaltedRecordMissing }

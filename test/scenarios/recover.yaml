@@ -182,7 +182,7 @@ with recovery=manual the group halts and says what to do:
       service: { selects: a, record: a epoch 7 }
       plan: [mark service halted HaltedManualRecovery]
       says: [HaltedManualRecovery]
-      because: [kubectl annotate service cache-master redis-ha.io/promote=a]
+      because: [kubectl -n shop annotate service cache-master redis-ha.io/promote=a]
       state: halted
     - at: 10s
       when: the text does not change, so it is reported once
@@ -396,7 +396,7 @@ the last master is silent:
     - at: 10m
       plan: []
       says: [WaitingForLastMaster]
-      because: ["kubectl delete pod a --force"]
+      because: ["kubectl -n shop delete pod a --force"]
 
 the master that Sentinel chose while no handler ran is silent:
   about: the record on the Service is older than the answers of the sentinels
