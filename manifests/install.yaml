@@ -1226,6 +1226,9 @@ spec:
     - expression: "request.resource.resource != 'services' || (oldObject == null ? !has(object.spec.loadBalancerIP) : variables.changesOnlyPods || object.spec.type != 'ExternalName' && object.spec.?loadBalancerIP == oldObject.spec.?loadBalancerIP)"
       reason: Forbidden
       message: The handlers of redis-ha cannot set the externalName or the loadBalancerIP of a Service.
+    - expression: request.resource.resource != 'services' || object.spec.?ports.orValue([]).size() <= 100 || oldObject != null && object.spec.?ports == oldObject.spec.?ports
+      reason: Forbidden
+      message: The handlers of redis-ha cannot give a Service more than 100 ports.
     - expression: variables.foreignKeys.size() == 0
       reason: Forbidden
       messageExpression: "'The handlers of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') + '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'"
@@ -1363,6 +1366,9 @@ spec:
     - expression: (object.spec.?externalIPs.orValue([]).size() == 0 || object.spec.?externalIPs == oldObject.spec.?externalIPs) && (object.spec.type != 'ExternalName' || object.spec == oldObject.spec)
       reason: Forbidden
       message: This namespace is dedicated to redis-ha, and its master Services cannot get externalIPs or an external name. They can only keep or remove all their externalIPs. Create another Service.
+    - expression: object.spec.?ports.orValue([]).size() <= 100 || object.spec.?ports == oldObject.spec.?ports
+      reason: Forbidden
+      message: This namespace is dedicated to redis-ha, and its master Services can have at most 100 ports.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -1372,6 +1378,46 @@ metadata:
     app.kubernetes.io/name: redis-ha
 spec:
   policyName: redis-ha-dedicated-services
+  validationActions:
+    - Deny
+  matchResources:
+    namespaceSelector:
+      matchLabels:
+        redis-ha.io/dedicated: "true"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-dedicated-workloads
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - apps
+        apiVersions:
+          - v1
+        resources:
+          - deployments
+          - statefulsets
+        operations:
+          - CREATE
+          - UPDATE
+  validations:
+    - expression: object.spec.?replicas.orValue(1) <= 250 && dyn(object).spec.?volumeClaimTemplates.orValue([]).size() <= 25 || oldObject != null && object.spec == oldObject.spec
+      reason: Forbidden
+      message: This namespace is dedicated to redis-ha, and its workloads can have at most 250 replicas and 25 volumeClaimTemplates.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-dedicated-workloads
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-dedicated-workloads
   validationActions:
     - Deny
   matchResources:

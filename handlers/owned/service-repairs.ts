@@ -91,7 +91,7 @@ function repair(service: Service | undefined, { spec: wanted }: ServiceSpec, wit
   }
   const ports = spec.ports ?? [];
   const [port] = wanted.ports;
-  if (ports.length <= MOST_IN_SERVICE && !ports.some((one) => isPort(one, port))) {
+  if (ports.length < MOST_IN_SERVICE && !ports.some((one) => isPort(one, port))) {
     const present = ports.find((one) => one.port === port.port);
     // Keep the other ports, because clients may use them. The names of a Service's ports must differ.
     const others = ports.filter((one) => one !== present);

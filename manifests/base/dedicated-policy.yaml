@@ -201,6 +201,10 @@ spec:
       message: >-
         This namespace is dedicated to redis-ha, and its master Services cannot get externalIPs or an external name.
         They can only keep or remove all their externalIPs. Create another Service.
+    # Each kube-proxy of the cluster writes rules for each port.
+    - expression: object.spec.?ports.orValue([]).size() <= 100 || object.spec.?ports == oldObject.spec.?ports
+      reason: Forbidden
+      message: This namespace is dedicated to redis-ha, and its master Services can have at most 100 ports.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -210,6 +214,43 @@ metadata:
     app.kubernetes.io/name: redis-ha
 spec:
   policyName: redis-ha-dedicated-services
+  validationActions: [Deny]
+  matchResources:
+    namespaceSelector:
+      matchLabels:
+        redis-ha.io/dedicated: "true"
+---
+# The webhook also gets the workloads. kube-controller-manager builds all pods of a StatefulSet in its memory before a
+# quota applies. So a huge number of replicas would stop all controllers of the cluster.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-dedicated-workloads
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        resources: [deployments, statefulsets]
+        operations: [CREATE, UPDATE]
+  validations:
+    - expression: >-
+        object.spec.?replicas.orValue(1) <= 250 && dyn(object).spec.?volumeClaimTemplates.orValue([]).size() <= 25 ||
+        oldObject != null && object.spec == oldObject.spec
+      reason: Forbidden
+      message: This namespace is dedicated to redis-ha, and its workloads can have at most 250 replicas and 25 volumeClaimTemplates.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-dedicated-workloads
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-dedicated-workloads
   validationActions: [Deny]
   matchResources:
     namespaceSelector:

@@ -161,5 +161,28 @@ test("a master Service of a dedicated namespace gets no externalIPs and no exter
     await dedicate(k8s, namespace);
     for (const spec of attacks) expect(await change(spec)).toContain("cannot get externalIPs or an external name");
     expect(await change({ publishNotReadyAddresses: true })).toBe(ADMITTED);
+    const ports = Array.from({ length: 101 }, (_, at) => ({ name: `p${at}`, port: at + 1 }));
+    expect(await change({ ports: [{ $patch: "replace" }, ...ports] })).toContain("at most 100 ports");
+  });
+});
+
+test("a workload of a dedicated namespace cannot exhaust the memory of the controllers", async ({ k8s }) => {
+  await inOtherNamespace(k8s, async (namespace) => {
+    await dedicate(k8s, namespace);
+    const labels = { app: "probe" };
+    const template = { metadata: { labels }, spec: { containers: [container({})] } };
+    const create = (path: string, more: object): Promise<string> => {
+      const body = { metadata: { name: "probe" }, spec: { selector: { matchLabels: labels }, template, ...more } };
+      return k8s.kube.create(path, body, { query: { dryRun: "All" } }).then(() => ADMITTED, messageOf);
+    };
+    for (const path of [PATH.deployments(namespace), PATH.statefulSets(namespace)]) {
+      await waitUntil("the policy", 30_000, async () =>
+        expect(await create(path, { replicas: 2 ** 31 - 1 })).toContain("250 replicas"),
+      );
+      expect(await create(path, { replicas: 250 })).toBe(ADMITTED);
+    }
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const volumeClaimTemplates = Array.from({ length: 26 }, (_, at) => ({ metadata: { name: `c${at}` }, spec }));
+    expect(await create(PATH.statefulSets(namespace), { volumeClaimTemplates })).toContain("25 volumeClaimTemplates");
   });
 });

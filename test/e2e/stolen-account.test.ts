@@ -379,6 +379,8 @@ test("the handlers cannot expose other pods in several steps, but can give a Ser
     { ...exposed, loadBalancerIP: "192.0.2.1" },
   ])
     expect(await attempt({ spec: more })).toContain("cannot set the externalName or the loadBalancerIP");
+  const ports = Array.from({ length: 101 }, (_, at) => ({ name: `p${at}`, port: at + 1 }));
+  expect(await attempt({ spec: { ports } })).toContain("more than 100 ports");
   await change({ spec: exposed });
   for (const selector of [database, {}]) expect(await attempt(selecting(selector))).toContain(notExposed);
   expect(await attempt(recording(JSON.stringify(database)))).toContain(notRecorded);

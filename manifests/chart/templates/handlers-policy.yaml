@@ -239,6 +239,12 @@ spec:
         object.spec.type != 'ExternalName' && object.spec.?loadBalancerIP == oldObject.spec.?loadBalancerIP)
       reason: Forbidden
       message: The handlers of redis-ha cannot set the externalName or the loadBalancerIP of a Service.
+    # Each kube-proxy of the cluster writes rules for each port.
+    - expression: >-
+        request.resource.resource != 'services' || object.spec.?ports.orValue([]).size() <= 100 ||
+        oldObject != null && object.spec.?ports == oldObject.spec.?ports
+      reason: Forbidden
+      message: The handlers of redis-ha cannot give a Service more than 100 ports.
     # Other programs select objects by label or annotation, and act with their own rights: Helm, Argo CD, external-dns.
     - expression: variables.foreignKeys.size() == 0
       reason: Forbidden
