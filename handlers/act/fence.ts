@@ -2,8 +2,6 @@
 import type { FenceAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
-import { infoFields } from "../observe/replies.ts";
 import {
   type ActContext,
   type ActResult,
@@ -18,6 +16,7 @@ import {
 import { disconnectAndUnpause, type Former, untilRouted } from "./cut.ts";
 import { demote, isDemoted, PAUSE } from "./demote.ts";
 import { newestLoop } from "./newest-loop.ts";
+import { type Replication, replicationOf } from "./replication-info.ts";
 
 /** How long to wait for an answer. A server that was stopped answers slowly at first. */
 const ANSWER_MS = 600;
@@ -37,9 +36,9 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
     return failed(`${action.member.pod.name}: ${messageOf(error)}`);
   }
   // Read both offsets now, even if the answers are slow: after the demotion the lost bytes cannot be counted.
-  const [oldMaster, newMaster] = await Promise.all([
-    replicationOf(link),
-    replicationOf(context.links.redisLinkAt(action.master)),
+  const [oldMaster = new Map(), newMaster = new Map()] = await Promise.all([
+    replicationOf(link, ANSWER_MS),
+    replicationOf(context.links.redisLinkAt(action.master), ANSWER_MS),
   ]);
   if (!context.leading()) return refused(NOT_LEADING);
   const demotion = await demote(context, link, action.master, TRANSFER.demoteMs.fence);
@@ -57,12 +56,6 @@ async function cutFenced(context: ActContext, former: Former): Promise<void> {
   const goesOn = newestLoop(former.link, "fenced");
   const moved = await untilRouted(context, former.to, former.from, { goesOn });
   if (moved || goesOn()) await disconnectAndUnpause(context, former, moved);
-}
-
-type Replication = ReadonlyMap<string, string>;
-
-async function replicationOf(link: Link | undefined): Promise<Replication> {
-  return infoFields(await link?.call(["INFO", "replication"], ANSWER_MS).catch(() => ""));
 }
 
 /**

@@ -3,8 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
-import { infoFields } from "../observe/replies.ts";
 import { type ActContext, redisLink } from "./context.ts";
+import { type ReplicationField, replicationOf } from "./replication-info.ts";
 
 /**
  * The first candidate, in the given order, whose offset equals the paused master's. undefined: none in time, or the
@@ -63,8 +63,7 @@ async function equalNow(old: Link, replicas: readonly (Link | undefined)[]): Pro
   return target === undefined ? undefined : replicas.map((_, at) => (reached[at] ?? -1) >= target);
 }
 
-async function offset(link: Link | undefined, field: string): Promise<number | undefined> {
-  const info = await link?.call(["INFO", "replication"]).catch(() => undefined);
-  const text = info === undefined ? undefined : infoFields(info).get(field);
+async function offset(link: Link | undefined, field: ReplicationField): Promise<number | undefined> {
+  const text = (await replicationOf(link))?.get(field);
   return text === undefined ? undefined : Number(text);
 }

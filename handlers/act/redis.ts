@@ -4,13 +4,14 @@ import type { Address } from "../../model/facts.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
 import type { AttachAction, ConfigureRedisAction, DemoteUnusedAction, PauseAction, UnpauseAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { CONNECTION, FAILOVER } from "../../model/timing.ts";
+import { FAILOVER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
-import { infoFields, isMasterRole } from "../observe/replies.ts";
+import { isMasterRole } from "../observe/replies.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, redisLink, refused, type Server } from "./context.ts";
 import { pauseFor } from "./demote.ts";
 import { newestLoop } from "./newest-loop.ts";
+import { replicationOf } from "./replication-info.ts";
 
 const FOLLOW_PLACEHOLDER = ["REPLICAOF", PLACEHOLDER.host, String(PLACEHOLDER.port)];
 
@@ -71,8 +72,7 @@ export async function isMaster(link: Link | undefined): Promise<boolean> {
  * promotion creates a new ID.
  */
 export async function replicationIdOf({ link }: Server): Promise<string> {
-  const info = await link?.call(["INFO", "replication"], CONNECTION.answerMs).catch(() => undefined);
-  return infoFields(info).get("master_replid") ?? "";
+  return (await replicationOf(link))?.get("master_replid") ?? "";
 }
 
 /** How long, and how often, to ask whether the replicas follow. */
@@ -96,8 +96,7 @@ export async function untilAttached(context: ActContext, replicas: readonly Serv
 
 /** Whether a replica's link to `master` is up. undefined: the replica does not answer. */
 async function follows({ link }: Server, master: Address): Promise<boolean | undefined> {
-  const info = await link?.call(["INFO", "replication"]).catch(() => undefined);
-  if (info === undefined) return undefined;
-  const fields = infoFields(info);
+  const fields = await replicationOf(link);
+  if (fields === undefined) return undefined;
   return fields.get("master_host") === master.ip && fields.get("master_link_status") === "up";
 }

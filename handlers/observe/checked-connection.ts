@@ -96,7 +96,7 @@ function open(target: Target, client: () => Redis): Socket {
         if (socket.destroyed || socket.writableEnded) break;
         const problem = problemOf(reply, client());
         if (problem !== undefined) throw new InvalidReply(problem);
-        count(REPLY_BYTES.element * reply.elements + REPLY_BYTES.error * reply.errors);
+        count(REPLY_BYTES.array * reply.arrays + REPLY_BYTES.element * reply.elements + REPLY_BYTES.error * reply.errors);
         // ioredis reads replies from "data" events. `read` intercepts the bytes of the socket, so emit the event here.
         socket.emit("data", forClient(reply, client()));
         if (client().commandQueue.length === 0) batchBytes = 0;

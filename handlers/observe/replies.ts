@@ -16,7 +16,7 @@ export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"]
  * Limits for what is kept from replies. `text`: no real field that matters here has more characters. `id`: an ID has
  * 40 characters, and an IP address at most 45. `infoLines`: INFO has a line for each of up to 10,000 databases.
  */
-const MOST = { text: 1024, id: 64, infoLines: 20_000, peers: 128, flags: 256, masters: 16 } as const;
+const MOST = { text: 1024, id: 64, infoLines: 20_000, pairs: 1500, peers: 128, flags: 256, masters: 16 } as const;
 
 /**
  * The text of a scalar reply; empty for a list, an error or any other object (String() of a foreign object may throw).
@@ -87,11 +87,12 @@ function limited(reply: unknown): string {
   return whole.length <= MOST.text ? whole : copyOf(whole.slice(0, MOST.text));
 }
 
-/** Converts a flat reply of keys and values (RESP2) to a map. */
+/** Converts a flat reply of keys and values (RESP2) to a map. Reads at most `MOST.pairs`, far more than Redis sends. */
 export function flatFields(reply: unknown): Map<string, string> {
   const fields = new Map<string, string>();
   if (!Array.isArray(reply)) return fields;
-  for (let at = 0; at + 1 < reply.length; at += 2) fields.set(limited(reply[at]), limited(reply[at + 1]));
+  for (let at = 0; at + 1 < Math.min(reply.length, 2 * MOST.pairs); at += 2)
+    fields.set(limited(reply[at]), limited(reply[at + 1]));
   return fields;
 }
 

@@ -4,9 +4,9 @@ import { InvalidReply } from "./reply-reader.ts";
 
 /**
  * Sizes in bytes. The first `usual` bytes of a batch of replies are not counted. That is enough for INFO with CONFIG
- * GET *, or for a sentinel's list of ten peers. Each array element and each error adds bytes to the count.
+ * GET *, or for a sentinel's list of ten peers. Each array, element and error adds bytes to the count.
  */
-export const REPLY_BYTES = { usual: 48 * 1024, element: 16, error: 1024 } as const;
+export const REPLY_BYTES = { usual: 48 * 1024, array: 192, element: 16, error: 1024 } as const;
 
 /**
  * The bytes of the facts about one server that are not counted. They are enough for a group of ten pods. The facts

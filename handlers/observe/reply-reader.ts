@@ -22,6 +22,7 @@ export interface Reply {
   /** number of elements in all its arrays together */
   readonly elements: number;
   readonly errors: number;
+  readonly arrays: number;
   /** whether it is an array of strings only, like a published message */
   readonly onlyStrings: boolean;
 }
@@ -53,6 +54,7 @@ export class ReplyReader {
   readonly #open: number[] = [];
   #elements = 0;
   #errors = 0;
+  #arrays = 0;
   #onlyStrings = true;
 
   /** Yields the replies that `chunk` completes, and keeps the rest for the next call. Throws InvalidReply. */
@@ -62,11 +64,11 @@ export class ReplyReader {
       if (this.#open.length > 0 || this.#bulk !== undefined) continue;
       const bytes = Buffer.from(this.#bytes.subarray(this.#start, this.#at));
       const onlyStrings = bytes[0] === TYPE.array && this.#onlyStrings;
-      const [elements, errors] = [this.#elements, this.#errors];
+      const counts = { elements: this.#elements, errors: this.#errors, arrays: this.#arrays };
       this.#start = this.#at;
-      this.#elements = this.#errors = 0;
+      this.#elements = this.#errors = this.#arrays = 0;
       this.#onlyStrings = true;
-      yield { bytes, elements, errors, onlyStrings };
+      yield { bytes, ...counts, onlyStrings };
     }
     if (this.#end - this.#start > REPLY_LIMITS.bytes) throw tooLong();
     if (this.#start === this.#end) this.clear();
@@ -147,6 +149,7 @@ export class ReplyReader {
 
   #openArray(lineEnd: number): void {
     const count = this.#length(lineEnd, REPLY_LIMITS.elements);
+    this.#arrays += 1;
     if (this.#open.length > 0 || count === undefined) this.#onlyStrings = false;
     if (count === undefined || count === 0) {
       this.#close(lineEnd + 2);

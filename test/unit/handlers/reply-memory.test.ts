@@ -43,6 +43,7 @@ test("a namespace without room loses a connection, until it frees memory; anothe
 
 test.each([
   ["an incomplete reply", `$48000\r\n${"a".repeat(47_000)}`],
+  ["many empty lists before a missing reply", `*250\r\n${"*0\r\n".repeat(250)}`],
   ["small errors before a missing reply", `*40\r\n${"-\r\n".repeat(40)}`],
 ])("many connections of a namespace cannot keep %s in memory", async (_, answer) => {
   const server = createServer((socket) => {

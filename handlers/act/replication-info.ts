@@ -1,0 +1,30 @@
+/**
+ * Reads INFO replication for an action. The result is small whatever the server sends, because an action can keep it
+ * while it waits, and no memory budget counts it.
+ */
+import { copyOf } from "../../model/short.ts";
+import type { Link } from "../observe/link.ts";
+import { infoFields } from "../observe/replies.ts";
+
+const FIELDS = [
+  "master_host",
+  "master_link_status",
+  "master_replid",
+  "master_replid2",
+  "master_repl_offset",
+  "second_repl_offset",
+  "slave_repl_offset",
+] as const;
+const OTHER_LINES = new RegExp(`(?!(${FIELDS.join("|")}):)`, "y");
+/** The longest value, in characters. An ID has 40, and an IP address at most 45. */
+const LONGEST = 64;
+
+export type ReplicationField = (typeof FIELDS)[number];
+export type Replication = ReadonlyMap<string, string>;
+
+/** Returns the FIELDS of INFO replication. undefined: there is no link, or no answer within `withinMs`. */
+export async function replicationOf(link: Link | undefined, withinMs?: number): Promise<Replication | undefined> {
+  const info = await link?.call(["INFO", "replication"], withinMs).catch(() => undefined);
+  if (info === undefined) return undefined;
+  return new Map([...infoFields(info, OTHER_LINES)].map(([name, value]) => [copyOf(name), copyOf(value.slice(0, LONGEST))]));
+}
