@@ -39,21 +39,16 @@ export class AnswerText {
     for (const waiting of this.#pieces.splice(0)) this.#shortener.add(waiting);
   }
 
+  /** The first bytes as a text. Call it only while `received` is at most `MOST_BYTES.fields`. */
+  beginning(bytes: number): string {
+    return Buffer.concat(this.#pieces, Math.min(bytes, this.received)).toString();
+  }
+
   /** The collected text. An emptied field is `""`, `[]` or `{}`, as in trim.ts. */
   toString(): string {
     const pieces = this.#pieces;
     return (this.#shortener?.bytes ?? (pieces.length === 1 ? pieces[0] : Buffer.concat(pieces)) ?? "").toString();
   }
-}
-
-const SEARCH_EVERY = 256;
-
-/** The position of the next quote or of the last byte, but before the backslashes that lead up to it. */
-function nearQuote(piece: Buffer, from: number): number {
-  const quote = piece.indexOf(QUOTE, from);
-  let at = quote < 0 ? piece.length - 1 : quote;
-  while (at > from && piece[at - 1] === BACKSLASH) at -= 1;
-  return at;
 }
 
 /** Copies JSON byte by byte. A string counts as one level of nesting, like a list or a map. */
@@ -81,8 +76,6 @@ class Shortener {
     if (this.#length + piece.length > this.#kept.length)
       this.#kept = Buffer.concat([this.bytes], 2 * (this.#length + piece.length));
     for (let at = 0; at < piece.length; at += 1) {
-      // A native search is much faster than this loop, but each call has a cost. So search only now and then.
-      if (at % SEARCH_EVERY === 0 && this.#dropping > 0 && this.#inString && !this.#isEscaped) at = nearQuote(piece, at);
       const code = piece[at] ?? 0;
       const step = this.#step(code);
       this.#level += step;

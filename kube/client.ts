@@ -8,6 +8,7 @@ import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseJson } from "../model/long-values.ts";
 import { type Access, inClusterAccess } from "./access.ts";
+import { ByteBudget } from "./byte-budget.ts";
 import { errorFromAnswer } from "./error.ts";
 import { fewAtOnce, type Wait } from "./few-at-once.ts";
 import { LARGE, largeReadsInTurns } from "./large-reads.ts";
@@ -124,32 +125,35 @@ const KEEP_WARM_MS = 20_000;
  * connections to the API server, so a tenant with many objects must not occupy them all.
  */
 const AT_ONCE = { podPatches: 4, others: 32 } as const;
-/** An empty segment, `.` or `..` in a path. With such a name, a request for one object would reach its whole list. */
-const INVALID_SEGMENT = /\/\.{0,2}(\/|$)/;
-const NAMESPACE_AND_KIND = /\/namespaces\/[^/]+\/[^/]+/;
+/** Matches the names "", `.`, `..` and `a/b`. With such a name, a request for one object could reach its whole list. */
+const INVALID_SEGMENT = /\/\.{0,2}(\/|$)|%2F/;
+const NAMESPACE_AND_KIND = /\/namespaces\/([^/]+)\/[^/]+/;
 
 /** Creates a client. Nothing is read or sent before the first request. */
 export function connectKube(options: ConnectOptions = {}): Kube {
   const transport = createTransport(() => findAccess(options), options.userAgent ?? "redis-ha");
   const defaultTimeoutMs = options.timeoutMs ?? 5000;
   const inTurn = largeReadsInTurns();
+  const budget = new ByteBudget();
   const stopped = new AbortController();
 
   const [inPodQueue, inQueue] = [fewAtOnce(AT_ONCE.podPatches), fewAtOnce(AT_ONCE.others)];
 
   /**
-   * With `limitValues`, queues the requests of each namespace, and drops large answers to patches. The answer to a
-   * patch is the whole object, and a tenant can make that object several megabytes large.
+   * With `limitValues`, queues the requests of each namespace, and delays its reads while it has read too much.
+   * Also drops a large answer to a patch, because that answer is the whole object, which can have megabytes.
    */
   function send(wanted: KubeRequest, shortenAt: number): Promise<RawResponse> {
     const { method, path, timeoutMs = defaultTimeoutMs } = wanted;
     if (options.limitValues !== true) return transport.send(rawRequest(wanted, timeoutMs));
+    const [key, namespace] = NAMESPACE_AND_KIND.exec(path) ?? [];
     const sendNow = async (): Promise<RawResponse> => {
+      if (method === "GET" && namespace !== undefined) await budget.untilAllowed(namespace, waitOf(wanted));
       // Serialize the body only now, so that waiting requests need little memory.
-      const raw = { ...rawRequest(wanted, timeoutMs), shortenAt };
+      const raw: RawRequest = { ...rawRequest(wanted, timeoutMs), shortenAt };
+      if (namespace !== undefined) raw.onBytes = (bytes) => budget.take(namespace, bytes);
       return await transport.send(method === "PATCH" ? { ...raw, dropAfter: LARGE.bytes } : raw);
     };
-    const key = NAMESPACE_AND_KIND.exec(path)?.[0];
     if (key === undefined) return sendNow();
     return (method === "PATCH" && key.endsWith("/pods") ? inPodQueue : inQueue)(key, sendNow, waitOf(wanted));
   }
@@ -212,8 +216,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
       const preconditions = uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion };
       await request({ method: "DELETE", path, body: { preconditions, gracePeriodSeconds }, ...common });
     },
-    stream: (stream) =>
-      streamLines(transport, { ...stream, shortenAt: options.limitValues === true ? DEPTH.inEvent : undefined }),
+    stream: (stream) => streamLines(transport, stream, options.limitValues === true ? budget : undefined),
     open: (path, { timeoutMs = defaultTimeoutMs, ...rest } = {}) => transport.open({ method: "GET", path, timeoutMs, ...rest }),
     warm,
     keepWarm: () => {

@@ -2,8 +2,9 @@
 
 import type { IncomingMessage } from "node:http";
 import { text as readText } from "node:stream/consumers";
-import { AnswerText } from "./answer-text.ts";
+import type { ByteBudget } from "./byte-budget.ts";
 import { errorFromAnswer, KubeError } from "./error.ts";
+import { EventLine } from "./event-line.ts";
 import type { Transport } from "./transport.ts";
 
 export interface LineStream {
@@ -11,7 +12,8 @@ export interface LineStream {
   path: string;
   /** The Accept header, for example to request only metadata. Default: whole objects as JSON. */
   accept?: string;
-  onLine: (line: string) => void;
+  /** `isWhole` is false if `line` is only the beginning of a large line (event-line.ts). */
+  onLine: (line: string, isWhole: boolean) => void;
   /** Called when the headers have arrived. */
   onOpen?: () => void;
   signal: AbortSignal;
@@ -19,8 +21,6 @@ export interface LineStream {
   silentMs: number;
   /** The time limit for the headers of the answer. The body of an error answer gets at most the same time again. */
   openMs?: number;
-  /** Drop the oversized fields of the objects at this depth of each line (answer-text.ts). */
-  shortenAt?: number | undefined;
 }
 
 const NEWLINE = 0x0a;
@@ -28,8 +28,9 @@ const NEWLINE = 0x0a;
 /**
  * Resolves when the server ends the stream. Rejects with a KubeError when it breaks, is silent for too long, or is
  * stopped.
+ * @param budget if set, large lines are shortened or skipped (event-line.ts)
  */
-export async function streamLines(transport: Transport, stream: LineStream): Promise<void> {
+export async function streamLines(transport: Transport, stream: LineStream, budget?: ByteBudget): Promise<void> {
   const { openMs = 5000 } = stream;
   const message = await transport.open({
     method: "GET",
@@ -51,16 +52,16 @@ export async function streamLines(transport: Transport, stream: LineStream): Pro
     };
     const fail = (reason: string, text: string): void => rejectWith(new KubeError({ status: 0, reason, message: text }));
     const silent = setTimeout(() => fail("Timeout", `no data for ${stream.silentMs} ms`), stream.silentMs);
-    let line = new AnswerText(stream.shortenAt);
+    let line = new EventLine(budget);
     message.on("data", (piece: Buffer) => {
       silent.refresh();
       try {
         let start = 0;
         for (let end = piece.indexOf(NEWLINE); end >= 0; end = piece.indexOf(NEWLINE, start)) {
           line.add(piece.subarray(start, end));
-          const text = line.toString();
-          [line, start] = [new AnswerText(stream.shortenAt), end + 1];
-          if (text !== "") stream.onLine(text);
+          const [text, isWhole] = [line.toString(), line.isWhole];
+          [line, start] = [new EventLine(budget), end + 1];
+          if (text !== "") stream.onLine(text, isWhole);
         }
         if (start < piece.length) line.add(piece.subarray(start));
       } catch (error) {

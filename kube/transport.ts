@@ -24,6 +24,8 @@ export interface RawRequest {
   dropAfter?: number;
   /** Drop the oversized fields of the objects at this depth of the answer (answer-text.ts). */
   shortenAt?: number;
+  /** Called with the size of each piece of the answer. */
+  onBytes?: (bytes: number) => void;
   signal?: AbortSignal;
 }
 
@@ -168,6 +170,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
       const text = new AnswerText(raw.shortenAt);
       for await (const piece of message) {
         text.add(piece);
+        raw.onBytes?.(piece.length);
         if (text.received > (raw.dropAfter ?? Number.POSITIVE_INFINITY)) return answer;
         if (text.received > (raw.most ?? Number.POSITIVE_INFINITY))
           throw new KubeError({

@@ -128,12 +128,12 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     return account?.admit(object) === false ? known : object;
   }
 
-  function onLine(line: string): void {
+  function onLine(line: string, isWhole = true): void {
     lastEventAt = performance.now();
     receivedEvents += 1;
     const metadata = options.pace && identityOf(line);
     if (metadata?.namespace === undefined) {
-      resourceVersion = applyLine(line) ?? resourceVersion;
+      if (isWhole) resourceVersion = applyLine(line) ?? resourceVersion;
       return;
     }
     resourceVersion = metadata.resourceVersion;
@@ -142,7 +142,8 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     // Create the callback in another function. A closure in this scope could keep `line` in memory.
     const apply = isUrgent ? applyDeletion({ metadata }) : applyUnlessOutdated(freshStarts);
     const key = `${path} ${selectors.labelSelector} ${keyOf({ metadata })}`;
-    options.pace?.({ namespace: metadata.namespace, key, line, apply, isUrgent });
+    // A deletion needs only the beginning of its line. Another incomplete event is lost until the next list.
+    if (isWhole || isUrgent) options.pace?.({ namespace: metadata.namespace, key, line, apply, isUrgent });
     outdated.note({ metadata });
   }
 

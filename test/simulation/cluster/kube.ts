@@ -107,7 +107,7 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
             silence.cancel();
             silence = proc.after(silentMs, silent);
             try {
-              onLine(`{"type":"${type}","object":${jsonOf(thing)}}`);
+              onLine(`{"type":"${type}","object":${jsonOf(thing)}}`, true);
             } catch (error) {
               finish(error instanceof KubeError ? error : noAnswer("error", String(error)));
             }

@@ -69,7 +69,7 @@ describe("requests", () => {
     ]);
   });
 
-  test.each(["", ".", ".."])("the name '%s' is never sent, because the request would reach a whole list", async (name) => {
+  test.each(["", ".", "..", "/"])("the name '%s' is never sent, because the request would reach a whole list", async (name) => {
     await serve((_request, response) => response.end('{"items":[]}'));
     for (const path of [PATH.secrets("ns", name), PATH.pods("ns", name, "status"), PATH.pods(name, "a")]) {
       expect((await failed(kube.get(path))).message).toContain("a name in the path is empty or invalid");

@@ -1,0 +1,49 @@
+/**
+ * Collects one line of a watch. All namespaces share the stream, and shortening a large line takes long. So a large line
+ * is skipped while its namespace has used up its budget of bytes.
+ */
+import { AnswerText, MOST_BYTES } from "./answer-text.ts";
+import type { ByteBudget } from "./byte-budget.ts";
+import { DEPTH } from "./parse.ts";
+
+/** An event names its type and its object within this many bytes. */
+const BEGINNING_BYTES = 4096;
+/** A name cannot contain a false match, because JSON escapes quotes. */
+const NAMESPACE = /"namespace":"([^"]*)"/;
+
+export class EventLine {
+  readonly #budget: ByteBudget | undefined;
+  readonly #text: AnswerText;
+  /** set only for a large line */
+  #namespace: string | undefined;
+  /** the beginning of a line whose other bytes are skipped */
+  #beginning: string | undefined;
+
+  /** @param budget undefined: keep all bytes */
+  constructor(budget: ByteBudget | undefined) {
+    this.#budget = budget;
+    this.#text = new AnswerText(budget === undefined ? undefined : DEPTH.inEvent);
+  }
+
+  /** false: `toString` returns only the beginning of the line. */
+  get isWhole(): boolean {
+    return this.#beginning === undefined;
+  }
+
+  add(piece: Buffer): void {
+    const budget = this.#budget;
+    if (budget !== undefined && this.#namespace === undefined && this.#text.received + piece.length > MOST_BYTES.fields) {
+      const beginning = this.#text.beginning(BEGINNING_BYTES);
+      this.#namespace = NAMESPACE.exec(beginning)?.[1] ?? "";
+      if (budget.waitMs(this.#namespace) > 0) this.#beginning = beginning;
+      else budget.take(this.#namespace, this.#text.received);
+    }
+    if (!this.isWhole) return;
+    if (this.#namespace !== undefined) budget?.take(this.#namespace, piece.length);
+    this.#text.add(piece);
+  }
+
+  toString(): string {
+    return this.#beginning ?? this.#text.toString();
+  }
+}
