@@ -19,9 +19,6 @@ export interface PodProxy {
   open(path: string, signal: AbortSignal): Promise<IncomingMessage>;
 }
 
-/** Status codes of the API server if the pod does not answer or no longer exists. */
-const GONE: ReadonlySet<number> = new Set([404, 502, 503, 504]);
-
 export function createPodProxy(target: Target): PodProxy {
   return {
     open: async (path, signal) => {
@@ -61,9 +58,9 @@ async function ask(target: Target, pod: string, path: string, signal: AbortSigna
       answer.destroy();
       return `you may not reach ${pod} through the API server: this needs the right to "get pods/proxy" in namespace ${target.system}`;
     }
-    if (!GONE.has(status)) return answer;
+    if (status === 200) return answer;
     answer.destroy();
-    return `pod ${pod} does not answer (HTTP status ${status})`;
+    return `pod ${pod} does not answer, or the API server refused the request (HTTP status ${status})`;
   } catch (error) {
     if (isNotFound(error)) return `pod ${pod} is gone`;
     return error instanceof KubeError || error instanceof Error ? error.message : String(error);

@@ -213,7 +213,10 @@ export class Group {
     this.#facts &&= stillCounted(this.#facts, this.#options.source.pods(), this.#links);
   }
 
-  /** The last facts may now stay for any time, so they must not keep old versions of watched objects. */
+  /**
+   * Ends a round that has no new facts. The group may keep its last facts for a long time, so this method replaces the
+   * old versions of watched objects in them.
+   */
   #endWithoutFacts(): void {
     const { source } = this.#options;
     const masterService = source.masterService(source.masterServiceName());

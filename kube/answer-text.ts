@@ -8,11 +8,11 @@
  * annotations that Kubernetes allows, even if half of them are escaped quotes.
  */
 export const MOST_BYTES = {
-  /** the fields inside it together; each further field is emptied */
+  /** if a top-level field exceeds this size, each further field inside it is emptied */
   fields: 512 * 1024,
-  /** a field of this size is kept even beyond `fields` */
+  /** an inner field up to this size stays, even if its top-level field exceeds `fields` */
   short: 1024,
-  /** beyond this, the whole top-level field is emptied */
+  /** if a top-level field exceeds this size, the whole field is emptied */
   all: 640 * 1024,
 } as const;
 

@@ -143,15 +143,17 @@ export function connectKube(options: ConnectOptions = {}): Kube {
    * With `limitValues`, queues the requests of each namespace, and delays its reads while it has read too much.
    * Also drops a large answer to a patch, because that answer is the whole object, which can have megabytes.
    */
-  function send(wanted: KubeRequest, shortenAt: number): Promise<RawResponse> {
+  async function send(wanted: KubeRequest, shortenAt: number): Promise<RawResponse> {
     const { method, path, timeoutMs = defaultTimeoutMs } = wanted;
     if (options.limitValues !== true) return transport.send(rawRequest(wanted, timeoutMs));
     const [key, namespace] = NAMESPACE_AND_KIND.exec(path) ?? [];
+    const isCounted = method === "GET" && namespace !== undefined;
+    // Wait outside the queue, so that waiting reads do not delay the patch of a failover.
+    if (isCounted && budget.waitMs(namespace) > 0) await budget.untilAllowed(namespace, waitOf(wanted));
     const sendNow = async (): Promise<RawResponse> => {
-      if (method === "GET" && namespace !== undefined) await budget.untilAllowed(namespace, waitOf(wanted));
       // Serialize the body only now, so that waiting requests need little memory.
       const raw: RawRequest = { ...rawRequest(wanted, timeoutMs), shortenAt };
-      if (namespace !== undefined) raw.onBytes = (bytes) => budget.take(namespace, bytes);
+      if (isCounted) raw.onBytes = (bytes) => budget.take(namespace, bytes);
       return await transport.send(method === "PATCH" ? { ...raw, dropAfter: LARGE.bytes } : raw);
     };
     if (key === undefined) return sendNow();

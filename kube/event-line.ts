@@ -1,6 +1,6 @@
 /**
- * Collects one line of a watch. All namespaces share the stream, and shortening a large line takes long. So a large line
- * is skipped while its namespace has used up its budget of bytes.
+ * Collects one line of a watch. All namespaces share the stream, and a large line takes long to shorten. So this class
+ * skips a large line if its namespace has used up its budget of bytes.
  */
 import { AnswerText, MOST_BYTES } from "./answer-text.ts";
 import type { ByteBudget } from "./byte-budget.ts";
@@ -8,7 +8,7 @@ import { DEPTH } from "./parse.ts";
 
 /** An event names its type and its object within this many bytes. */
 const BEGINNING_BYTES = 4096;
-/** A name cannot contain a false match, because JSON escapes quotes. */
+/** Finds the namespace of the object. A tenant cannot forge a match inside a string, because JSON escapes quotes. */
 const NAMESPACE = /"namespace":"([^"]*)"/;
 
 export class EventLine {

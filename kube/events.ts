@@ -1,8 +1,7 @@
 /**
- * Writes Kubernetes Events in the background, from a bounded queue and one at a time, so that reporting never delays or
- * fails the caller. An Event that is repeated within ten minutes raises the count of the first Event. Failed writes are
- * retried for a while, because Events matter most when the cluster has problems. After a failed write only the Events
- * of the same namespace wait, because the API server can limit the rate of Events for each namespace.
+ * Writes Kubernetes Events one at a time from a bounded queue, so that a report never delays or fails the caller.
+ * A repetition within ten minutes raises the count of the first Event. The recorder retries a failed write for a while.
+ * Meanwhile only that namespace waits, because the API server can limit the rate of Events for each namespace.
  */
 
 import { createHash, randomBytes } from "node:crypto";

@@ -38,7 +38,7 @@ export async function* pagesOf<T>(kube: Kube, path: string, size: number, option
   }
 }
 
-/** Reads a whole list in pages. Keeps only the objects that `isWanted` accepts, without their unused parts (trim.ts). */
+/** Reads a whole list in pages. Keeps only the objects that `isWanted` accepts, and trims them (trim.ts). */
 export async function listTrimmed<T extends KubeObject>(
   kube: Kube,
   path: string,

@@ -66,7 +66,7 @@ export function withoutLongKeys(text: string): string {
   return done + text.slice(from);
 }
 
-/** JSON.parse for a text that a tenant can write. An overlong key becomes "". Throws a SyntaxError if it is not JSON. */
+/** Parses JSON that a tenant can write. Replaces each overlong key with "". Throws a SyntaxError for invalid JSON. */
 export const parseJson = (text: string): unknown => JSON.parse(withoutLongKeys(text));
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Pauses a namespace after a costly review. Turns alone are not enough: while the reviews of one tenant use all CPU time,
- * the TLS handshake for another tenant's review waits behind them.
+ * Pauses a namespace after a costly review. Turns do not limit CPU time. Without pauses, the reviews of one tenant
+ * could use all CPU time, and the TLS handshakes for other tenants would wait.
  */
 
 /**

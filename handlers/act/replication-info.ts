@@ -1,6 +1,6 @@
 /**
- * Reads INFO replication for an action. The result is small whatever the server sends, because an action can keep it
- * while it waits, and no memory budget counts it.
+ * Reads INFO replication for an action, and returns only a few short fields. An action can keep the result while it
+ * waits, and no memory budget counts the result.
  */
 import { copyOf } from "../../model/short.ts";
 import type { Link } from "../observe/link.ts";

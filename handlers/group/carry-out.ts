@@ -48,7 +48,8 @@ export class CarryOut {
 
   async run(actions: readonly Action[], facts: GroupFacts, before: Memory): Promise<CarriedOut> {
     const context = this.#context();
-    // A fake master can report a new replication ID in each round. So a route that only records it counts as a write.
+    // A fake master can report a new replication ID in each round. So a route that changes only the record counts
+    // against the namespace's limit for writes.
     const urgent = actions
       .filter(({ kind }) => ACTIONS[kind].phase === "first")
       .filter((action) => action.kind !== "route" || !action.recordOnly || this.#mayWrite());
@@ -79,7 +80,10 @@ export class CarryOut {
     const removesRequest = action.kind === "mark-service" && action.clearRequests.length > 0;
     if (!removesRequest && !this.#mayWrite()) return;
     this.#inFlight.add(key);
-    context.background(this.#one(context, action).finally(() => this.#inFlight.delete(key)));
+    const write = async (): Promise<void> => {
+      if ((await this.#one(context, action)) !== "done" && !removesRequest) this.#options.output?.writeFailed();
+    };
+    context.background(write().finally(() => this.#inFlight.delete(key)));
   }
 
   #mayWrite(): boolean {

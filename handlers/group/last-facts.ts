@@ -1,10 +1,10 @@
-/** A group keeps the facts of its last round. They must not keep data that no budget counts any more (ADR 0083). */
+/** Removes data from a group's last facts when the memory budgets stop counting that data (ADR 0083). */
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 
 /**
- * Returns the facts with the present pods, and without the answers of closed links. A deleted pod stays while it has a
- * link. A new pod is added without answers, so that a change of the password does not overlook it.
+ * Returns the facts with the present pods, and without the answers of closed links. Keeps a deleted pod while the pod
+ * has a link. Adds each new pod without answers, so that a password change includes that pod.
  */
 export function stillCounted(facts: GroupFacts, pods: readonly PodFact[], links: GroupLinks): GroupFacts {
   const linked = facts.members.filter(({ pod }) => (links.redisLink(pod.uid) ?? links.sentinelLink(pod.uid)) !== undefined);

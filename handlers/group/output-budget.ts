@@ -33,6 +33,11 @@ export class OutputBudget {
     return isAdmitted;
   }
 
+  /** Takes back the count of a write that failed. Otherwise retries during an API outage would use up the budget. */
+  writeFailed(): void {
+    this.#paces.get("writes")?.giveBack();
+  }
+
   /** Whether the budget equals a new one, so that it may be discarded. */
   isUnused(): boolean {
     return [...this.#paces.values()].every((pace) => pace.isFull(steadyNow()));

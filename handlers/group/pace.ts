@@ -38,6 +38,11 @@ export class Pace {
     return this.#refill(at) >= 1 && this.next(at) === 0;
   }
 
+  /** Returns the token of work that had no effect. */
+  giveBack(): void {
+    this.#allowed += 1;
+  }
+
   /** Whether the bucket is full, like a new one. */
   isFull(at: number): boolean {
     return this.#refill(at) === this.#atOnce;

@@ -67,8 +67,8 @@ const BEFORE_PASSWORD = /^(masterauth|requirepass|auth-pass|sentinel-pass)$/i;
 const ACL_PASSWORD = /^[#!<>]/;
 
 /**
- * Limits the work for one error. `text`: the length of the result. `compared`: the first characters of a password
- * that identify it. `secrets`: the passwords in one command; with more of them, the whole text is hidden.
+ * Limits the work for one error. `text` is the length of the result. `compared` is how many characters of a password
+ * `hide` compares. If a command has more than `secrets` passwords, `withoutSecrets` hides the whole text.
  */
 const MOST = { text: 512, compared: 64, secrets: 32 } as const;
 const HIDDEN = "(secret)";

@@ -102,7 +102,8 @@ function open(target: Target, client: () => Redis): Socket {
         if (client().commandQueue.length === 0) batchBytes = 0;
         waitMs = waitAfter(reply);
       }
-      // `count` has reserved the bytes above `REPLY_BYTES.usual`. Decoded replies take about twice their counted size.
+      // Count the bytes that wait for the rest of the batch. Decoded replies take about twice their counted size.
+      // The sum has a cap, because `count` has already reserved the bytes above `REPLY_BYTES.usual`.
       if (!socket.destroyed) countWaiting?.(Math.min(2 * batchBytes + reader.heldBytes, 3 * REPLY_BYTES.usual));
     } catch (error) {
       // An error other than InvalidReply is a bug of redis-ha that this server can trigger. Treat it as an invalid

@@ -39,7 +39,7 @@ interface Options extends Pick<LinkOptions, "cpu" | "replies"> {
   /** whether the pod still has the address in this fact; default: always */
   readonly addressState?: (pod: PodFact) => AddressState;
   readonly wake: () => void;
-  /** called after links were closed and before others replace them: their answers are not counted any more */
+  /** called after links close and before new links open. The memory budget no longer counts the old answers */
   readonly onRelease?: () => void;
   readonly onEvent: (event: SentinelEvent) => void;
   /** the TLS connector for a server with the certificate of this Secret; undefined: not known yet */

@@ -48,8 +48,9 @@ export class ReplyMemory {
   }
 
   /**
-   * Returns a counter for one connection. Call it with the bytes that wait for the rest of a reply or a batch, and with
-   * 0 after that. These bytes always count, because all pods of a tenant can wait at once. It throws like `need`.
+   * Returns a counter for the bytes of an incomplete reply or batch on one connection. Call it with 0 when the batch is
+   * complete. Every byte counts, because all pods of a tenant can delay their replies at the same time.
+   * The counter throws InvalidReply if the namespace has no more memory.
    */
   countWaiting(): (bytes: number) => void {
     const holding: Holding = { namespace: this.#holding.namespace, used: 0, reserved: 0 };

@@ -20,7 +20,7 @@ const PACE: Pace = { done: 1000, conflict: 0, failed: 10_000 };
 /** The most former master Services to change in one round. A tenant can create thousands of them. */
 const MOST_FORMER = 8;
 
-/** Such a selector is not repaired, because the watch keeps only a part of it. The same holds for the ports. */
+/** Whether the watch keeps only a part of the selector. redis-ha does not repair such a selector. */
 const hasHugeSelector = ({ spec }: Service): boolean => Object.keys(spec?.selector ?? {}).length > MOST_IN_SERVICE;
 
 /** The changes that the Services of a group need. */

@@ -177,9 +177,9 @@ test("a workload of a dedicated namespace cannot exhaust the memory of the contr
     };
     for (const path of [PATH.deployments(namespace), PATH.statefulSets(namespace)]) {
       await waitUntil("the policy", 30_000, async () =>
-        expect(await create(path, { replicas: 2 ** 31 - 1 })).toContain("250 replicas"),
+        expect(await create(path, { replicas: 2 ** 31 - 1 })).toContain("25 replicas"),
       );
-      expect(await create(path, { replicas: 250 })).toBe(ADMITTED);
+      expect(await create(path, { replicas: 25 })).toBe(ADMITTED);
     }
     const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
     const volumeClaimTemplates = Array.from({ length: 26 }, (_, at) => ({ metadata: { name: `c${at}` }, spec }));

@@ -239,10 +239,11 @@ spec:
         operations: [CREATE, UPDATE]
   validations:
     - expression: >-
-        object.spec.?replicas.orValue(1) <= 250 && dyn(object).spec.?volumeClaimTemplates.orValue([]).size() <= 25 ||
-        oldObject != null && object.spec == oldObject.spec
+        (object.spec.?replicas.orValue(1) <= 25 || oldObject != null && object.spec.replicas <= oldObject.spec.replicas) &&
+        (dyn(object).spec.?volumeClaimTemplates.orValue([]).size() <= 25 ||
+        oldObject != null && dyn(object).spec.?volumeClaimTemplates == dyn(oldObject).spec.?volumeClaimTemplates)
       reason: Forbidden
-      message: This namespace is dedicated to redis-ha, and its workloads can have at most 250 replicas and 25 volumeClaimTemplates.
+      message: This namespace is dedicated to redis-ha, and its workloads can have at most 25 replicas and 25 volumeClaimTemplates.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

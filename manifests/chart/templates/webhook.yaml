@@ -4,8 +4,8 @@
 # joins a group without the boot script.
 #
 # Each loop over a map follows a check of its size. The time of a CEL loop grows with the square of its length, and a pod
-# with 87,000 annotations would take 20 s. The same holds for a search in a text. The API server validates an object only
-# after these conditions.
+# with 87,000 annotations would take 20 s. Each search in a text also follows a check of its size, because the API
+# server evaluates these conditions before it validates the object.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:

@@ -29,7 +29,7 @@ function setUp() {
   });
   const common = {
     kube: { request: write, mergePatch: write },
-    log: { info },
+    log: { info, warn: vi.fn() },
     reporter: { report },
     metrics: { acts: { inc: acts } },
     source: { term: () => 1, leading: () => true, involved: () => [] },
@@ -81,6 +81,14 @@ test("a namespace without writes left does not record a new replication ID", asy
   acts.mockClear();
   await inGroups(1, { kind: "route", pod: FACTS.members[0]?.pod, recordOnly: true } as Action);
   expect([write.mock.calls, acts.mock.calls]).toEqual([[], []]);
+});
+
+test("failed writes do not use up the limit", async () => {
+  const { write, inGroups } = setUp();
+  await inGroups(OUTPUT.writes.atOnce - 100, MARK);
+  write.mockClear().mockRejectedValue(new Error("the API server is down"));
+  await inGroups(300, MARK);
+  expect(write).toHaveBeenCalledTimes(300);
 });
 
 test("a group logs a repeated step at most 100 times in a minute", async () => {

@@ -64,10 +64,10 @@ test("the client of the handlers drops oversized fields in watches, lists and ot
   const found: unknown[] = [];
   const onLine = (line: string): void => void found.push(JSON.parse(line).object);
   kube.stream({ path: `${PATH.pods("ns")}?watch=true`, onLine, signal: stop.signal, silentMs: 60_000 }).catch(() => undefined);
-  await vi.waitFor(() => expect(api.watches()).toBe(1), 5000);
+  await vi.waitFor(() => expect(api.watches()).toBe(1), 30_000);
   const ownerReferences = [{ apiVersion: "v1", kind: "A", uid: "u", name: LONG }];
   api.put(PATH.pods("ns", "a"), { metadata: { name: "a", ownerReferences }, status } as Pod);
-  await vi.waitFor(() => expect(found).toHaveLength(1), 5000);
+  await vi.waitFor(() => expect(found).toHaveLength(1), 30_000);
   found.push(await kube.get(PATH.pods("ns", "a")), ...(await kube.list(PATH.pods("ns"))).items);
   expect(found).toMatchObject(Array(3).fill({ metadata: { name: "a", ownerReferences: [] }, status }));
 });

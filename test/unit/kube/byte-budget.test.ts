@@ -45,8 +45,11 @@ test("a namespace that has read too much cannot read, but can still patch", asyn
   api.put(PATH.services("evil", "a"), { metadata: { name: "a" } });
   for (let count = 0; count < 4; count += 1) await kube.list(PATH.pods("evil"));
   await expect(kube.list(PATH.pods("evil"), { timeoutMs: 0 })).rejects.toThrow("has read too much");
+  const waiting = Array.from({ length: 40 }, () => kube.get(PATH.services("evil", "a")));
   await kube.mergePatch(PATH.services("evil", "a"), {});
   await kube.list(PATH.pods("shop"));
+  vi.advanceTimersByTime(10_000);
+  await Promise.all(waiting);
 });
 
 test("a watch skips the large events of such a namespace, except deletions", async () => {

@@ -1,5 +1,5 @@
 /** A review that would take long, or has taken long, must leave time for the reviews of other tenants. */
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { review } from "./review.ts";
 import { startServed } from "./served.ts";
 import { NOW, redisPod } from "./support.ts";
@@ -30,8 +30,16 @@ test("after a costly review, the next review of that namespace waits, and that o
     expect((await served.client.post("/mutate/pods", body)).status).toBe(200);
     answered.push(namespace);
   };
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
   await post("evil");
-  await Promise.all([post("evil"), post("shop").then(() => post("shop"))]);
+  const paused = post("evil");
+  await post("shop");
+  // The review above may have been costly too, on a cold machine. Its pause is shorter than that of `evil`.
+  vi.advanceTimersByTime(500);
+  await post("shop");
+  vi.advanceTimersByTime(2000);
+  await paused;
   expect(answered).toEqual(["evil", "shop", "shop", "evil"]);
 });
 
