@@ -1,13 +1,16 @@
 /** Limits concurrent requests, so that one tenant's pods cannot occupy the API server and all connections to it. */
 import { KubeError } from "./error.ts";
 
-/** Limits a task's wait in the queue. If the time passes or the signal aborts, the task rejects and never runs. */
-export interface Wait {
+/**
+ * Limits a task's wait in the queue. If the time passes or the signal aborts, the task rejects and never runs. Each wait
+ * needs at least one of these limits, because a waiting task can keep a stopped group in memory.
+ */
+export type Wait = {
   /** names the task in the error */
   readonly what: string;
   readonly withinMs?: number;
   readonly signal?: AbortSignal | undefined;
-}
+} & ({ readonly withinMs: number } | { readonly signal: AbortSignal });
 
 /** Returns a function that runs at most `most` tasks with the same key at once. The others wait in their order. */
 export function fewAtOnce(most: number): <T>(key: string, task: () => Promise<T>, wait: Wait) => Promise<T> {

@@ -66,9 +66,19 @@ interface Entry {
   namedAt: number;
   readAt: number;
   readonly reading: BackgroundRead;
+  /** aborted when the entry is removed, because a read that waits for its turn keeps the whole group in memory */
+  readonly removed: AbortController;
   /** the last inspected version, and when; avoids repeating an inspection, which can take tens of ms */
   inspected?: { readonly version: string | undefined; readonly at: number } | undefined;
 }
+
+const newEntry = (): Entry => ({
+  characters: 0,
+  namedAt: 0,
+  readAt: 0,
+  reading: new BackgroundRead(),
+  removed: new AbortController(),
+});
 
 export class GroupTls {
   readonly #options: GroupOptions;
@@ -120,14 +130,17 @@ export class GroupTls {
     if (halted === undefined) this.#notifier.clear(REASON.HaltedTlsSuspended, SUBJECT);
     else this.#notifier.raise(halted, SUBJECT);
     for (const name of names) {
-      const entry = this.#entries.get(name) ?? { characters: 0, namedAt: now, readAt: 0, reading: new BackgroundRead() };
+      const entry = this.#entries.get(name) ?? newEntry();
       this.#entries.set(name, entry);
       entry.namedAt = now;
       const every = entry.known === undefined ? UNKNOWN_MS : denied ? DENIED_MS : secretPeriodMs(this.#options.schedule);
       if (entry.reading.isRunning || now - entry.readAt < every) continue;
       entry.readAt = now;
       const read = (): Promise<void> => this.#read(name, entry);
-      entry.reading.track(inTurn(this.#options.group.namespace, read, { what: `Secret ${name}` }), this.#failed);
+      const { signal } = entry.removed;
+      entry.reading.track(inTurn(this.#options.group.namespace, read, { what: `Secret ${name}`, signal }), (error) => {
+        if (!signal.aborted) this.#notifier.logFailure("a certificate of the group could not be read", { err: messageOf(error) });
+      });
     }
     this.forget(now - UNUSED_MS);
     this.#shown.look(pods, (name) => this.#entries.get(name)?.known);
@@ -139,13 +152,10 @@ export class GroupTls {
       if (entry.namedAt >= namedBefore) continue;
       this.#resize(entry, 0);
       entry.client?.release();
+      entry.removed.abort();
       this.#entries.delete(name);
     }
   }
-
-  readonly #failed = (error: unknown): void => {
-    this.#notifier.logFailure("a certificate of the group could not be read", { err: messageOf(error) });
-  };
 
   async #read(name: string, entry: Entry): Promise<void> {
     if (this.#entries.get(name) !== entry) return;

@@ -162,8 +162,14 @@ export class Link {
    */
   #connect(): void {
     const tls = this.#closed ? undefined : this.options.tls?.();
-    if (tls === undefined) this.#open();
-    else tls.inTurn(() => this.#open());
+    // The queue gets a weak reference, so that it does not keep a closed link and its group in memory.
+    const reference = new WeakRef(this);
+    const open = (): void => {
+      const link = reference.deref();
+      if (link !== undefined) link.#open();
+    };
+    if (tls === undefined) open();
+    else tls.inTurn(open);
   }
 
   #open(): void {

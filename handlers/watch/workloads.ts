@@ -93,7 +93,7 @@ export class WorkloadRefs {
    * Rejects if the API server does not answer, because the caller would take an empty list for "no outsiders".
    * @param signal ends the search, also while it waits for the lists of other groups
    */
-  outsiders(pods: readonly Pod[], service: Service | undefined, signal?: AbortSignal): Promise<OutsiderPods> {
+  outsiders(pods: readonly Pod[], service: Service | undefined, signal = new AbortController().signal): Promise<OutsiderPods> {
     const namespace = pods[0]?.metadata?.namespace;
     if (namespace === undefined) return Promise.resolve({ pods: [], selector: undefined });
     const original = service === undefined ? undefined : serviceFact(service)?.originalSelector;
@@ -105,12 +105,12 @@ export class WorkloadRefs {
     namespace: string,
     replicaSets: readonly { uid: string; name: string }[],
     original: string,
-    signal: AbortSignal | undefined,
+    signal: AbortSignal,
   ): Promise<OutsiderPods> {
     const selectors = new Set<string>();
     let own: Labels | undefined;
     for (const { uid, name } of replicaSets) {
-      signal?.throwIfAborted();
+      signal.throwIfAborted();
       const owner = await this.#deployment(uid, namespace, name);
       if (owner?.isTooLong) throw new Error(`the selector of Deployment ${owner.ref.name} is too long`);
       own ??= owner?.selector;
@@ -131,8 +131,7 @@ export class WorkloadRefs {
     };
     // All lists share one turn, so that a waiting search holds no pods in memory.
     const listAll = async (): Promise<void> => {
-      for (const labelSelector of selectors)
-        await this.#eachPod(namespace, { query: { labelSelector }, ...(signal === undefined ? {} : { signal }) }, add);
+      for (const labelSelector of selectors) await this.#eachPod(namespace, { query: { labelSelector }, signal }, add);
     };
     if (selectors.size > 0) await this.#inTurn(namespace, listAll, { what: "the list of plain pods", signal });
     return { pods: [...found.values()], selector: own, isOneStarting, listedAt };

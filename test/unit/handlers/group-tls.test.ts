@@ -1,4 +1,6 @@
 /** The certificate Secrets of a group: read in the background, renewed, missing, invalid. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { queryObjects } from "node:v8";
 import { afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
 import { CertificateMemory } from "../../../handlers/group/certificate-memory.ts";
@@ -215,4 +217,22 @@ test("only two Secrets of a namespace are read at once, because each stays in me
   for (const answer of answers) answer();
   await vi.waitFor(() => expect(get).toHaveBeenCalledTimes(3));
   answers.at(-1)?.();
+});
+
+test("a stopped group does not stay in memory while its read waits for the reads of other groups", async () => {
+  const held = Promise.withResolvers<never>();
+  const log = silentLog();
+  const start = (): GroupTls => {
+    const options = { kube: { get: () => held.promise }, group: { namespace: "slow" }, log } as unknown as GroupOptions;
+    const started = new GroupTls(options, new GroupNotifier(options));
+    started.look(PODS, false);
+    return started;
+  };
+  const running = [start(), start()];
+  const before = queryObjects(GroupTls, { format: "count" });
+  for (let count = 0; count < 10; count += 1) start().forget();
+  await nextTurn();
+  expect(queryObjects(GroupTls, { format: "count" })).toBeLessThanOrEqual(before);
+  for (const one of running) one.forget();
+  held.reject(new Error("the test has ended"));
 });

@@ -9,10 +9,10 @@ import { startFakeApi } from "./fake-api.ts";
 test("a task leaves the queue at its deadline or when it is aborted, and the next task still gets its turn", async () => {
   const inTurn = fewAtOnce(1);
   const [held, stopped, never] = [Promise.withResolvers<void>(), new AbortController(), vi.fn()];
-  const first = inTurn("a", () => held.promise, { what: "first" });
+  const first = inTurn("a", () => held.promise, { what: "first", withinMs: 60_000 });
   const late = inTurn("a", never, { what: "late", withinMs: 1 });
   const aborted = inTurn("a", never, { what: "aborted", signal: stopped.signal });
-  const last = inTurn("a", async () => "ran", { what: "last" });
+  const last = inTurn("a", async () => "ran", { what: "last", withinMs: 60_000 });
   await expect(late).rejects.toThrow("late: not sent in 1 ms");
   stopped.abort();
   await expect(aborted).rejects.toThrow("aborted: stopped");
