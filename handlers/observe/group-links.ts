@@ -4,6 +4,7 @@ import { steadyNow } from "../../model/clock.ts";
 import type { Address, MemberFact, OutsiderFact, PodFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
+import { sizeOf } from "../../model/size.ts";
 import { type AddressState, listedOwner } from "./address-owner.ts";
 import type { TlsConnector } from "./charged-socket.ts";
 import { parseCharged } from "./cpu-budget.ts";
@@ -167,7 +168,8 @@ export class GroupLinks {
         outsider.listed.at = listedAt;
         const { link } = outsider;
         const [info, config] = await link.all([["INFO"], ["CONFIG", "GET", "requirepass"]]);
-        const redis = info instanceof Error ? undefined : parseCharged(this.#options.cpu, () => redisFact(info, []));
+        const fact = info instanceof Error ? undefined : parseCharged(this.#options.cpu, () => redisFact(info, []));
+        const redis = link.keep("redis", sizeOf(fact)) ? fact : undefined;
         outsider.open = flatFields(config).get("requirepass") === "";
         return { ...pod, redis: redis ?? { ...downFact(link), last: undefined }, open: outsider.open };
       }),

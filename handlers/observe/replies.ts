@@ -46,7 +46,8 @@ function byText<R>(read: (text: string) => R): (text: string) => R {
   };
 }
 
-const readable = byText((text) => text.replace(/[^\x20-\x7e]/g, "?"));
+// Copy the result, because V8 keeps the result of `replace` as a tree of its parts.
+const readable = byText((text) => copyOf(text.replace(/[^\x20-\x7e]/g, "?")));
 const cachedFlags = byText(knownFlags);
 const flagsOf = (text = ""): readonly string[] => cachedFlags(text.slice(0, MOST.flags));
 const bootReport = byText(parseBootReport);

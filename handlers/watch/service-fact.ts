@@ -5,6 +5,7 @@ import type { GroupId, MasterRecord, ServiceFact } from "../../model/facts.ts";
 import { withoutInvisible } from "../../model/invisible.ts";
 import { parseJson } from "../../model/long-values.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
+import { copyOf } from "../../model/short.ts";
 import { isTime } from "../../model/timeline.ts";
 import { selectorManager } from "./selector-manager.ts";
 
@@ -25,7 +26,7 @@ const LONGEST = { request: 254, halted: 4096, record: 4096 } as const;
 
 /** Shortens the text that says why a group is halted, and replaces invisible characters with `?`. */
 export const haltText = (text: string | undefined): string | undefined =>
-  text === undefined ? undefined : withoutInvisible(text.slice(0, LONGEST.halted));
+  text === undefined ? undefined : copyOf(withoutInvisible(text.slice(0, LONGEST.halted)));
 
 export function serviceFact(service: Service): ServiceFact | undefined {
   const { name, uid, resourceVersion, annotations = {} } = service.metadata ?? {};
