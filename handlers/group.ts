@@ -53,7 +53,7 @@ export class Group {
   #waitsForTls = false;
   #memory: Memory;
   #facts: GroupFacts | undefined;
-  /** the last plan, without its actions, because they refer to facts */
+  /** the last plan, without its actions: they refer to the round's facts, and would keep those in memory */
   #plan: Plan | undefined;
 
   constructor(options: GroupOptions) {
@@ -214,8 +214,8 @@ export class Group {
   }
 
   /**
-   * Ends a round that has no new facts. The group may keep its last facts for a long time, so this method replaces the
-   * old versions of watched objects in them.
+   * Ends a round that has no new facts. Updates the pods, settings, master Service and endpoints in the last facts.
+   * The group may keep those facts for a long time, and old versions of the objects must not stay in memory (ADR 0083).
    */
   #endWithoutFacts(): void {
     const { source } = this.#options;

@@ -1,6 +1,7 @@
 /**
- * Collects one line of a watch. All namespaces share the stream, and a large line takes long to shorten. So this class
- * skips a large line if its namespace has used up its budget of bytes.
+ * Collects one line (one event) of a watch. Dropping the oversized fields of a large line is slow, and delays all
+ * namespaces, because they share the stream. So if the namespace of a large line has used up its budget of bytes, this
+ * class keeps only the beginning of the line.
  */
 import { AnswerText, MOST_BYTES } from "./answer-text.ts";
 import type { ByteBudget } from "./byte-budget.ts";

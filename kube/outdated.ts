@@ -1,4 +1,4 @@
-/** Remembers the stored objects of a watch whose newest event waits or was dropped (event-pace.ts). */
+/** Tracks the outdated objects in a watch's store: their newest event is queued or was dropped (event-pace.ts). */
 import { steadyNow } from "../model/clock.ts";
 import { versionOf } from "./store.ts";
 import { type KubeObject, keyOf } from "./types.ts";
@@ -14,7 +14,10 @@ export class OutdatedObjects {
     this.#stored = stored;
   }
 
-  /** Notes an event after it was applied or queued. A running list may still add an older version of any object. */
+  /**
+   * Notes an event after it was applied or queued. While a list request runs, the note is kept even if the store is up
+   * to date, because the list may still store an older version of the object.
+   */
   note(event: KubeObject): void {
     const key = keyOf(event);
     const before = this.#pending(key);

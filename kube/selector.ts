@@ -25,7 +25,7 @@ export function selects(selector: Selector | undefined, labels: Labels): boolean
   const wanted = selector?.matchLabels;
   if (wanted !== undefined && keysOf(wanted).some((key) => labels[key] !== wanted[key])) return false;
   return (selector?.matchExpressions ?? []).every(({ key, operator, values = [] }) => {
-    const value = labels[key];
+    const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
     if (operator === "Exists") return value !== undefined;
     if (operator === "DoesNotExist") return value === undefined;
     if (operator === "In") return value !== undefined && values.includes(value);

@@ -54,8 +54,20 @@ function endOfString(text: string, start: number): number {
 const LONGEST_KEY = 16_000;
 const COLON = /\s*:/y;
 
+/** A quick check. A string longer than LONGEST_KEY covers a whole window of half that length, with only escaped quotes. */
+function mayHaveLongString(text: string): boolean {
+  const window = LONGEST_KEY / 2 - 2;
+  for (let start = 0; start + window <= text.length; start += window) {
+    let quote = text.indexOf('"', start);
+    while (quote > 0 && quote < start + window && text.charCodeAt(quote - 1) === BACKSLASH) quote = text.indexOf('"', quote + 1);
+    if (quote < 0 || quote >= start + window) return true;
+  }
+  return false;
+}
+
 /** Replaces each key that is longer than LONGEST_KEY with an empty key. */
 export function withoutLongKeys(text: string): string {
+  if (!mayHaveLongString(text)) return text;
   let [done, from] = ["", 0];
   for (let start = text.indexOf('"'); start >= 0 && start < text.length - LONGEST_KEY; ) {
     const end = endOfString(text, start) + 1;

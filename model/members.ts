@@ -72,9 +72,9 @@ export const sentinelMembers = readLast((facts: GroupFacts): readonly MemberFact
 });
 
 /**
- * The sentinels whose answers count. A sentinel that watches a master counts unless it is in TILT mode. A sentinel that
- * watches no master cannot leave TILT mode (sentinel.c, sentinelHandleRedisInstance), so its mode is ignored. Such a
- * sentinel counts unless its pod has ended or is gone, because the answer may then come from another pod.
+ * The sentinels whose answers count. If a sentinel watches a master, it counts unless it is in TILT mode.
+ * If it watches none, it counts unless its pod has ended or is gone: the answer may then come from another pod.
+ * TILT is ignored in that case, because such a sentinel never leaves TILT (sentinel.c, sentinelHandleRedisInstance).
  */
 export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember[] => {
   const found: SentinelMember[] = [];
@@ -134,7 +134,7 @@ export function sentinelsInTilt(facts: GroupFacts): MonitoringMember[] {
  * Sentinels that can vote on replacing the master at `address`: all of `monitoring`, plus the sentinels in TILT mode
  * that watch this address.
  */
-export function electors(facts: GroupFacts, address: Address): MonitoringMember[] {
+export function votingSentinels(facts: GroupFacts, address: Address): MonitoringMember[] {
   return [...monitoring(facts), ...sentinelsInTilt(facts).filter(({ master }) => sameAddress(master.address, address))];
 }
 
@@ -186,9 +186,9 @@ export function sentinelElecting(facts: GroupFacts): boolean {
 }
 
 /**
- * Whether the sentinels may be replacing the master, or may have replaced it unnoticed. Writes to that master may then
- * be lost (ADR 0079). False in a group without sentinels. Otherwise false only if no election or promotion is under
- * way, and a majority of the living sentinels answers without reporting the master as down.
+ * Whether the sentinels may be replacing the master, or may have replaced it unnoticed, so that writes to it may be
+ * lost (ADR 0079). True if an election or a promotion is under way, or if fewer than a majority of the living sentinels
+ * answer without reporting the master as down. Always false in a group without sentinels.
  */
 export function mayBeReplaced(facts: GroupFacts): boolean {
   if (sentinelMembers(facts).length === 0) return false;
@@ -204,7 +204,7 @@ export function nameOf(member: MemberFact): string {
 const podName = ({ name, ip }: PodFact): string => `${name} (${ip ?? "no address yet"})`;
 
 /** The message that names the first master. The text is the same whichever process completes the bootstrap. */
-export const firstMaster = (pod: PodFact): string => `${podName(pod)} is the first master of the group`;
+export const firstMasterMessage = (pod: PodFact): string => `${podName(pod)} is the first master of the group`;
 
 /** The member that has this address now. A living pod comes before one that has ended or is gone from the API. */
 export function memberAt(facts: GroupFacts, address: Address): MemberFact | undefined {

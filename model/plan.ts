@@ -210,7 +210,10 @@ export interface ForgetAction {
   readonly peers: readonly MemberFact[];
 }
 
-/** Ends a sentinel's process. The kubelet restarts the container, and the boot script reads the slot again. */
+/**
+ * Ends the process of a sentinel that has the same ID as another one. The kubelet restarts the container, and the boot
+ * script derives the ID from the pod's current slot (the number in the annotation MARK.sentinelSlot).
+ */
 export interface RestartSentinelAction {
   readonly kind: "restart-sentinel";
   readonly member: MemberFact;

@@ -66,7 +66,7 @@ export interface GroupStatus extends GroupSummary {
   };
   /** since when this replica of redis-ha sees no confirmed master; absent if there is one */
   readonly lostAt?: number;
-  /** the master record; absent: there is none, or it is only a claim */
+  /** the master record; absent: there is none, or it names a master that is chosen but not confirmed yet */
   readonly record?: MasterPeriod;
   /** the earlier master records, newest first */
   readonly history: readonly MasterPeriod[];

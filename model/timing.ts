@@ -115,9 +115,9 @@ export const REPLICATION = {
 } as const;
 
 /**
- * A planned change of master: hand-over, adoption and release (ADR 0005, ADR 0068). The waits of a hand-over, in order:
+ * A planned change of master: hand-over, adoption and release (ADR 0005, ADR 0068). The waits of a hand-over by votes:
  * `PROXIES.waitMs`, `equalMs`, `FAILOVER.voteMs`, `equalMs` again, `FAILOVER.agreeMs`, `demoteMs`, `ROUTING.patchMs`
- * (31 s) and `ROUTING.waitMs`. Together they take at most about 45 s. Writes are paused from the first `equalMs` on.
+ * (31 s) and `ROUTING.waitMs`. At most 45 s in all, with paused writes from `equalMs` on. See also `bySentinelMs`.
  */
 export const TRANSFER = {
   /**

@@ -116,7 +116,8 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
     payload.once("end", () => {
       const turn = largeTurns.get(request);
       if (turn !== undefined) setImmediate(afterLarge, turn);
-      // done() runs the handler before it returns, so the charge covers the whole review.
+      // `charge` measures the CPU time of this callback, and pauses the namespace if that time is long. done() runs
+      // the route's handler synchronously, so the measurement covers the whole review.
       pauses.charge(request.ip, namespaces.get(request) ?? "", () => {
         // Treat invalid UTF-8 as an empty text, which is refused. Decoding would turn each invalid byte into U+FFFD,
         // which takes three bytes if the answer quotes it.

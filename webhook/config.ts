@@ -63,7 +63,7 @@ export function injectOptions(): Option[] {
       .argParser(resources),
     new Option(
       "--sentinel-user <uid>",
-      "numeric user of the injected sentinel if the pod sets no user; 'platform': the platform chooses it (OpenShift)",
+      "numeric user of the injected sentinel if the pod sets no user or root; 'platform': the platform chooses it (OpenShift)",
     )
       .env("REDIS_HA_SENTINEL_USER")
       .argParser(user),

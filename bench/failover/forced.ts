@@ -11,7 +11,7 @@ import { untilWhole } from "./run.ts";
 
 interface MasterState {
   readonly pod: string;
-  readonly histories: { readonly now: string; readonly before: string };
+  readonly replicationIds: { readonly now: string; readonly before: string };
   readonly epoch: number;
 }
 
@@ -84,15 +84,15 @@ async function forceOnce(stack: RedisHaStack): Promise<ForcedRun> {
     gapMs,
     wholeMs,
     epochs: after.epoch - before.epoch,
-    onePromotion: after.histories.before === before.histories.now,
+    onePromotion: after.replicationIds.before === before.replicationIds.now,
     lost: missing,
   };
 }
 
 async function masterState(stack: RedisHaStack): Promise<MasterState> {
   const { name, ip } = await stack.group.master();
-  const histories = await stack.group.histories(await stack.group.at(ip));
-  return { pod: name, histories, epoch: await stack.epoch() };
+  const replicationIds = await stack.group.replicationIds(await stack.group.at(ip));
+  return { pod: name, replicationIds, epoch: await stack.epoch() };
 }
 
 /** The result in one line. */

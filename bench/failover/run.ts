@@ -1,6 +1,7 @@
 /**
  * Runs one fault under traffic. Measures the steps of the failover, and for each client the lost writes and the gap
- * (the longest time without an acknowledged write). A group is "whole" if it is complete (`Stack.whole`).
+ * (the longest time without an acknowledged write). A group is "whole" if it has one master, all replicas in sync, and
+ * all sentinels.
  */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import type { Window } from "../../test/e2e/lib/client-pod.ts";
@@ -25,7 +26,7 @@ export interface Sample {
   readonly firstErrors: readonly string[];
   /** from the fault until the group was whole again, in ms */
   readonly wholeMs: number;
-  /** from the fault until another master was seen, in ms. The checks are 100 ms apart. Absent: not measured */
+  /** from the fault until another master was seen, in ms. The checks are 100 to 500 ms apart. Absent: not measured */
   readonly seenMs?: number | undefined;
   readonly from: string;
   readonly to: string;

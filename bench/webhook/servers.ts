@@ -97,7 +97,7 @@ async function start(
   const startedAt = performance.now();
   const child: ChildProcess = spawn("taskset", ["-c", core, ...command], { env, stdio: "ignore" });
   while (!(await ready())) {
-    if (child.exitCode !== null) throw new Error(`${name} ended`);
+    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`${name} ended`);
     await sleep(2);
   }
   const coldStartMs = performance.now() - startedAt;

@@ -210,7 +210,7 @@ our_lines() {
     echo "replica-announce-port $HA_PORT"
   fi
   echo "replica-read-only yes"
-  # Sentinel never promotes a replica with `replica-announced no`.
+  # `replica-announced no` hides a replica from SENTINEL REPLICAS, which the boot scripts and the handlers read.
   setting replica-announced yes
   [ "$(yes_or_no "$value")" = yes ] || echo "replica-announced yes"
   [ -z "${REDIS_HA_MIN_REPLICAS_TO_WRITE:-}" ] || echo "min-replicas-to-write $REDIS_HA_MIN_REPLICAS_TO_WRITE"

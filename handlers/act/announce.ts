@@ -47,9 +47,9 @@ export async function remonitor(context: ActContext, sentinels: readonly MemberF
 }
 
 /**
- * After a recovery, sends MONITOR to each sentinel that would ignore a hello: it has no master, no peer, or at least
- * this epoch. A sentinel that reports the new master as down gets MONITOR too. That sentinel might not reconnect for
- * another 8 s, and could start an election meanwhile.
+ * After a recovery, sends MONITOR to each sentinel that would ignore a hello: it has no master, it has no peer, or its
+ * config epoch is `epoch` or higher. A sentinel that reports the new master as down gets MONITOR too. That sentinel
+ * might not reconnect for another 8 s, and could start an election meanwhile.
  */
 export async function announceRecoveredMaster(
   context: ActContext,

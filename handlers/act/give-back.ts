@@ -31,8 +31,8 @@ export async function giveBack({ kube, group, facts, leading }: ActContext, dead
       const service = await kube.get<Service>(path, { timeoutMs });
       // Keep the values from the first try. If a patch succeeded but its answer was lost, the annotations are gone now.
       original ??= originalOf(service);
-      // Stop if this process has lost the Lease. Another leader may have made the plain server (without redis-ha) a
-      // replica again.
+      // The patch sends clients to the Redis that runs without redis-ha. Stop if this process has lost the Lease,
+      // because a new leader may have made that Redis a replica again.
       if (!leading()) return NOT_LEADING;
       await kube.mergePatch(path, givenBack(service, original, facts.outsiderSelector), { timeoutMs });
       return undefined;

@@ -1,6 +1,6 @@
 /**
- * Reads INFO replication for an action, and returns only a few short fields. An action can keep the result while it
- * waits, and no memory budget counts the result.
+ * Reads INFO replication for an action, and returns only a few short fields. The result must be small, because an
+ * action may keep it during a long wait, and it does not count against any memory budget.
  */
 import { copyOf } from "../../model/short.ts";
 import type { Link } from "../observe/link.ts";

@@ -8,7 +8,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import type { Address, GroupFacts, GroupId, MasterRecord, PodFact, ServiceFact } from "../../model/facts.ts";
 import { selectorPatch, whyNotRouted } from "../../model/master-selector.ts";
-import { firstMaster, nameAt } from "../../model/members.ts";
+import { firstMasterMessage, nameAt } from "../../model/members.ts";
 import { MARK, REQUEST } from "../../model/names.ts";
 import type { RouteAction } from "../../model/plan.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
@@ -82,7 +82,7 @@ async function patchUntilTaken(
   // may have ended or lost the Lease by now.
   const done = (taken: MasterRecord, byThisProcess = unsure): ActResult => {
     if (byThisProcess && taken.reason === REASON.Bootstrapped && taken.since === began)
-      say(REASON.Bootstrapped, firstMaster(pod));
+      say(REASON.Bootstrapped, firstMasterMessage(pod));
     return DONE;
   };
   let failures = 0;

@@ -3,8 +3,9 @@ import type { GroupFacts, PodFact } from "../../model/facts.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 
 /**
- * Returns the facts with the present pods, and without the answers of closed links. Keeps a deleted pod while the pod
- * has a link. Adds each new pod without answers, so that a password change includes that pod.
+ * Returns the facts updated to `pods`. A pod with no link to either of its servers loses its stored answers, and is
+ * removed if it is not in `pods`. Outsiders without a link are removed too. A new pod is added before it has answered,
+ * so that a password change includes it.
  */
 export function stillCounted(facts: GroupFacts, pods: readonly PodFact[], links: GroupLinks): GroupFacts {
   const linked = facts.members.filter(({ pod }) => (links.redisLink(pod.uid) ?? links.sentinelLink(pod.uid)) !== undefined);

@@ -34,8 +34,8 @@ export class Outsiders {
   }
 
   /**
-   * Returns the outsiders. undefined: they could not be listed and the group has no master record, so the round must
-   * end.
+   * Returns the outsiders. undefined: the round must end, because `stop` has ended the search, or because the search
+   * failed and the group has no master record.
    * @param before the facts of the previous round, if the group had no master there
    */
   async read(pods: readonly PodFact[], before: GroupFacts | undefined): Promise<Found | undefined> {

@@ -1,7 +1,7 @@
 /**
- * The NetworkPolicy of a group. Only the group's own pods, redis-ha and the clients that the annotation allows can
- * connect to Redis and Sentinel. All other TCP and UDP ports stay as open or closed as they are without the policy
- * (ADR 0065). Pure.
+ * The NetworkPolicy of a group. It opens Redis and Sentinel only to the group's own pods, redis-ha and the clients that
+ * the annotation allows. The group's pods can always reach the guard's port. Apart from that, other TCP and UDP ports
+ * stay as open or closed as they are without the policy (ADR 0065). Pure.
  */
 import { selects } from "../../kube/selector.ts";
 import type { NetworkPolicy, Pod } from "../../kube/types.ts";

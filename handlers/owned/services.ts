@@ -66,12 +66,12 @@ export class GroupServices {
       await this.#other(sentinel, "the pods find the sentinels by this name"),
     ].filter((name) => name !== undefined);
     if (created.length > 0) this.#notifier.report(REASON.ServiceCreated, `created Services ${created.join(", ")}`);
-    this.#watchTakenOver(source.service(source.masterServiceName()), pods);
+    this.#checkTakenOver(source.service(source.masterServiceName()), pods);
     this.#repairs.keep(serviceRepairs(source, pods, settings));
   }
 
   /** Reports if the type or ports of the master Service do not lead to Redis. Checks only a taken-over Service. */
-  #watchTakenOver(service: Service | undefined, pods: Pods): void {
+  #checkTakenOver(service: Service | undefined, pods: Pods): void {
     const { name = "", annotations } = service?.metadata ?? {};
     if (service === undefined || annotations?.[MARK.originalSelector] === undefined) return;
     const why = unusable(service, pods);

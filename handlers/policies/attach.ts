@@ -102,8 +102,8 @@ function counts(member: MemberFact, master: MemberFact): boolean {
 }
 
 /**
- * Whether this pod remains a replica of the master. A pod that does not answer may still be a replica. After a change
- * of master, redis-ha repeats `CLIENT KILL`, which also closes the connections of its other process.
+ * Whether this pod remains a replica of the master. A pod that does not answer may still be one: after a change of
+ * master, another redis-ha process may repeat `CLIENT KILL` there, which also closes the connection of this process.
  */
 function staysReplica(member: MemberFact, master: RedisMember): boolean {
   const { pod, redis } = member;
@@ -120,9 +120,9 @@ const follows = (redis: RedisUp, master: RedisMember): boolean =>
   redis.role === "replica" && sameAddress(redis.master, addressOf(master.member)) && !redis.loading;
 
 /**
- * Returns the next value of min-replicas-to-write (ADR 0070). The value rises only when `wanted` replicas are in sync.
- * It drops to `wanted` REPLACED_MS after the group shrank. Until then it does not drop below the number of remaining
- * replicas. It never drops while a failover may be under way, because pods behind a partition may look deleted.
+ * The next value of min-replicas-to-write (ADR 0070). It rises only when `wanted` replicas are in sync. For REPLACED_MS
+ * after the group shrank, it does not drop below the number of remaining replicas; then it drops to `wanted`. It never
+ * drops while a failover may be under way, because pods behind a partition may look deleted.
  */
 function nextMinReplicas(
   facts: GroupFacts,

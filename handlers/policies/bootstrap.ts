@@ -1,6 +1,14 @@
 /** Chooses the first master of a new group: exactly one, in whatever order the pods start. */
 import type { MemberFact } from "../../model/facts.ts";
-import { firstMaster, highestEpoch, nameOf, type RedisMember, redisMembers, redisUp, sentinelsUp } from "../../model/members.ts";
+import {
+  firstMasterMessage,
+  highestEpoch,
+  nameOf,
+  type RedisMember,
+  redisMembers,
+  redisUp,
+  sentinelsUp,
+} from "../../model/members.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
 import { CHECKS_OUTSIDERS } from "./adopt.ts";
@@ -108,7 +116,7 @@ function promoteFirst({ facts }: Context, chosen: RedisMember): Step {
           .map(({ member }) => member),
         sentinels: sentinelsUp(facts).map(({ member }) => member),
         reason: REASON.Bootstrapped,
-        message: firstMaster(chosen.member.pod),
+        message: firstMasterMessage(chosen.member.pod),
       },
     ],
     state: "waiting",

@@ -5,7 +5,6 @@
 import type { Address, MemberFact } from "../../model/facts.ts";
 import {
   addressOf,
-  electors,
   highestEpoch,
   lostForMs,
   majority,
@@ -16,6 +15,7 @@ import {
   sameAddress,
   sentinelElecting,
   sentinelMembers,
+  votingSentinels,
 } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
@@ -32,7 +32,7 @@ export const failover: Policy = (context): Step => {
   if (found.kind !== "named") return NOTHING;
   const record = facts.masterService?.record;
   if (record === undefined || isClaim(record)) return NOTHING;
-  const watching = electors(facts, found.address);
+  const watching = votingSentinels(facts, found.address);
   if (watching.length === 0) return NOTHING;
 
   const replid = memory.master?.replid ?? record.replid ?? "";

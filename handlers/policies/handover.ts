@@ -5,7 +5,6 @@
 import type { Address, GroupFacts } from "../../model/facts.ts";
 import {
   addressOf,
-  electors,
   highestEpoch,
   isConnecting,
   type MonitoringMember,
@@ -18,6 +17,7 @@ import {
   redisUp,
   sameAddress,
   sentinelElecting,
+  votingSentinels,
 } from "../../model/members.ts";
 import { ANNOTATION, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -126,7 +126,7 @@ export const handover: Policy = (context): Step => {
   // The hand-over pauses writes before it asks for votes. Do not start it where the votes cannot be won.
   const needed = majority(facts);
   const bySentinel = facts.settings.promotion === "sentinel";
-  const watching = bySentinel ? monitoring(facts) : electors(facts, found.address);
+  const watching = bySentinel ? monitoring(facts) : votingSentinels(facts, found.address);
   if (watching.length < needed) {
     return impossible(
       context,

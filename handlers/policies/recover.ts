@@ -5,7 +5,6 @@
 import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
 import {
   couldChooseForMs,
-  electors,
   highestEpoch,
   lastAnswer,
   livingMajority,
@@ -21,6 +20,7 @@ import {
   sentinelElecting,
   sentinelsUp,
   silentSentinels,
+  votingSentinels,
 } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
@@ -257,7 +257,7 @@ function silentMaster({ facts, found }: Context, record: MasterRecord): MemberFa
  * process may be cut off itself.
  */
 function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFact): Step {
-  if (!majorityAnswers(facts) || (found.kind === "named" && electors(facts, found.address).length > 0)) return NOTHING;
+  if (!majorityAnswers(facts) || (found.kind === "named" && votingSentinels(facts, found.address).length > 0)) return NOTHING;
   if (lostForMs(facts, memory.lostAt) < REPORT_AFTER_MS) return NOTHING;
   const { name } = silent.pod;
   const message =

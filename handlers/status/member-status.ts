@@ -52,7 +52,7 @@ function redisStatus(member: MemberFact, facts: GroupFacts, found: FoundMaster):
   return {
     state: "up",
     role,
-    ...(waits ? {} : { of: nameAt(facts, master) }),
+    ...(waits ? {} : { of: podOrAddress(facts, master) }),
     linkUp,
     ...(role === "master" || linkUp || linkDownMs === Number.MAX_SAFE_INTEGER ? {} : { linkDownMs }),
     syncing,
@@ -69,7 +69,7 @@ function sentinelStatus({ sentinel }: MemberFact, facts: GroupFacts): SentinelSt
   return {
     state: "up",
     tilt: sentinel.tilt,
-    ...(sentinel.master === undefined ? {} : { names: nameAt(facts, sentinel.master.address) }),
+    ...(sentinel.master === undefined ? {} : { names: podOrAddress(facts, sentinel.master.address) }),
     suspects: flags.includes("s_down") || flags.includes("o_down"),
     electing: flags.includes("failover_in_progress"),
   };
@@ -86,5 +86,5 @@ function downOf(fact: RedisDown | SentinelDown | { readonly state: "up" } | unde
 }
 
 /** The pod with this address, else the address itself. */
-const nameAt = (facts: GroupFacts, address: Address): string =>
+const podOrAddress = (facts: GroupFacts, address: Address): string =>
   memberAt(facts, address)?.pod.name ?? `${address.ip}:${address.port}`;

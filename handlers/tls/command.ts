@@ -4,9 +4,9 @@ import { join } from "node:path";
 export const TLS_ARGUMENT = "tls-process";
 
 /**
- * certs/garbage.ts needs `gc`. The heap limit is high, so that watchdog.ts kills the process before the heap is full.
- * Otherwise Node would abort, and the handlers would blame whichever namespace was being served at that moment. The
- * options are in NODE_OPTIONS, because a single executable does not accept them as arguments.
+ * In NODE_OPTIONS, because a single executable takes no Node flags. `--expose-gc` is for certs/garbage.ts. The heap
+ * limit is far above the memory limit of watchdog.ts, so Node never aborts first. All namespaces share this process,
+ * and an abort would be blamed on the namespace whose TLS work was running, even if another one filled the heap.
  */
 export const NODE_OPTIONS = "--expose-gc --max-semi-space-size=1 --max-old-space-size=4096";
 

@@ -40,7 +40,10 @@ export interface Inspect {
   readonly nowMs: number;
 }
 
-/** What the handlers do with a connection. `more` is the answer to `paused`. */
+/**
+ * What the handlers do with a connection. After sending a limited amount of data, the TLS process stops reading and
+ * reports `paused`. The handlers then send `more` to make it read again.
+ */
 export type Command =
   | { readonly kind: "write"; readonly id: number; readonly base64: string }
   | { readonly kind: "more" | "end" | "destroy"; readonly id: number };

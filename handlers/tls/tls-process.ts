@@ -31,7 +31,7 @@ interface Options {
 }
 
 export class TlsProcess {
-  /** the IDs of the identities that the process has */
+  /** the IDs of the TLS identities (`Identity` in messages.ts) that were sent to the process and not unloaded since */
   readonly loaded = new Set<number>();
   readonly #options: Options;
   readonly #child: ChildProcess;

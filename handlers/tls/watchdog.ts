@@ -31,7 +31,7 @@ export interface Fault {
 const TOO_LARGE = "needed too much memory";
 
 export class Watchdog {
-  /** the step that runs now, according to the markers that have arrived */
+  /** the step that runs now, according to the messages `enter` and `leave` that have arrived */
   step: Step | undefined;
   /** whether the process has sent its first message */
   isReady = false;

@@ -176,8 +176,8 @@ export async function build(name: string): Promise<void> {
 }
 
 /**
- * Returns the command that starts redis-benchmark: the script that starts redis-cli, with `redis-benchmark` in place of
- * `redis-cli`.
+ * Returns the command that starts redis-benchmark. The installed redis-cli is a wrapper script, so the command runs the
+ * text of that script with `redis-benchmark` in place of `redis-cli`.
  */
 async function benchmarkCommand(): Promise<string[]> {
   const binary = (await serverBinaries()).find(({ name }) => name === "redis");

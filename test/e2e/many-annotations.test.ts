@@ -1,4 +1,7 @@
-/** The API server does not loop over the keys of a huge map, because such a loop in CEL takes many seconds. */
+/**
+ * The webhook's match condition skips its loop over the annotation keys if a pod has over 1000 annotations, because
+ * that CEL loop would take many seconds. It then looks only for the annotation `cluster`.
+ */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { ANNOTATION } from "../../model/names.ts";

@@ -27,7 +27,7 @@ function always(check: (plan: Plan, given: GroupFacts, before: Memory) => void):
   );
 }
 
-/** The pods that an action changes in Redis, Sentinel or Kubernetes. Sentinels that only vote do not count. */
+/** The pods that an action changes in Redis, Sentinel or Kubernetes. Omits the `voters` of `sentinel-failover`. */
 function touched(action: Action): readonly { readonly uid: string }[] {
   const pods = (members: readonly MemberFact[]) => members.map(({ pod }) => pod);
   switch (action.kind) {

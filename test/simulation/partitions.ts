@@ -70,9 +70,8 @@ export class Partitions {
   }
 
   /**
-   * Marks each node that can no longer reach most sentinels, but only because the new cut (`pairs`) adds to earlier
-   * cuts. Skips a node that one of them alone would separate from most sentinels. Returns the functions that end the
-   * marks.
+   * Marks each node that the new cut (`pairs`) and the earlier cuts together separate from most sentinels. Skips a node
+   * if the new cut alone, or the earlier cuts alone, would do that. Returns the functions that end the marks.
    */
   #severedByBoth(pairs: readonly Pair[]): (() => void)[] {
     const { network, nodes } = this.#group;

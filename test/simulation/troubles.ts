@@ -90,9 +90,9 @@ export class Troubles {
   }
 
   /**
-   * Returns the latest time at which the master `server` may have received a replica's acknowledgement. That is `from`,
-   * the start of its fault, unless another fault (of this server, or a cut of any server) ended between `from` and
-   * `at`. TCP may then deliver a delayed acknowledgement up to SLOW_AFTER_MS after that end.
+   * Returns the latest time at which the master `server` may have received a replica's acknowledgement. Usually that is
+   * `from`, the start of its fault. But TCP may deliver a delayed one up to SLOW_AFTER_MS after the end of any fault of
+   * this server, or of any server's "cut off" fault. Only faults that ended between `from` and `at` count.
    */
   lastReportAt(server: RedisServer, at: number, from: number): number {
     const cuts = [...this.#troubles.values()].flat().filter(({ kind }) => kind === "cut off");

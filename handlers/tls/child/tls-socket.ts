@@ -5,8 +5,8 @@ import { HandshakeCheck } from "../../../certs/handshake-check.ts";
 import { connectCharged, KEEP_ALIVE_MS, type Peer, type Receiver } from "../../observe/charged-socket.ts";
 
 /**
- * `readMore` resumes reading after the receiver has paused it by returning Infinity. The socket emits `memory` with the
- * bytes that it needs for a handshake message (`HandshakeCheck.onMemory`).
+ * The receiver pauses reading by returning Infinity, and `readMore` resumes it. The event `memory` gives the estimated
+ * number of bytes that a handshake message will occupy in memory (`HandshakeCheck.onMemory`).
  */
 export type ChargedTlsSocket = TLSSocket & { readonly readMore: () => void };
 

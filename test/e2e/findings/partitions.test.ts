@@ -20,8 +20,8 @@ async function startProtected(space: Space): Promise<Group> {
 
 /**
  * The first stage of the partition: the handlers cannot reach the replicas' Redis servers, but still reach their
- * sentinels. If the sentinels were silent too, redis-ha would keep min-replicas-to-write anyway (ADR 0079). The test
- * could then not detect that redis-ha counts the pods wrongly.
+ * sentinels. With silent sentinels, redis-ha always keeps min-replicas-to-write (ADR 0079). The test would then pass
+ * even if redis-ha miscounted the pods.
  */
 async function hideReplicas(group: Group): Promise<void> {
   const others = await allExcept(group, [A, B, C, "client"]);

@@ -61,7 +61,7 @@ test("new sentinels vote on the promotion while the only old sentinel is silent"
   await restart(group, [B, C], [SENTINEL]);
 
   await untilReplaced(group, A);
-  // Only one log must contain the message: the sentinel that starts second may copy the state of the first.
+  // The message in either log is enough: the sentinel that starts second may copy the state of the first.
   expect((await sentinelLog(group, B)) + (await sentinelLog(group, C))).toContain(WITHOUT_MASTER);
   for (const pod of [B, C]) expect(await sentinelLog(group, pod)).toContain("+vote-for-leader");
   await expectChosenBy(group, REASON.FailedOver);

@@ -140,7 +140,7 @@ export class Group {
   }
 
   /** The server's current and previous replication IDs. After a promotion, `before` is the ID of the former master. */
-  async histories(target: Target): Promise<{ now: string; before: string }> {
+  async replicationIds(target: Target): Promise<{ now: string; before: string }> {
     const info = String(await this.client.command(target, "INFO", "replication"));
     const field = (name: string): string => new RegExp(`^${name}:(\\w+)`, "m").exec(info)?.[1] ?? "";
     return { now: field("master_replid"), before: field("master_replid2") };

@@ -154,7 +154,7 @@ export class Membership {
 
 const isWritable = ({ redis }: SimPod): boolean => redis?.writable === true;
 
-/** Checks the condition Ready of an outsider, or the readiness gate of a pod of the group. */
+/** Checks the condition Ready of a plain pod, or the readiness gate of a pod of the group. */
 function isReady({ object, ending, part, redis }: SimPod): boolean {
   const wanted = part.plain === true ? "Ready" : IN_SYNC_GATE;
   const conditions = (object?.status?.conditions as Json[] | undefined) ?? [];

@@ -40,7 +40,10 @@ export interface PodWorld {
   started(server: RedisServer, pod: PodState): void;
   /** called when a sentinel votes for a candidate */
   voted(sentinel: string, candidate: string): void;
-  /** called when a sentinel begins an election only because it counts old answers about the former master */
+  /**
+   * called when a sentinel begins an election although the quorum for the current master is not reached: it has
+   * counted stale "master is down" replies that its peers gave about the previous master
+   */
   falseElection(): void;
   /** called when the redis of a normally deleted pod ends */
   ending(server: RedisServer, pod: PodState): void;

@@ -1,4 +1,7 @@
-/** A group keeps no facts that the budgets of its namespace do not count. */
+/**
+ * A group drops the answers of closed links and old versions of watched objects. Otherwise they would use memory that
+ * the budgets of its namespace no longer count.
+ */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { GroupObjects } from "../../../handlers/group/objects.ts";
 import { Outsiders } from "../../../handlers/group/outsiders.ts";

@@ -1,7 +1,7 @@
 /** The count of values in a JSON text, compared with the parsed value. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { mayHaveMoreValues, scan } from "../../../model/long-values.ts";
+import { mayHaveMoreValues, scan, withoutLongKeys } from "../../../model/long-values.ts";
 
 const count = (text: string): number => scan(text, 1, () => undefined);
 const trickyText = fc.string({ unit: fc.constantFrom('"', "\\", ",", "[", "{", "a", "\n"), maxLength: 700, size: "max" });
@@ -18,4 +18,15 @@ test("the scan ends for a text that is cut at any position", () => {
 test("the quick check never misses a text with too many values", () => {
   fc.assert(fc.property(fc.json(), (text) => count(text) === 0 || mayHaveMoreValues(text, count(text) - 1)));
   expect(mayHaveMoreValues(JSON.stringify(["a".repeat(100), "b"]), 10)).toBe(false);
+});
+
+test("an overlong key is found at each position", () => {
+  const key = 'k"'.repeat(5334);
+  for (let length = 0; length < 8100; length += 7) {
+    const before =
+      Array(Math.floor(length / 4))
+        .fill("a")
+        .join('","') + "a".repeat(length % 4);
+    expect(withoutLongKeys(`[["${before}"],${JSON.stringify({ [key]: 1 })}]`).endsWith('{"":1}]')).toBe(true);
+  }
 });

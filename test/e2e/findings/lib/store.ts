@@ -12,7 +12,7 @@ export const SERVICE = masterServiceName("store");
 export const HOLD = "/data/hold";
 export const THREE = { replicas: 2, sentinels: 3 };
 
-/** The server's options for data files. `snapshot` saves after an hour, so within a test only SAVE writes a file. */
+/** The server's options for data files. `snapshot` saves only after an hour, so no periodic save runs during a test. */
 const FILES = { snapshot: "--save 3600 1", aof: "--appendonly yes --appendfsync always", none: "--save ''" };
 
 export interface Store {
