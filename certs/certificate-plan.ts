@@ -5,7 +5,8 @@
  *   1. the new CA becomes the first CA in the Secret; the serving certificate from the old CA stays in use
  *   2. both CAs are published in the caBundle
  *   3. when all API servers know the new CA, it issues a new serving certificate
- *   4. the old CA is removed from the caBundle when it has expired, or after SWITCH_MS if it would outlast a new CA
+ *   4. the old CA is removed from the caBundle when it has expired. If its remaining lifetime is longer than the
+ *      whole lifetime of a new CA (`caLifeMs`), it is removed earlier: see SWITCH_MS
  */
 
 import { REASON, type Reason } from "../model/reasons.ts";

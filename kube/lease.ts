@@ -17,7 +17,7 @@ export interface LeaderOptions {
   kube: Kube;
   namespace: string;
   name: string;
-  /** Unique for this process, for example the pod's name and UID. */
+  /** Unique for this process, for example the pod's name and a random part that is new at each start. */
   identity: string;
   /**
    * Whether the holder is an earlier process that has certainly ended. Then this process takes the Lease at once.

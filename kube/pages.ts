@@ -32,7 +32,8 @@ export async function* pagesOf<T>(kube: Kube, path: string, size: number, option
     limit = Math.min(size, limit * 2);
     next = page.metadata?.continue;
     if (!next) return;
-    // A name with invalid UTF-8 changes inside the token, which then leads back to an earlier page.
+    // The `continue` token contains the name of the page's last object. If that name has invalid UTF-8, the token holds
+    // an altered name, which can lead back to an earlier page.
     if (usedTokens.has(next)) throw new Error(`the list of ${path} repeats a page: look for an object with an invalid name`);
     usedTokens.add(next);
   }

@@ -57,7 +57,7 @@ export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
    * Updates a stored object from the response to a write, without waiting for the watch event. Never adds an object.
    */
   learn(object: T): void;
-  /** How long a newer event of this object has been waiting or lost, in ms; 0: the stored object is up to date. */
+  /** How long the stored object has been outdated because `pace` delayed or dropped an event, in ms; 0: up to date. */
   outdatedForMs(key: string): number;
   /** Resolves after the first list, or after stop(). */
   readonly synced: Promise<void>;

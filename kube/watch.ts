@@ -142,13 +142,15 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     // Create the callback in another function. A closure in this scope could keep `line` in memory.
     const apply = isUrgent ? applyDeletion({ metadata }) : applyUnlessOutdated(freshStarts);
     const key = `${path} ${selectors.labelSelector} ${keyOf({ metadata })}`;
-    // A deletion needs only the beginning of its line. Another incomplete event is lost until the next list.
+    // Of a large line, only the beginning may have been kept (`isWhole` is false). That is enough for a deletion. Any
+    // other such event is dropped, and the next list repairs the object.
     if (isWhole || isUrgent) options.pace?.({ namespace: metadata.namespace, key, line, apply, isUrgent });
     outdated.note({ metadata });
   }
 
   /**
-   * Also updates a running list. Otherwise that list would keep an old object that the memory budget no longer counts.
+   * Applies a change to the store, and to the objects that a periodic list in progress has read so far. Otherwise that
+   * list would keep an old version of the object, which the memory budget no longer counts.
    */
   function applyChange(type: Change, object: T): void {
     const key = keyOf(object);

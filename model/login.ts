@@ -12,7 +12,10 @@ export interface Login {
   readonly startedWith: string | undefined;
   /** the passwords of the user `default` */
   readonly accepts: readonly string[];
-  /** the password with which this server logs in to its master; always undefined for a sentinel */
+  /**
+   * the password with which this server or sentinel logs in to Redis. A sentinel does not report it, so it is undefined
+   * unless this process has set it over the current connection
+   */
   readonly uses: string | undefined;
   /** this server logs in to other servers as a user of redis-ha (`redis-ha.io/users`), not with the group's password */
   readonly hasOwnUser: boolean;

@@ -39,8 +39,9 @@ export class MemoryRoom {
 
   /**
    * Changes how many bytes a holding uses. Returns false, and changes nothing, if there is no room.
-   * @param isRunning whether the holding belongs to a running group, which may use more than it has reserved
-   *   (`SHARE.growth`). Its highest use counts, because its rounds can still hold older versions of its objects
+   * @param isRunning whether the holding belongs to a running group. Such a group may exceed its reservation
+   *   (`SHARE.growth`). It is charged for its highest use so far, even if `used` is lower, because old versions of its
+   *   objects may still be in memory
    * @param least the smallest reservation
    */
   resize(holding: Holding, used: number, isRunning = false, least = 0): boolean {

@@ -293,8 +293,14 @@ export const CERTIFICATES = {
 
 /** How long the handlers open connections to an address that may no longer belong to its pod, in ms (ADR 0103). */
 export const ADDRESS = {
-  /** after an event of the pod began to wait, and after the loss of a connection */
+  /**
+   * How long a watch event of the pod may stay unprocessed before the pod's address counts as unknown. Also how long
+   * after the loss of a connection one new attempt is allowed, even if the pod may no longer have the address.
+   */
   doubtMs: 2000,
-  /** after the start of the last list that had the outsider; a list of 1,000 pods takes 10 s */
+  /**
+   * How long the address of an outsider (a pod of the workload without redis-ha) stays valid. Counted from the start of
+   * the latest API list request that returned the pod. Listing 1,000 pods takes 10 s.
+   */
   listedMs: 15_000,
 } as const;

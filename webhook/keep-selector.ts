@@ -12,9 +12,9 @@ const selectorOf = (service: unknown): StringMap => stringMap(at(service, "spec"
 const labelOf = (service: unknown): string | undefined => stringMap(at(service, "metadata", "labels"))[LABEL.cluster];
 
 /**
- * Returns an operation that resets the selector to the old values of the labels `cluster` and `instance`, without other
- * keys. Returns no operation if the new selector has exactly these values, or selects the master that the Service's
- * annotation names. Never refuses the request.
+ * Returns an operation that restores the old selector, with only its keys `cluster` and `instance`. Returns no
+ * operation if the new selector already equals that result, or selects the master that the Service's annotation names.
+ * Never refuses the request.
  */
 export function keepSelector(service: unknown, old: unknown): InjectResult {
   const group = labelOf(service);

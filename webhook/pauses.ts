@@ -1,6 +1,7 @@
 /**
- * Pauses a namespace after a costly review. Turns do not limit CPU time. Without pauses, the reviews of one tenant
- * could use all CPU time, and the TLS handshakes for other tenants would wait.
+ * Delays the next admission reviews of a namespace after one of its reviews has used much CPU time. turns.ts limits
+ * only the bytes that are processed at once. Without these pauses, the reviews of one tenant could use all CPU time,
+ * and the TLS handshakes for other tenants would wait.
  */
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Promotes a plain Redis (a server without redis-ha) whose master will not return. This happens if a release is
- * interrupted after the plain Redis has copied the data. That server is still a replica, so it refuses writes.
+ * Promotes a plain Redis (a server without redis-ha) whose master will not return. When a workload leaves redis-ha, its
+ * plain Redis copies the group's data and then becomes the master (the policy `release`). If that change is interrupted
+ * after the copy, the server stays a replica and refuses writes.
  */
 import type { Address } from "../../model/facts.ts";
 import { parseCharged } from "../observe/cpu-budget.ts";

@@ -48,8 +48,8 @@ export class CarryOut {
 
   async run(actions: readonly Action[], facts: GroupFacts, before: Memory): Promise<CarriedOut> {
     const context = this.#context();
-    // A fake master can report a new replication ID in each round. So a route that changes only the record counts
-    // against the namespace's limit for writes.
+    // A `recordOnly` route updates the master record on the Service, but not the selector. A fake master can cause one
+    // in every round by reporting a new replication ID, so these routes count against the namespace's write limit.
     const urgent = actions
       .filter(({ kind }) => ACTIONS[kind].phase === "first")
       .filter((action) => action.kind !== "route" || !action.recordOnly || this.#mayWrite());

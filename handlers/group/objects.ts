@@ -22,8 +22,9 @@ import { GroupTls } from "./tls.ts";
 import { GroupUsers } from "./users.ts";
 
 /**
- * Opens the NetworkPolicy to the namespace during a release. Outsiders (pods without redis-ha) must copy the data from
- * the group's last pod, but they lack the client label that the setting `labelled` requires.
+ * Opens the NetworkPolicy to the whole namespace while a workload leaves redis-ha (the policy `release`). Its new pods
+ * run without redis-ha (outsiders) and must copy the data from the group's last pod. They lack the client label that
+ * the setting `labelled` requires.
  */
 function openForOutsiders(settings: GroupSettings): GroupSettings {
   return settings.networkPolicy === "labelled" ? { ...settings, networkPolicy: "namespace" } : settings;

@@ -38,7 +38,7 @@ export class Pace {
     return this.#refill(at) >= 1 && this.next(at) === 0;
   }
 
-  /** Returns the token of work that had no effect. */
+  /** Puts one token back into the bucket. Call it if the counted work had no effect. */
   giveBack(): void {
     this.#allowed += 1;
   }

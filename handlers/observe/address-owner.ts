@@ -24,7 +24,8 @@ export interface AddressOwner {
 }
 
 /**
- * The owner for a pod that is only listed. No watch reports the end of such a pod, so its address expires.
+ * The owner for a pod that the handlers know from list requests and do not watch. No event reports the end of such a
+ * pod, so its state becomes "unknown" when the last list is older than ADDRESS.listedMs.
  * @param listedAt returns when the last list that had this pod began
  */
 export const listedOwner = (uid: string, listedAt: () => number): AddressOwner => ({

@@ -3,7 +3,7 @@ import type { Redis } from "ioredis";
 import { copyOf, short } from "../../model/short.ts";
 
 /**
- * A command could not be sent, or got no answer in time. An error that the server returned has the name ReplyError.
+ * A command could not be sent, or got no answer in time. An error reply of the server is a ReplyError instead.
  */
 export class LinkError extends Error {
   override readonly name = "LinkError";

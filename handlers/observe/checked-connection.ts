@@ -102,8 +102,8 @@ function open(target: Target, client: () => Redis): Socket {
         if (client().commandQueue.length === 0) batchBytes = 0;
         waitMs = waitAfter(reply);
       }
-      // Count the bytes that wait for the rest of the batch. Decoded replies take about twice their counted size.
-      // The sum has a cap, because `count` has already reserved the bytes above `REPLY_BYTES.usual`.
+      // Count the memory held until the batch is complete: the decoded replies (about twice `batchBytes`) and the
+      // bytes of an incomplete reply. Cap the sum, because `count` already reserves memory above `REPLY_BYTES.usual`.
       if (!socket.destroyed) countWaiting?.(Math.min(2 * batchBytes + reader.heldBytes, 3 * REPLY_BYTES.usual));
     } catch (error) {
       // An error other than InvalidReply is a bug of redis-ha that this server can trigger. Treat it as an invalid

@@ -36,7 +36,8 @@ export class CpuBudget {
 
   /**
    * @param onExceeded called after each piece of work that leaves the budget below zero
-   * @param mostSlowdown `charge` counts the elapsed time of the work, up to this many times its CPU time
+   * @param mostSlowdown `charge` takes the work's elapsed time from the budget, but at most `mostSlowdown` times its
+   * CPU time. With 1, only the CPU time counts.
    */
   constructor(onExceeded: () => void = () => undefined, clocks = CLOCKS, mostSlowdown = 1) {
     this.#onExceeded = onExceeded;

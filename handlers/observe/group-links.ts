@@ -23,7 +23,10 @@ interface Outsider {
   readonly link: Link;
   /** the server accepts commands without a password */
   open: boolean;
-  /** when the last list that had this pod began; an object, because the link reads it */
+  /**
+   * when redis-ha began the latest API list request that returned this pod. The time is in an object, so that the link
+   * sees updates
+   */
   readonly listed: { at: number };
 }
 
@@ -40,7 +43,10 @@ interface Options extends Pick<LinkOptions, "cpu" | "replies"> {
   /** whether the pod still has the address in this fact; default: always */
   readonly addressState?: (pod: PodFact) => AddressState;
   readonly wake: () => void;
-  /** called after links close and before new links open. The memory budget no longer counts the old answers */
+  /**
+   * called after links have closed and before new links open. The caller must drop the facts that came from the closed
+   * links, because the memory budget no longer counts them
+   */
   readonly onRelease?: () => void;
   readonly onEvent: (event: SentinelEvent) => void;
   /** the TLS connector for a server with the certificate of this Secret; undefined: not known yet */

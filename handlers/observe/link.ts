@@ -183,7 +183,9 @@ export class Link {
     const isAllowed = mayConnect(this.options, password !== undefined, lostForMs);
     const redis = isAllowed ? newClient(this.options, CONNECT_TIMEOUT_MS, password) : undefined;
     if (redis === undefined) {
-      // Keep a refusal until a round has seen it. Later the server may have started again, unless its pod has left.
+      // No attempt is made, so the server's state is unknown. Keep an earlier "refused" for ADDRESS.doubtMs, so that a
+      // round can see it. Then report "timeout", because the server may have restarted. If the pod no longer has this
+      // address, keep "refused" without a time limit.
       const isStillTrue = this.forMs < ADDRESS.doubtMs || this.options.owner?.state() === "left";
       this.#lost(this.#state === "refused" && isStillTrue ? "refused" : "timeout");
       return;

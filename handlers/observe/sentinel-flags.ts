@@ -5,5 +5,5 @@ const FLAGS = [
   ...["promoted", "reconf_sent", "reconf_inprog", "reconf_done", "force_failover", "script_kill_sent", "master_reboot"],
 ];
 
-/** The known flags in a text such as `master,s_down`. The result shares its strings, so it needs little memory. */
+/** The known flags in a text such as `master,s_down`. Returns the strings of FLAGS, not copies, to save memory. */
 export const knownFlags = (text: string): readonly string[] => FLAGS.filter((flag) => `,${text},`.includes(`,${flag},`));

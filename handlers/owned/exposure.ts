@@ -1,6 +1,6 @@
 /**
  * Sets the type of the master Service, so that clients outside the cluster can connect (annotation `expose`, ADR 0050).
- * Leaves its ports, its cluster IP and the fields that users have changed as they are. Pure.
+ * Changes only the type, the externalTrafficPolicy and the annotation `MARK.exposed`. Pure.
  */
 import type { ServiceFact } from "../../model/facts.ts";
 import { MARK } from "../../model/names.ts";

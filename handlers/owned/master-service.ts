@@ -103,9 +103,9 @@ export function unusable(service: Service, pods: readonly PodFact[]): string | u
 }
 
 /**
- * Why the group must leave an unused Service to a rival (another group that names it); undefined: no rival has
- * priority. A rival has priority if this is the default name of its master Service. Every rival has priority if this
- * group already has a master Service, because the rival's Service may be missing only for a moment.
+ * Why the group may not take a Service that a rival (another group) may also use; undefined: no rival has priority.
+ * A rival has priority if the Service has the default name of the rival's master Service. If this group already has a
+ * master Service, every rival has priority: the rival may have lost the wanted Service only for a moment.
  */
 export function yieldsTo(rivals: readonly Rival[], hasMasterService: boolean): string | undefined {
   const rival = rivals.find(({ byDefault }) => byDefault) ?? (hasMasterService ? rivals[0] : undefined);

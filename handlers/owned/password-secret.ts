@@ -20,7 +20,10 @@ export function secretOf(group: GroupId, { auth }: GroupSettings): SecretPlace |
   return auth.kind === "secret" ? { name: auth.name, key: auth.key } : { name: secretName(group.cluster), key: SECRET_KEY };
 }
 
-/** The longest password in bytes, and the most passwords of a group. All of them together fit into one annotation. */
+/**
+ * `bytes`: the length limit of a password. `most`: how many passwords redis-ha remembers for a group, because servers
+ * may still use former ones. With these limits the list fits into one annotation (group/kept-passwords.ts).
+ */
 export const PASSWORDS = { bytes: 1024, most: 16 } as const;
 
 /** The Secret exists, but the key is missing or its value is too long. */

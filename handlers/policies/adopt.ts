@@ -22,7 +22,10 @@ import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import { pendingHandover, proxiesAreReady } from "./proxies.ts";
 
-/** The message of `bootstrap` and `recover` while they wait for the list of outsiders, which may have data. */
+/**
+ * The message of `bootstrap` and `recover` while they wait for the list of outsiders. An outsider is a pod of the same
+ * workload that runs a plain Redis, and it may have data.
+ */
 export const CHECKS_OUTSIDERS = "no pod of the group has data. redis-ha checks whether a pod that runs without redis-ha has data";
 
 const copied = ({ redis }: Pick<RedisMember, "redis">, source: { ip: string; port: number }): boolean =>

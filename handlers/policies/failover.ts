@@ -78,9 +78,9 @@ export const failover: Policy = (context): Step => {
           .filter(({ member, redis }) => member !== chosen?.member && redis.role === "replica")
           .map(({ member }) => member),
         sentinels: watching.map(({ member }) => member),
-        // If `way` is `ask`, `promotion: sentinel` forbids a hello message, or earlier tries with one failed. So
-        // use SENTINEL MONITOR. A sentinel that cannot get that command would restore the old master. In that case,
-        // use the hello after all (with `promotion: sentinel`, the policy has returned above).
+        // `way` is `ask` with `promotion: sentinel`, or after failed tries by hello message. Then announce the master
+        // by SENTINEL MONITOR, but only if every sentinel can get that command: one that misses it would restore the
+        // old master. Otherwise use the hello. (`promotion: sentinel` forbids the hello; that case has returned above.)
         ...(allSentinelsWatch && way === "ask" ? { byMonitor: true } : {}),
         ...since(memory),
         reason: REASON.FailedOver,

@@ -100,8 +100,9 @@ export class TlsClient implements TlsConnector {
   }
 
   /**
-   * Frees the memory of the identity in the TLS process. Each open connection keeps the identity in memory, so the
-   * identity counts until the last connection closes. If the namespace has no room for that, the connections end.
+   * Unloads this client's certificates (its identity) from the TLS process. Open connections keep them in memory, so
+   * their size is charged to the namespace's memory budget until the last connection closes. If the budget has no room
+   * for them, the connections are closed.
    */
   release(): void {
     const { authority, certificate = "" } = this.identity.material;

@@ -39,7 +39,10 @@ export interface OutsiderPods {
   readonly selector: Labels | undefined;
   /** true: another outsider is starting, and the Service may send clients to it at any moment */
   readonly isOneStarting?: boolean;
-  /** when the first list that had an outsider began, by `steadyNow`; all pages of a list show the pods of that time */
+  /**
+   * when these pods were listed, by `steadyNow`: the start of the first list request that found a running outsider.
+   * Later pages of a list are no newer, because the API server returns all pages from one snapshot
+   */
   readonly listedAt?: number | undefined;
 }
 

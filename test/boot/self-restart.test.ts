@@ -11,8 +11,8 @@ import { until } from "./wait.ts";
 
 test("a master that restarts itself with its rewritten configuration is a waiting replica", async () => {
   for (const binary of await serverBinaries()) {
-    // CONFIG REWRITE does not quote passwords. With a password that needs quotes, the server could not read its own
-    // file, and would end instead of restarting itself.
+    // CONFIG REWRITE of Valkey 8.1.1 does not escape quotes in passwords. With such a password, the server could not
+    // read its own file, and would end instead of restarting itself.
     const sandbox = await Sandbox.make(binary, "dash", "a-plain-password");
     try {
       const pod = await sandbox.pod();

@@ -42,8 +42,8 @@ const ARM_TRIES = 5;
  */
 const TAKEN_OVER_MS = 20_000;
 /**
- * Time limit in ms for the first write after another process has taken the Lease. The pause of a hand-over expires
- * after 10 s. The limit is lower, to prove that the new leader has lifted the pause.
+ * Time limit in ms for the first write after another process has taken the Lease. That takeover needs about 3 s, so
+ * the 10 s pause of a hand-over can expire within this limit even if the new leader does not lift it.
  */
 const GAP_MS = 9000;
 /** The longest gap in writes, in ms, that a hand-over may cause. */

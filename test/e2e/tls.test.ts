@@ -20,8 +20,8 @@ import { waitUntil } from "./lib/wait.ts";
 const ALL = env.REDIS_HA_TLS === "all";
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /**
- * The time limit of the test, in ms. After a renewal the sentinels restart one after the other, each in its own 10 s
- * interval, so the test takes long.
+ * The time limit of the test, in ms. It is long because after a renewal the sentinels take turns to restart, and each
+ * turn lasts 10 s.
  */
 const TEST_MS = 400_000;
 /** The longest allowed times without writes on a busy machine, in ms. */

@@ -1,4 +1,4 @@
-/** The workloads and the pod settings that a shape stands for. */
+/** Derives the workloads and pod settings of a simulated group from its `Shape` (shape.ts). */
 import { ANNOTATION } from "../../model/names.ts";
 import { CLUSTER, type Part, type PodSettings } from "./cluster/pod-object.ts";
 import type { Shape } from "./shape.ts";

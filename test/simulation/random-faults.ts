@@ -27,7 +27,7 @@ const WINDOW_MS = 20_000;
  */
 const FIRST_COMMANDS = ["REPLICAOF NO", "REPLICAOF", "MONITOR", "SENTINEL SET", "CONFIG SET"];
 
-/** Unless a plain Redis joins the group, the `early` faults begin within this time, in ms. */
+/** The faults of `drawEarly` begin within this time after the start, in ms, or wait for a command. */
 const EARLY_MS = 8000;
 
 /** Returns the faults during the group's first start. Only one run in seven has such faults. */
@@ -57,7 +57,7 @@ export function drawEarly(random: Random): Fault[] {
   });
 }
 
-/** Faults that only separate sentinel pods can have. */
+/** Draws deletions of sentinel pods, for a group whose sentinels run in their own pods. */
 export function drawSentinelLoss(random: Random): Fault[] {
   if (random.chance(0.5)) return [];
   const first = Math.round(random.between(0, 8000));

@@ -106,9 +106,9 @@ export class Ledger {
   }
 
   /**
-   * Whether `promotion` restores the last master from its append-only file, after a restart later than the write at
-   * `at`. That file may lack the newest writes (docs/promise.md, "all pods with volumes are killed at once"). Another
-   * pod that was promoted but took no write does not count as the last master.
+   * Whether `promotion` chose the last master again, after that server restarted from its append-only file later than
+   * time `at`. The file may lack the newest writes (docs/promise.md, "all pods with volumes are killed at once").
+   * Another pod that was promoted but took no write does not count as the last master.
    */
   #lastMastersDisk(promotion: RecordedPromotion, at: number): boolean {
     const earlier = this.#promotions.slice(0, this.#promotions.indexOf(promotion));

@@ -45,8 +45,8 @@ export interface DeadWebhook {
    */
   slowServices(seconds: number): Promise<() => Promise<void>>;
   /**
-   * Refuses all requests of the handlers with 429, for at most `withinS` seconds. Returns a function that ends the
-   * refusals.
+   * Makes the API server refuse all requests of the handlers with 429. The refusals last about `withinS` seconds,
+   * rounded up to a multiple of SILENT_S. Returns a function that ends them earlier.
    */
   noSeats(withinS: number): Promise<() => Promise<void>>;
 }

@@ -109,7 +109,8 @@ export class Guard {
     const accepts = other.alive && to.#peers.ips.includes(this.#pod.ip);
     if (connection === undefined) {
       if (isOpen && accepts) this.#connections.set(ip, { to, heartbeat: to.#heartbeat, waitedMs: 0, quietMs: 0 });
-      else if (isOpen && to.#heartbeat.isArmed) to.#changedAt = to.#now; // accept_peers, for an unknown address
+      // An armed guard refreshes its peers soon after a connection from an unknown address (accept_peers in guard.c).
+      else if (isOpen && to.#heartbeat.isArmed) to.#changedAt = to.#now;
       return;
     }
     // During a network cut, TCP retransmits at intervals that double. So the connection recovers only at the next

@@ -1,6 +1,6 @@
 /**
- * A mutant is a deliberate bug that the simulator must find. Mutants are only run by hand (`npm run simulate:mutants`),
- * so an outdated mutant could go unnoticed. This test checks that each text that a mutant replaces still exists.
+ * A mutant is a deliberate bug that the simulator must find. Most mutants run only by hand (`npm run simulate:mutants`)
+ * and could become outdated unnoticed. This test checks that each text that a mutant replaces occurs exactly once.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
