@@ -19,7 +19,7 @@ import type { KubeList, PatchOperation } from "./types.ts";
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
-export interface KubeRequest {
+export interface KubeRequest extends Pick<RequestOptions, "onItem"> {
   method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   /** See paths.ts. */
   path: string;
@@ -45,6 +45,8 @@ export interface RequestOptions {
    * option if many groups request a list at the same time.
    */
   inTurns?: boolean;
+  /** For `list` with `limitValues`: see `parseList`. */
+  onItem?: (item: unknown) => void;
   timeoutMs?: number;
   signal?: AbortSignal;
 }
@@ -183,7 +185,8 @@ export function connectKube(options: ConnectOptions = {}): Kube {
       if (status < 200 || status > 299) {
         throw errorFromAnswer(`${wanted.method} ${wanted.path}`, status, answer.body, answer.retryAfter);
       }
-      const parse = options.limitValues !== true ? parseJson : isList ? parseList : parseObject;
+      const parse =
+        options.limitValues !== true ? parseJson : isList ? (text: string) => parseList(text, wanted.onItem) : parseObject;
       return (answer.body === "" ? undefined : await parse(answer.body)) as T;
     } finally {
       options.onRequest?.(wanted.method, status, (performance.now() - startedAt) / 1000);

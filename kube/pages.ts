@@ -3,18 +3,23 @@ import { KubeError, TOO_LARGE } from "./error.ts";
 import { trim } from "./trim.ts";
 import type { KubeList, KubeObject } from "./types.ts";
 
-/**
- * The most bytes in a page. A page with only one object has no limit. A parsed page takes up to 20 times as much
- * memory as its text.
- */
+/** The most bytes in a page. A page with only one object has no limit. */
 const MOST = 2 * 1024 * 1024;
 
 /**
- * Reads a list page by page. A tenant can make each object a megabyte large, so the caller should trim each page before
- * it reads the next. If a page is too large, the next try asks for fewer objects. Throws if a page repeats.
+ * Reads a list page by page, and yields the metadata of each page. If a page is too large, the next try asks for fewer
+ * objects. Throws if a page repeats.
  * @param size the most objects in a page. After each page that fits, the number doubles again, up to `size`
+ * @param visit gets each object as soon as it is parsed. It must keep only what it needs: an object can take megabytes
  */
-export async function* pagesOf<T>(kube: Kube, path: string, size: number, options: RequestOptions): AsyncGenerator<KubeList<T>> {
+export async function* pagesOf<T>(
+  kube: Kube,
+  path: string,
+  size: number,
+  options: RequestOptions,
+  visit: (object: T) => void,
+): AsyncGenerator<KubeList<T>["metadata"]> {
+  const onItem = visit as (object: unknown) => void;
   let limit = size;
   let next: string | undefined;
   const usedTokens = new Set<string>();
@@ -22,13 +27,14 @@ export async function* pagesOf<T>(kube: Kube, path: string, size: number, option
     let page: KubeList<T>;
     try {
       const most = limit > 1 ? { most: MOST } : {};
-      page = await kube.list<T>(path, { ...options, ...most, query: { ...options.query, limit, continue: next } });
+      page = await kube.list<T>(path, { ...options, ...most, onItem, query: { ...options.query, limit, continue: next } });
     } catch (error) {
       if (!(error instanceof KubeError && error.reason === TOO_LARGE)) throw error;
       limit = Math.ceil(limit / 4);
       continue;
     }
-    yield page;
+    for (const object of page.items.splice(0)) visit(object);
+    yield page.metadata;
     limit = Math.min(size, limit * 2);
     next = page.metadata?.continue;
     if (!next) return;
@@ -47,10 +53,11 @@ export async function listTrimmed<T extends KubeObject>(
   isWanted: (object: T) => boolean = () => true,
 ): Promise<T[]> {
   const kept: T[] = [];
-  for await (const { items } of pagesOf<T>(kube, path, 250, { query }))
-    for (const object of items.filter(isWanted)) {
-      trim(object, { keepManagedFields: false });
-      kept.push(object);
-    }
+  const visit = (object: T): void => {
+    if (!isWanted(object)) return;
+    trim(object, { keepManagedFields: false });
+    kept.push(object);
+  };
+  for await (const _ of pagesOf(kube, path, 250, { query }, visit));
   return kept;
 }

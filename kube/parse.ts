@@ -28,13 +28,17 @@ export function parseObject(text: string, depth: number = DEPTH.alone): unknown 
 
 const inAll = (all: number): { each: number; all: number } => ({ each: all, all });
 
-/** Parses a list item by item, and lets other work run in between. */
-export async function parseList(text: string): Promise<unknown> {
+/**
+ * Parses a long list item by item, and lets other work run in between.
+ * @param onItem gets the items of a long list, so that they are never in memory together. The result then lacks them
+ */
+export async function parseList(text: string, onItem?: (item: unknown) => void): Promise<unknown> {
   const found: { readonly start: number; readonly end: number; readonly values: number }[] = [];
   if (text.length >= SHORT_TEXT) scan(text, DEPTH.inList, (start, end, values) => found.push({ start, end, values }));
   const [first, last] = [found[0], found.at(-1)];
   if (first === undefined || last === undefined) return parseJson(text);
   const items: unknown[] = [];
+  const take = onItem ?? ((item: unknown) => items.push(item));
   let inStep = 0;
   for (const { start, end, values } of found) {
     inStep += values;
@@ -42,7 +46,7 @@ export async function parseList(text: string): Promise<unknown> {
       await nextTurn();
       inStep = values;
     }
-    items.push(parseObject(text.slice(start, end)));
+    take(parseObject(text.slice(start, end)));
   }
   return { ...(parseJson(text.slice(0, first.start) + text.slice(last.end)) as object), items };
 }

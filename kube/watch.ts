@@ -90,7 +90,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     guarded(() => options.onSync?.([...store.items.values()]));
   }
 
-  /** Reads a list in pages, and trims each page before reading the next. So a large list needs little memory. */
+  /** Reads a list in pages, and trims each object as soon as it is parsed. So a large list needs little memory. */
   async function pages(whileStreaming: boolean): Promise<KubeList<T>> {
     const items = new Map<string, T>();
     if (whileStreaming) listing = items;
@@ -98,13 +98,12 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     const form = slim ? { accept: METADATA.list } : {};
     const options = { query: selectors, timeoutMs: 10_000, signal: stopping.signal, ...form };
     const eventsBefore = receivedEvents;
-    for await (const page of pagesOf<T>(kube, path, PAGE, options)) {
+    const visit = (whole: T): void => {
+      const object = keep(whole, whileStreaming);
+      if (object !== undefined) items.set(keyOf(object), object);
+    };
+    for await (metadata of pagesOf(kube, path, PAGE, options, visit))
       if (receivedEvents - eventsBefore > MOST_EVENTS_IN_LIST) throw new Error("too many objects changed during the list");
-      // splice() empties the page. Otherwise its untrimmed objects would stay in memory until the next page is parsed.
-      for (const object of page.items.splice(0).flatMap((one) => keep(one, whileStreaming) ?? []))
-        items.set(keyOf(object), object);
-      metadata = page.metadata;
-    }
     return { items: [...items.values()], ...(metadata === undefined ? {} : { metadata }) };
   }
 

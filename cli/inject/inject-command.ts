@@ -64,7 +64,7 @@ function write(sources: readonly Source[], change: (source: Source) => Rewritten
   const errors = all.flatMap(({ errors: own }) => own);
   say("error:", errors);
   if (errors.length > 0) return EXIT.refused;
-  const texts = all.map(({ text }) => text);
+  const texts = all.map(({ text }, at) => (at === all.length - 1 || text.endsWith("\n") ? text : `${text}\n`));
   process.stdout.write(texts.map((text, at) => (at === 0 || text.startsWith("---") ? text : `---\n${text}`)).join(""));
   return EXIT.ok;
 }

@@ -167,10 +167,11 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     const labelSelector = selectorText({ matchLabels: selector });
     const outsiders: ListedOutsider[] = [];
     const listedAt = steadyNow();
-    for await (const { items } of pagesOf<Pod>(kube, PATH.pods(namespace), PAGE, { query: { labelSelector } })) {
-      outsiders.push(...items.filter(isOutsider).map((pod) => listedOutsider(pod, listedAt)));
+    const visit = (pod: Pod): void => {
+      if (isOutsider(pod)) outsiders.push(listedOutsider(pod, listedAt));
+    };
+    for await (const _ of pagesOf(kube, PATH.pods(namespace), PAGE, { query: { labelSelector } }, visit))
       if (outsiders.length >= MOST_OUTSIDERS) break;
-    }
     if (outsiders.length === 0) return;
     await promotePlainReplicas(service, record.ip, outsiders);
     // The patch contains the resourceVersion. So the API server refuses the patch if the Service has changed meanwhile,

@@ -23,14 +23,15 @@ export async function askSlices(kube: Kube, namespace: string, service: string):
   const query = { labelSelector: `kubernetes.io/service-name=${service}` };
   const slices: EndpointSlice[] = [];
   let bytes = 0;
+  const visit = (whole: EndpointSlice): void => {
+    if (bytes > MOST_BYTES) return;
+    const slice = usedOfSlice(whole);
+    slices.push(slice);
+    bytes += sizeOf(slice);
+  };
   try {
-    const pages = pagesOf<EndpointSlice>(kube, PATH.endpointSlices(namespace), PAGE, { query, timeoutMs: ASK_MS, inTurns: true });
-    for await (const { items } of pages)
-      for (const slice of items.map(usedOfSlice)) {
-        slices.push(slice);
-        bytes += sizeOf(slice);
-        if (bytes > MOST_BYTES) return slices;
-      }
+    const options = { query, timeoutMs: ASK_MS, inTurns: true };
+    for await (const _ of pagesOf(kube, PATH.endpointSlices(namespace), PAGE, options, visit)) if (bytes > MOST_BYTES) break;
     return slices;
   } catch {
     return undefined;

@@ -131,8 +131,12 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
 
 async function* listUninjected(kube: Kube, namespace: string | undefined, signal: AbortSignal): AsyncGenerator<Pod> {
   const query = { labelSelector: `!${LABEL.instance}`, fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" };
-  const pages = pagesOf<Pod>(kube, PATH.pods(namespace), PAGE, { query, accept: METADATA, signal });
-  for await (const { items } of pages) yield* findUninjected(items);
+  const found: Pod[] = [];
+  const visit = (pod: Pod): void => {
+    found.push(...findUninjected([pod]));
+  };
+  for await (const _ of pagesOf(kube, PATH.pods(namespace), PAGE, { query, accept: METADATA, signal }, visit))
+    yield* found.splice(0);
 }
 
 /** The parts of a pod that its report needs. A tenant can make the metadata a megabyte large. */

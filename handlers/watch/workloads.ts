@@ -142,10 +142,10 @@ export class WorkloadRefs {
 
   async #eachPod(namespace: string, options: RequestOptions, visit: (pod: Pod, listedAt: number) => void): Promise<void> {
     const listedAt = steadyNow();
-    for await (const { items, metadata } of pagesOf<Pod>(this.#kube, PATH.pods(namespace), PAGE.size, options)) {
-      for (const pod of items) visit(pod, listedAt);
+    for await (const metadata of pagesOf<Pod>(this.#kube, PATH.pods(namespace), PAGE.size, options, (pod) =>
+      visit(pod, listedAt),
+    ))
       if (metadata?.continue) await sleep(PAGE.pauseMs);
-    }
   }
 
   #deployment(uid: string, namespace: string, name: string): Promise<Owner | undefined> {

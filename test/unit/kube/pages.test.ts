@@ -17,7 +17,7 @@ test("a page that is too large is read in smaller ones, and no object is left ou
     },
   } as unknown as Kube;
   const found: number[] = [];
-  for await (const { items } of pagesOf<number>(kube, "/x", 20, {})) found.push(...items);
+  for await (const _ of pagesOf<number>(kube, "/x", 20, {}, (one) => found.push(one)));
   expect(found).toEqual(all);
   expect(limits.slice(0, 3)).toEqual([20, 5, 2]);
 });
@@ -34,6 +34,6 @@ test("after large objects the pages grow again", async () => {
       return { items: [], metadata: to < 100 ? { continue: String(to) } : {} };
     },
   } as unknown as Kube;
-  for await (const _ of pagesOf(kube, "/x", 16, {}));
+  for await (const _ of pagesOf(kube, "/x", 16, {}, () => undefined));
   expect(limits).toEqual([16, 4, 1, 2, 4, 8, 16, 16, 16, 16, 16, 16]);
 });

@@ -2,6 +2,7 @@
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { connectKube, type Kube } from "../../../kube/client.ts";
+import { pagesOf } from "../../../kube/pages.ts";
 import { parseList, parseObject } from "../../../kube/parse.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod, Secret } from "../../../kube/types.ts";
@@ -67,4 +68,13 @@ test.each([
   expect(parseObject(JSON.stringify(object).replaceAll('":"a', '" \n:"a'))).toEqual(expected);
   for (const count of [1, 10])
     expect(await parseList(JSON.stringify({ items: Array(count).fill(object) }))).toEqual({ items: Array(count).fill(expected) });
+});
+
+test("each object of a long page is visited before the next is parsed", async () => {
+  for (const name of "abc") api.put(PATH.pods("ns", name), pod(name, 10_000));
+  const parse = vi.spyOn(JSON, "parse");
+  const parsedBefore: number[] = [];
+  const visit = (): void => void parsedBefore.push(parse.mock.calls.filter(([text]) => text.includes('"labels"')).length);
+  for await (const _ of pagesOf(kube, PATH.pods("ns"), 10, {}, visit));
+  expect(parsedBefore).toEqual([1, 2, 3]);
 });
