@@ -9,6 +9,9 @@ import type { Wait } from "./few-at-once.ts";
 /** A token bucket for each namespace. `atOnce` is enough to list the pods of 500 groups. */
 export const READ_BYTES = { atOnce: 32 * 1024 * 1024, perSecond: 4 * 1024 * 1024 } as const;
 
+/** An empty map is 3 bytes as text, but 64 after parsing. So each map beyond the `free` maps of an answer costs `bytes`. */
+const MAPS = { free: 5000, bytes: 64 } as const;
+
 const msFor = (bytes: number): number => (bytes / READ_BYTES.perSecond) * 1000;
 
 export class ByteBudget {
@@ -25,6 +28,13 @@ export class ByteBudget {
       if (at > now) break;
       this.#fullAt.delete(oldest);
     }
+  }
+
+  /** Counts the cost of parsing an answer, in addition to its bytes. */
+  takeParsing(namespace: string, text: string): void {
+    let maps = 0;
+    for (let at = text.indexOf("{"); at >= 0; at = text.indexOf("{", at + 1)) maps += 1;
+    if (maps > MAPS.free) this.take(namespace, (maps - MAPS.free) * MAPS.bytes);
   }
 
   /** How long the next read for the namespace must wait, in ms; 0: it may start now. */

@@ -156,7 +156,9 @@ export function connectKube(options: ConnectOptions = {}): Kube {
       // Serialize the body only now, so that waiting requests need little memory.
       const raw: RawRequest = { ...rawRequest(wanted, timeoutMs), shortenAt };
       if (isCounted) raw.onBytes = (bytes) => budget.take(namespace, bytes);
-      return await transport.send(method === "PATCH" ? { ...raw, dropAfter: LARGE.bytes } : raw);
+      const answer = await transport.send(method === "PATCH" ? { ...raw, dropAfter: LARGE.bytes } : raw);
+      if (isCounted) budget.takeParsing(namespace, answer.body);
+      return answer;
     };
     if (key === undefined) return sendNow();
     return (method === "PATCH" && key.endsWith("/pods") ? inPodQueue : inQueue)(key, sendNow, waitOf(wanted));

@@ -87,7 +87,7 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
     for await (const pod of listUninjected(kube, options.namespace, stopping.signal)) {
       uids.add(uidOf(pod));
       const isDue = startedAt - (reported.get(uidOf(pod)) ?? Number.NEGATIVE_INFINITY) > AGAIN_MS;
-      if (isDue && due.length < MOST_REPORTS) due.push(forReport(pod));
+      if (isDue && due.length < MOST_REPORTS) due.push(pod);
     }
     metrics.uninjectedPods.set(uids.size);
     const now = performance.now();
@@ -133,7 +133,7 @@ async function* listUninjected(kube: Kube, namespace: string | undefined, signal
   const query = { labelSelector: `!${LABEL.instance}`, fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" };
   const found: Pod[] = [];
   const visit = (pod: Pod): void => {
-    found.push(...findUninjected([pod]));
+    found.push(...findUninjected([pod]).map(forReport));
   };
   for await (const _ of pagesOf(kube, PATH.pods(namespace), PAGE, { query, accept: METADATA, signal }, visit))
     yield* found.splice(0);

@@ -69,3 +69,9 @@ test("a watch skips the large events of such a namespace, except deletions", asy
   vi.advanceTimersByTime(100);
   expect(watch.outdatedForMs("evil/b")).toBeGreaterThan(0);
 });
+
+test("an answer with very many empty maps costs more than its bytes", async () => {
+  api.put(PATH.pods("evil", "a"), { metadata: { name: "a" }, spec: { tolerations: Array(150_000).fill({}) } } as Pod);
+  for (let count = 0; count < 4; count += 1) await kube.list(PATH.pods("evil"));
+  await expect(kube.list(PATH.pods("evil"), { timeoutMs: 0 })).rejects.toThrow("has read too much");
+});
