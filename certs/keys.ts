@@ -35,9 +35,9 @@ const FIELD_TYPE = Buffer.from("2a8648ce3d01", "hex");
 export const hasExplicitCurve = (der: Buffer): boolean => der.includes(FIELD_TYPE);
 
 /**
- * Reads the first private key of a PEM text, or returns why it is not usable ("costly": too slow to use). Checks the
- * size and type first, because OpenSSL computes the public key while it reads a private key. For a long DSA key, that
- * takes a minute.
+ * Reads the first private key of a PEM text, or returns why it is not usable ("costly": too large, or not of an allowed
+ * type). Checks the size and type first, because OpenSSL computes the public key while it reads a private key. For a
+ * long DSA key, that takes a minute.
  */
 export function readPrivateKey(pem: string): KeyObject | "missing" | "damaged" | "costly" {
   const der = Buffer.from(KEY_BLOCK.exec(pem)?.[2] ?? "", "base64");

@@ -260,8 +260,8 @@ static void report_states(int own_state) {
   if (is_empty && has_succeeded && !has_changed) return;
   if (has_changed) reported_since = tick;
   /*
-   * Repeat the task often after a change. The task shortens down-after for a lost master, and only a later run restores
-   * the usual value after the failover. Until that run, the short value applies to the new master.
+   * The task shortens down-after for a lost master. After the failover, that short value applies to the new master
+   * until the task runs again and restores the usual value. So repeat the task often after a change.
    */
   long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_LEAST;
   if (!start(task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;

@@ -210,10 +210,7 @@ export interface ForgetAction {
   readonly peers: readonly MemberFact[];
 }
 
-/**
- * Ends the process of a sentinel that has the same ID as another one. The kubelet restarts the container, and the boot
- * script derives the ID from the pod's current slot (the number in the annotation MARK.sentinelSlot).
- */
+/** Restarts a sentinel that has the ID of another sentinel. The boot script derives a new ID from the pod's slot. */
 export interface RestartSentinelAction {
   readonly kind: "restart-sentinel";
   readonly member: MemberFact;

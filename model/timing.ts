@@ -293,14 +293,8 @@ export const CERTIFICATES = {
 
 /** How long the handlers open connections to an address that may no longer belong to its pod, in ms (ADR 0103). */
 export const ADDRESS = {
-  /**
-   * How long a watch event of the pod may stay unprocessed before the pod's address counts as unknown. Also how long
-   * after the loss of a connection one new attempt is allowed, even if the pod may no longer have the address.
-   */
+  /** How long an address stays trusted while a watch event of its pod waits, or after a connection to it is lost. */
   doubtMs: 2000,
-  /**
-   * How long the address of an outsider (a pod of the workload without redis-ha) stays valid. Counted from the start of
-   * the latest API list request that returned the pod. Listing 1,000 pods takes 10 s.
-   */
+  /** How long an outsider's address stays trusted after its list request began. Listing 1,000 pods takes 10 s. */
   listedMs: 15_000,
 } as const;

@@ -1,6 +1,6 @@
 /**
- * Makes many groups by copying the objects of one group that redis-ha has set up. If redis-ha set up 1,000 new groups,
- * the API server would need several times as many writes, and the start of redis-ha could not be measured.
+ * Makes many groups by copying the objects of one group that redis-ha has set up. So the benchmark can measure how
+ * redis-ha starts with 1,000 existing groups. Setting up 1,000 new groups would also need several times as many writes.
  */
 import { PATH } from "../../kube/paths.ts";
 import type { KubeList, Pod, Service } from "../../kube/types.ts";

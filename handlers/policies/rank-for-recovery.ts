@@ -15,9 +15,9 @@ export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterR
   const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
   if (!isReplaced) return record;
   const { volume: _, replid = "", ...rest } = record;
-  // The ranking prefers servers with the recorded replication ID. A server that restarted from a snapshot of the later
-  // master lacks that ID, and would rank below servers with older data. So keep the recorded ID only if a server
-  // reports that ID as `replid2`.
+  // The ranking prefers the recorded replication ID, which is now that of an earlier master. A server that restarted
+  // from a snapshot of the later master lacks that ID, and would lose against older data. So drop the ID, unless a
+  // server has it as `replid2`: that server continues the recorded history, so its offset can be compared.
   const isContinued = redisUp(facts).some(({ redis }) => redis.replid2 === replid);
   return { ...rest, uid: "", replid: isContinued ? replid : "" };
 }
@@ -151,5 +151,8 @@ export const mayHoldKeys = ({ pod, redis }: MemberFact): boolean =>
   redis.state !== "refused" &&
   (redis.last?.keys ?? 0) > 0;
 
-/** Whether a server with keys has only missed an answer. The choice of a master waits for such a server (ADR 0098). */
+/**
+ * Whether a server that had keys has been silent for only a short time (`missedAnswer`). The choice of a master waits
+ * for such a server (ADR 0098).
+ */
 export const isLateWithKeys = (member: MemberFact): boolean => missedAnswer(member.redis) && mayHoldKeys(member);

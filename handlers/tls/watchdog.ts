@@ -5,9 +5,9 @@ import type { Usage } from "./usage.ts";
 /** How often `check` must be called, in ms. */
 export const CHECK_MS = 50;
 /**
- * Limits in calls of `check`, not in ms, so that a suspended machine does not look like a silent process.
- * A silent process gets a ping after `ping` calls, and is late after `late` calls. After `blocked` calls it is killed
- * if it has used STEP.cpuMs. After `stopped` calls without use of CPU time, it is killed and no namespace is blamed.
+ * Counted in calls of `check` since the last message, not in ms, so that a suspended machine does not look silent.
+ * `ping`: send a ping. `late`: set `isLate`. `blocked`: kill the process if it has used STEP.cpuMs in this silence.
+ * `stopped` (counts only calls in a row without new CPU time): kill the process, and blame no namespace.
  */
 const CHECKS = { ping: 2, late: 5, blocked: 10, stopped: 60 } as const;
 /** The limits of one step: a synchronous piece of work for a namespace. A handshake needs 5 ms and under 1 MiB. */

@@ -26,8 +26,8 @@ export class Pod {
   readonly home: string;
   readonly uid: string;
   /**
-   * the slot (the number of the sentinel) that handlers.ts reports for this pod. The boot script reads its slot from a
-   * file instead. So a test with handlers must pass the same number to `Sandbox.pod` or `giveSlot`
+   * The sentinel's slot that the test handlers (test/boot/handlers.ts) see. The boot script does not use this field: it
+   * reads the file that `giveSlot` writes. In a test with handlers, pass this number to `Sandbox.pod` or `giveSlot`.
    */
   readonly slot: number;
   #redis: Running | undefined;

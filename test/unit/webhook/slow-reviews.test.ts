@@ -35,7 +35,7 @@ test("after a costly review, the next review of that namespace waits, and that o
   await post("evil");
   const paused = post("evil");
   await post("shop");
-  // The review above may have been costly too, on a cold machine. Its pause is shorter than that of `evil`.
+  // On a cold machine, the first review of `shop` may be costly too. Let its pause end; that of `evil` lasts longer.
   vi.advanceTimersByTime(500);
   await post("shop");
   vi.advanceTimersByTime(2000);
