@@ -1,22 +1,28 @@
 /**
  * Limits the bytes that the handlers read from the API server for each namespace. A tenant controls the size of its
- * objects, and reading a megabyte takes up to 40 ms of CPU time.
+ * objects, and reading them takes CPU time.
  */
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { KubeError } from "./error.ts";
-import type { Wait } from "./few-at-once.ts";
+import { fewAtOnce, type Wait } from "./few-at-once.ts";
 
 /** A token bucket for each namespace. `atOnce` is enough to list the pods of 500 groups. */
 export const READ_BYTES = { atOnce: 32 * 1024 * 1024, perSecond: 4 * 1024 * 1024 } as const;
 
-/** An empty map is 3 bytes as text, but 64 after parsing. So each map beyond the `free` maps of an answer costs `bytes`. */
-const MAPS = { free: 5000, bytes: 64 } as const;
+/**
+ * Some shapes of JSON take hundreds of ms for a megabyte, so the measured time of parsing counts too: each ms as
+ * `bytesPerMs`. A text of at most `quick` characters is parsed at once, as the answer to the patch of a failover must be.
+ */
+const PARSING = { bytesPerMs: 20 * 1024, quick: 32 * 1024 } as const;
+/** The most time that counts for one answer. A longer time means that the whole process was stalled. */
+const MOST_PARSE_MS = 1000;
 
 const msFor = (bytes: number): number => (bytes / READ_BYTES.perSecond) * 1000;
 
 export class ByteBudget {
   /** for each namespace: when its bucket is full again, by performance.now(). The least recently used comes first */
   readonly #fullAt = new Map<string, number>();
+  readonly #inTurn = fewAtOnce(1);
 
   /** Counts bytes that were read for the namespace. */
   take(namespace: string, bytes: number): void {
@@ -30,11 +36,27 @@ export class ByteBudget {
     }
   }
 
-  /** Counts the cost of parsing an answer, in addition to its bytes. */
-  takeParsing(namespace: string, text: string): void {
-    let maps = 0;
-    for (let at = text.indexOf("{"); at >= 0; at = text.indexOf("{", at + 1)) maps += 1;
-    if (maps > MAPS.free) this.take(namespace, (maps - MAPS.free) * MAPS.bytes);
+  /**
+   * Runs `parse` and counts its time. Longer texts of a namespace are parsed one at a time, when the budget allows it,
+   * and other work runs in between. Rejects with a KubeError if the wait takes longer than allowed.
+   */
+  async parse(namespace: string, text: string, parse: (text: string) => unknown, wait: Wait): Promise<unknown> {
+    const measured = async (): Promise<unknown> => {
+      const began = performance.now();
+      const count = (): void => this.take(namespace, Math.min(performance.now() - began, MOST_PARSE_MS) * PARSING.bytesPerMs);
+      const parsed = parse(text);
+      if (text.length > PARSING.quick) return await Promise.resolve(parsed).finally(count);
+      // Count before the next `await`, because other answers can be parsed during it.
+      count();
+      return parsed;
+    };
+    if (text.length <= PARSING.quick) return await measured();
+    const later = async (): Promise<unknown> => {
+      await nextTurn();
+      await this.untilAllowed(namespace, wait);
+      return await measured();
+    };
+    return await this.#inTurn(namespace, later, wait);
   }
 
   /** How long the next read for the namespace must wait, in ms; 0: it may start now. */

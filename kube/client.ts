@@ -156,9 +156,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
       // Serialize the body only now, so that waiting requests need little memory.
       const raw: RawRequest = { ...rawRequest(wanted, timeoutMs), shortenAt };
       if (isCounted) raw.onBytes = (bytes) => budget.take(namespace, bytes);
-      const answer = await transport.send(method === "PATCH" ? { ...raw, dropAfter: LARGE.bytes } : raw);
-      if (isCounted) budget.takeParsing(namespace, answer.body);
-      return answer;
+      return await transport.send(method === "PATCH" ? { ...raw, dropAfter: LARGE.bytes } : raw);
     };
     if (key === undefined) return sendNow();
     return (method === "PATCH" && key.endsWith("/pods") ? inPodQueue : inQueue)(key, sendNow, waitOf(wanted));
@@ -187,12 +185,17 @@ export function connectKube(options: ConnectOptions = {}): Kube {
       if (status < 200 || status > 299) {
         throw errorFromAnswer(`${wanted.method} ${wanted.path}`, status, answer.body, answer.retryAfter);
       }
-      const parse =
-        options.limitValues !== true ? parseJson : isList ? (text: string) => parseList(text, wanted.onItem) : parseObject;
-      return (answer.body === "" ? undefined : await parse(answer.body)) as T;
+      return (answer.body === "" ? undefined : await parseAnswer(wanted, answer.body, isList)) as T;
     } finally {
       options.onRequest?.(wanted.method, status, (performance.now() - startedAt) / 1000);
     }
+  }
+
+  function parseAnswer(wanted: KubeRequest, body: string, isList: boolean): unknown {
+    if (options.limitValues !== true) return parseJson(body);
+    const parse = (text: string): unknown => (isList ? parseList(text, wanted.onItem) : parseObject(text));
+    const namespace = NAMESPACE_AND_KIND.exec(wanted.path)?.[1];
+    return namespace === undefined ? parse(body) : budget.parse(namespace, body, parse, waitOf(wanted));
   }
 
   async function warm(connections = 2): Promise<void> {

@@ -70,8 +70,11 @@ test("a watch skips the large events of such a namespace, except deletions", asy
   expect(watch.outdatedForMs("evil/b")).toBeGreaterThan(0);
 });
 
-test("an answer with very many empty maps costs more than its bytes", async () => {
-  api.put(PATH.pods("evil", "a"), { metadata: { name: "a" }, spec: { tolerations: Array(150_000).fill({}) } } as Pod);
-  for (let count = 0; count < 4; count += 1) await kube.list(PATH.pods("evil"));
-  await expect(kube.list(PATH.pods("evil"), { timeoutMs: 0 })).rejects.toThrow("has read too much");
+test("the time of parsing counts, whatever the shape of the text, and then long texts wait", async () => {
+  const budget = new ByteBudget();
+  const [long, wait] = [" ".repeat(100_000), { what: "GET", withinMs: 0 }];
+  for (let count = 0; count < 2; count += 1) await budget.parse("evil", long, () => vi.advanceTimersByTime(1000), wait);
+  await expect(budget.parse("evil", long, () => "parsed", wait)).rejects.toThrow("has read too much");
+  expect(await budget.parse("evil", "{}", () => "parsed", wait)).toBe("parsed");
+  expect(await budget.parse("shop", long, () => "parsed", wait)).toBe("parsed");
 });
