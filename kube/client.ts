@@ -140,6 +140,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   const stopped = new AbortController();
 
   const [inPodQueue, inQueue] = [fewAtOnce(AT_ONCE.podPatches), fewAtOnce(AT_ONCE.others)];
+  const inReadQueue = fewAtOnce(AT_ONCE.others);
 
   /**
    * With `limitValues`, queues the requests of each namespace, and delays its reads while it has read too much.
@@ -174,7 +175,14 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     inTurn(wanted.path, (limit) => request<T>({ ...wanted, ...limit }, isList), waitOf(wanted));
   const get: Kube["get"] = (path, rest) => readInTurn({ method: "GET", path, ...rest });
 
-  async function request<T>(wanted: KubeRequest, isList = false): Promise<T> {
+  /** A read keeps its place in `inReadQueue` until its answer is parsed, so that only a few answers wait in memory. */
+  function request<T>(wanted: KubeRequest, isList = false): Promise<T> {
+    const key = options.limitValues === true && wanted.method === "GET" ? NAMESPACE_AND_KIND.exec(wanted.path)?.[0] : undefined;
+    const run = (): Promise<T> => sendAndParse<T>(wanted, isList);
+    return key === undefined ? run() : inReadQueue(key, run, waitOf(wanted));
+  }
+
+  async function sendAndParse<T>(wanted: KubeRequest, isList: boolean): Promise<T> {
     if (INVALID_SEGMENT.test(wanted.path))
       throw errorFromAnswer(`${wanted.method} ${wanted.path}`, 400, "a name in the path is empty or invalid", undefined);
     const startedAt = performance.now();

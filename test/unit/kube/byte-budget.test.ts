@@ -78,3 +78,16 @@ test("the time of parsing counts, whatever the shape of the text, and then long 
   expect(await budget.parse("evil", "{}", () => "parsed", wait)).toBe("parsed");
   expect(await budget.parse("shop", long, () => "parsed", wait)).toBe("parsed");
 });
+
+test("at most 32 answers of one kind wait to be parsed", async () => {
+  api.put(PATH.replicaSets("evil", "a"), { metadata: { name: "a" } });
+  const held = Promise.withResolvers<unknown>();
+  const parse = vi.spyOn(ByteBudget.prototype, "parse").mockImplementation(async (name) => name === "evil" && held.promise);
+  const reads = Array.from({ length: 100 }, () => kube.get(PATH.replicaSets("evil", "a")));
+  await vi.waitFor(() => expect(parse.mock.calls.length).toBeGreaterThanOrEqual(32), SOON);
+  await kube.list(PATH.pods("shop"));
+  expect(parse.mock.calls.filter(([name]) => name === "evil")).toHaveLength(32);
+  held.resolve({});
+  await Promise.all(reads);
+  parse.mockRestore();
+});
