@@ -32,6 +32,8 @@ const STAGES: Readonly<Record<string, Stage>> = {
     limitMinutes: 5,
     run: both(program([TSC, "--noEmit"]), program([TSC, "--noEmit", "-p", "page/browser"])),
   },
+  unit: { what: "unit tests, scenarios", limitMinutes: 10, run: vitest("unit", "default") },
+  hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, run: vitest("hostile", "verbose") },
   // This stage can run beside the others: the simulator has its own clock, so load does not change its results.
   simulation: {
     what: "2,000 simulated groups with faults",
@@ -40,8 +42,6 @@ const STAGES: Readonly<Record<string, Stage>> = {
     lowestPriority: true,
     run: vitest("simulation", "verbose"),
   },
-  unit: { what: "unit tests, scenarios", limitMinutes: 10, run: vitest("unit", "default") },
-  hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, run: vitest("hostile", "verbose") },
   // The next four stages mostly wait, so they run in pairs (ADR 0097).
   conformance: {
     what: "the simulator's models compared with real servers",
