@@ -15,6 +15,10 @@ interface Flags extends TargetFlags {
 export function dashboardCommand(): Command {
   return withCluster(new Command("dashboard"))
     .description("open the status page of all groups in the browser, until ^C")
+    .option(
+      "-n, --namespace <name>",
+      "if namespaces have separate handlers: the namespace to show (default: that of the context)",
+    )
     .addOption(new Option("--port <port>", "local port").default(0, "any free port").argParser(portNumber))
     .option("--no-open", "only print the address")
     .action((flags: Flags) =>

@@ -1,15 +1,16 @@
 /** Reaches the page in a redis-ha pod through the API server's pod proxy, with the user's own credentials. */
 import type { IncomingMessage } from "node:http";
+import { managedNamespaceOf } from "../handlers/other-handlers.ts";
 import { isNotFound, KubeError } from "../kube/error.ts";
 import { PATH } from "../kube/paths.ts";
 import type { Lease } from "../kube/types.ts";
-import { LEASE } from "../model/names.ts";
-import { handlerPods, proxyPath } from "./handlers.ts";
+import { handlersName } from "../model/names.ts";
+import { handlerPods, noHandlers, proxyPath } from "./handlers.ts";
 import { podOfIdentity } from "./identity.ts";
 import type { Target as AnyTarget } from "./target.ts";
 
-/** The namespace of the groups is not needed here. */
-type Target = Pick<AnyTarget, "kube" | "system">;
+/** The namespace of the groups matters only if it has separate handlers. */
+type Target = Pick<AnyTarget, "kube" | "system"> & Partial<AnyTarget>;
 
 export interface PodProxy {
   /**
@@ -22,7 +23,7 @@ export interface PodProxy {
 export function createPodProxy(target: Target): PodProxy {
   return {
     open: async (path, signal) => {
-      let problem = `no pod of redis-ha-handlers runs in namespace ${target.system}`;
+      let problem = `${noHandlers(target)}. If namespaces have separate handlers, choose a namespace with -n`;
       for (const pod of await handlerNames(target)) {
         const answer = await ask(target, pod, path, signal);
         if (typeof answer !== "string") return answer;
@@ -35,7 +36,8 @@ export function createPodProxy(target: Target): PodProxy {
 
 /** The running handler pods. The leader is first, because only the leader has the full history of its actions. */
 async function handlerNames(target: Target): Promise<string[]> {
-  const [pods, leader] = await Promise.all([handlerPods(target), leaderOf(target)]);
+  const pods = await handlerPods(target);
+  const leader = await leaderOf(target, handlersName(managedNamespaceOf(pods[0] ?? {})));
   const names = pods.flatMap(({ metadata }) => metadata?.name ?? []);
   return names.sort((a, b) => Number(b === leader) - Number(a === leader));
 }
@@ -44,8 +46,8 @@ async function handlerNames(target: Target): Promise<string[]> {
  * The pod that holds the Lease. undefined if there is none or the user may not read the Lease. That is no error,
  * because any handlers pod can show the page.
  */
-async function leaderOf(target: Target): Promise<string | undefined> {
-  const lease = await target.kube.get<Lease>(PATH.leases(target.system, LEASE)).catch(() => undefined);
+async function leaderOf(target: Target, name: string): Promise<string | undefined> {
+  const lease = await target.kube.get<Lease>(PATH.leases(target.system, name)).catch(() => undefined);
   return podOfIdentity(lease?.spec?.holderIdentity || undefined);
 }
 

@@ -2,9 +2,10 @@
  * Reads the status of the groups from the handlers' admin port, through the API server's pod proxy and with the user's
  * own credentials.
  */
+import { managedNamespaceOf } from "../handlers/other-handlers.ts";
 import { isNotFound, KubeError } from "../kube/error.ts";
 import { PATH } from "../kube/paths.ts";
-import type { Labels } from "../kube/selector.ts";
+import { type Labels, withLabels } from "../kube/selector.ts";
 import type { Pod } from "../kube/types.ts";
 import { ADMIN_PORT, HANDLERS_LABELS, OWN_LABELS } from "../model/names.ts";
 import { type GroupStatus, STATUS_VERSION, type StatusAnswer } from "../model/status.ts";
@@ -12,17 +13,13 @@ import { mergeTimelines } from "../model/timeline.ts";
 import type { Target } from "./target.ts";
 import { VERSION } from "./version.ts";
 
-/** The status of the groups, or the reason why the handlers could not be asked. */
+/**
+ * The status of the groups, or the reason why the handlers could not be asked. If `mayLackGroups` is true, namespaces
+ * have separate handlers, and those of some namespaces may not have answered.
+ */
 export type Answer =
-  | { readonly ok: true; readonly groups: readonly GroupStatus[] }
+  | { readonly ok: true; readonly groups: readonly GroupStatus[]; readonly mayLackGroups?: boolean }
   | { readonly ok: false; readonly why: string };
-
-/** The query for pods with these labels. */
-export const withLabels = (labels: Labels): { labelSelector: string } => ({
-  labelSelector: Object.entries(labels)
-    .map(([key, value]) => `${key}=${value}`)
-    .join(","),
-});
 
 /** Running pods of redis-ha in the system namespace; by default those of the webhook and of the handlers. */
 export async function ownPods(target: Pick<Target, "kube" | "system">, labels: Labels = OWN_LABELS): Promise<Pod[]> {
@@ -30,18 +27,26 @@ export async function ownPods(target: Pick<Target, "kube" | "system">, labels: L
   return items.filter(({ status, metadata }) => status?.phase === "Running" && metadata?.deletionTimestamp === undefined);
 }
 
-/** Running pods that manage groups. */
-export const handlerPods = async (target: Pick<Target, "kube" | "system">): Promise<Pod[]> =>
-  await ownPods(target, HANDLERS_LABELS);
+/** Running pods that manage the groups of the target's namespace, or of any namespace if the target has none. */
+export async function handlerPods(target: Pick<Target, "kube" | "system"> & Partial<Target>): Promise<Pod[]> {
+  const pods = await ownPods(target, HANDLERS_LABELS);
+  return pods.filter(
+    (pod) => target.namespace === undefined || (managedNamespaceOf(pod) ?? target.namespace) === target.namespace,
+  );
+}
+
+/** The error text if `handlerPods` finds no pod. */
+export const noHandlers = ({ system, namespace }: Partial<Target>): string =>
+  `no pod of redis-ha-handlers runs in namespace ${system}${namespace === undefined ? "" : ` for the groups of namespace ${namespace}`}`;
 
 /**
- * Asks every handlers pod. For each group, uses the status from the pod that holds the Lease, or else the newest
+ * Asks each pod of `handlerPods`. For each group, uses the status from the pod that holds the Lease, or else the newest
  * status. The changes of master that the pods recorded are merged.
  */
 export async function askHandlers(target: Target): Promise<Answer> {
   try {
     const pods = await handlerPods(target);
-    if (pods.length === 0) return { ok: false, why: `no pod of redis-ha-handlers runs in namespace ${target.system}` };
+    if (pods.length === 0) return { ok: false, why: noHandlers(target) };
     const asked = await Promise.all(
       pods.map(({ metadata }) =>
         target.kube
@@ -51,9 +56,9 @@ export async function askHandlers(target: Target): Promise<Answer> {
     );
     const answers = asked.filter((one) => one.ok);
     const failed = asked.find((one) => !one.ok);
-    return answers.length === 0 && failed !== undefined
-      ? failed
-      : { ok: true, groups: merge(answers.flatMap(({ groups }) => groups)) };
+    if (answers.length === 0 && failed !== undefined) return failed;
+    const mayLackGroups = target.namespace === undefined && pods.some((pod) => managedNamespaceOf(pod) !== undefined);
+    return { ok: true, groups: merge(answers.flatMap(({ groups }) => groups)), mayLackGroups };
   } catch (error) {
     return { ok: false, why: reasonOf(error) };
   }

@@ -22,6 +22,12 @@ export function serveCommand(): Command {
         .default(SYSTEM_NAMESPACE),
     )
     .addOption(new Option("--watch-namespace <name>", "manage only the groups of this namespace").env("REDIS_HA_WATCH_NAMESPACE"))
+    .addOption(
+      new Option(
+        "--handlers-for <namespace>",
+        "run as the separate handlers of this namespace, with their own Lease (set by redis-ha install --separate-handlers)",
+      ).conflicts("watchNamespace"),
+    )
     .option("--watch-secrets", "request a Secret again only after a change (needs the rights to list and watch Secrets)")
     // The port flags have no environment variables, because the natural name is taken: Kubernetes sets
     // REDIS_HA_WEBHOOK_PORT to the address of the Service redis-ha-webhook.

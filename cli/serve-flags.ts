@@ -7,6 +7,7 @@ export interface ServeFlags extends InjectFlags {
   handlers: boolean;
   namespace: string;
   watchNamespace?: string;
+  handlersFor?: string;
   watchSecrets?: boolean;
   adminPort: number;
   webhookPort: number;

@@ -87,8 +87,8 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
     parts.certified = await serveWebhook({ flags, kube, reporter, log, metrics });
   };
   const startGroups = async (): Promise<void> => {
-    const { namespace, watchNamespace, watchSecrets = false } = flags;
-    const scope = watchNamespace === undefined ? {} : { watchNamespace };
+    const { namespace, watchNamespace, handlersFor, watchSecrets = false } = flags;
+    const scope = { watchNamespace, handlersFor };
     const isEarlierProcess = isEarlierProcessOf(process.env.POD_NAME);
     const { forbidden } = injectConfig(VERSION, flags);
     const options = { kube, reporter, log, metrics, namespace, identity, isEarlierProcess, forbidden, watchSecrets, ...scope };

@@ -9,7 +9,7 @@ import { PATH } from "../kube/paths.ts";
 import type { EndpointSlice, NetworkPolicy, Node, Pod, PodDisruptionBudget, Service } from "../kube/types.ts";
 import { watchObjects } from "../kube/watch.ts";
 import { steadyNow } from "../model/clock.ts";
-import { LABEL, LEASE } from "../model/names.ts";
+import { handlersName, LABEL } from "../model/names.ts";
 import { REASON } from "../model/reasons.ts";
 import { LEADERSHIP } from "../model/timing.ts";
 import type { Logger } from "../report/log.ts";
@@ -19,6 +19,7 @@ import { Schedule } from "./group/schedule.ts";
 import { Group, type GroupView } from "./group.ts";
 import { groupSource, podReader } from "./group-source.ts";
 import { NamespaceBudgets } from "./namespace-budgets.ts";
+import { untilNoCompetingPods } from "./other-handlers.ts";
 import { watchAbandoned } from "./owned/abandoned-services.ts";
 import { groupSummary } from "./status/group-summary.ts";
 import { onCordon } from "./watch/cordons.ts";
@@ -46,7 +47,9 @@ export interface HandlersOptions {
    */
   readonly isEarlierProcess?: (holder: string) => boolean;
   /** watch only this namespace, so that a Role is enough; nodes are then not watched. Default: all namespaces */
-  readonly watchNamespace?: string;
+  readonly watchNamespace?: string | undefined;
+  /** run as the separate handlers of this namespace: watch only this namespace and the nodes, and hold another Lease */
+  readonly handlersFor?: string | undefined;
   /** watch the metadata of Secrets, so that unchanged ones are not requested again; needs more rights */
   readonly watchSecrets?: boolean;
   /** annotations that users may not set; on a running pod they are ignored */
@@ -70,7 +73,8 @@ interface Entry {
 }
 
 /**
- * Starts the watches. Resolves when the first lists of pods, Services, EndpointSlices and nodes have arrived.
+ * Starts the watches. Resolves when the first lists of pods, Services, EndpointSlices and nodes have arrived, and no
+ * other handlers can manage the same groups (other-handlers.ts).
  * @param fairLimit the memory limit of each namespace, in bytes. This function calls itself again with this limit if
  *   the first lists did not fit in memory
  */
@@ -78,7 +82,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const { kube, log, metrics, reporter } = options;
   const entries = new Map<string, Entry>();
   const schedule = new Schedule();
-  const inNamespace = options.watchNamespace;
+  const inNamespace = options.handlersFor ?? options.watchNamespace;
   let leadership: Leadership | undefined;
   const leading = (): boolean => leadership?.held ?? false;
   const term = (): number => leadership?.term ?? 0;
@@ -176,7 +180,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     onRestart: restarted("NetworkPolicy"),
   });
   const nodes =
-    inNamespace === undefined
+    options.watchNamespace === undefined
       ? watchObjects<Node>({ kube, log, path: PATH.nodes(), onEvent: onCordon(wakeOnNode), onRestart: restarted("Node") })
       : undefined;
   const ofSecrets = {
@@ -224,11 +228,12 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     for (const [key, entry] of entries) forget(key, entry);
     return startHandlers(options, limit);
   }
+  await untilNoCompetingPods(options);
   const electing = electLeader({
     kube,
     log,
     namespace: options.namespace,
-    name: LEASE,
+    name: handlersName(options.handlersFor),
     ...LEADERSHIP,
     identity: options.identity,
     ...(options.isEarlierProcess === undefined ? {} : { isEarlierProcess: options.isEarlierProcess }),

@@ -55,3 +55,10 @@ const termsOf = readOnce(({ matchLabels = {}, matchExpressions = [] }: Selector)
 /** Whether matching these selectors against this many pods would take too long. A tenant controls both numbers. */
 export const areCostly = (selectors: readonly (Selector | undefined)[], pods: number): boolean =>
   pods * selectors.reduce((sum, one) => sum + 1 + (one === undefined ? 0 : termsOf(one)), 0) > MOST_COMPARISONS;
+
+/** The query for objects with these labels. */
+export const withLabels = (labels: Labels): { labelSelector: string } => ({
+  labelSelector: Object.entries(labels)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(","),
+});

@@ -709,6 +709,9 @@ spec:
     matchLabels:
       app.kubernetes.io/name: redis-ha
       app.kubernetes.io/component: handlers
+    matchExpressions:
+      - key: redis-ha.io/handlers-for
+        operator: DoesNotExist
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -1015,7 +1018,7 @@ spec:
     - expression: "!variables.isSecretOfWebhook && request.resource.resource != 'leases' || object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) && object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))"
       reason: Forbidden
       message: The ServiceAccounts of redis-ha cannot change owners or finalizers.
-    - expression: request.resource.resource != 'leases' || object.metadata.name == 'redis-ha-handlers'
+    - expression: request.resource.resource != 'leases' || request.operation == 'UPDATE' || authorizer.group('coordination.k8s.io').resource('leases').namespace(request.namespace).name(object.metadata.name) .check('update').allowed()
       reason: Forbidden
       message: The handlers of redis-ha can create only their own Lease.
     - expression: |-

@@ -128,6 +128,13 @@ export const OWN_LABELS = { "app.kubernetes.io/name": "redis-ha" } as const;
 export const HANDLERS_LABELS = { ...OWN_LABELS, "app.kubernetes.io/component": "handlers" } as const;
 /** The Lease of the handlers: only its holder changes Redis and Sentinel. */
 export const LEASE = "redis-ha-handlers";
+/** The label of separate handlers. Its value is the only namespace whose groups they manage (ADR 0105). */
+export const HANDLERS_FOR = `${PREFIX}handlers-for`;
+/** The name of the Deployment and of the Lease of a namespace's separate handlers, or of the shared handlers. */
+export const handlersName = (namespace: string | undefined): string =>
+  namespace === undefined ? LEASE : `${LEASE}-${namespace}`;
+/** The ClusterRole with the handlers' rights in a namespace with groups. */
+export const GROUPS_ROLE = "redis-ha-groups";
 /** The MutatingWebhookConfiguration of redis-ha. */
 export const WEBHOOK_CONFIGURATION = "redis-ha";
 /** The webhook that protects the selectors of master Services. It is the only one with failurePolicy Ignore. */

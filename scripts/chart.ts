@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "../cli/install/namespace-rules.ts";
-import { SYSTEM_NAMESPACE } from "../model/names.ts";
+import { HANDLERS_FOR, SYSTEM_NAMESPACE } from "../model/names.ts";
 import { refusalYaml } from "./components.ts";
 import { baseFiles } from "./manifests.ts";
 
@@ -128,7 +128,16 @@ const CHANGES: Readonly<Record<string, readonly Change[]>> = {
       `          values: [disabled]\n        ${IF_POD_SECURITY}\n        - ${JSON.stringify(POD_SECURITY_RULE.label)}\n        {{- end }}\n`,
     ],
   ],
-  "handlers.yaml": changesOfDeployment("--no-webhook"),
+  "role.yaml": [
+    [
+      "[redis-ha-handlers]",
+      "[redis-ha-handlers{{ if .Values.separateHandlers }}{{ range .Values.onlyNamespaces }}, redis-ha-handlers-{{ . }}{{ end }}{{ end }}]",
+    ],
+  ],
+  "handlers.yaml": [
+    ...changesOfDeployment("--no-webhook"),
+    ["{{ .Values.replicas }}", "{{ if .Values.separateHandlers }}0{{ else }}{{ .Values.replicas }}{{ end }}"],
+  ],
   "deployment.yaml": [
     ...changesOfDeployment("--no-handlers"),
     [
@@ -158,18 +167,50 @@ export interface Template {
 export function chartTemplates(): Template[] {
   const base = baseFiles()
     .filter(({ name }) => !LEFT_OUT.includes(name))
-    .map(({ name, text }) => ({ name, text: HEAD + withValues(name, text) }));
-  return [...base, monitoring(), networkPolicy(), refusal(CHOSEN_RULE, IF_CHOSEN), refusal(POD_SECURITY_RULE, IF_POD_SECURITY)];
+    .map(({ name, text }) => ({ name, text: HEAD + withValues(name, text, CHANGES[name] ?? []) }));
+  const refusals = [refusal(CHOSEN_RULE, IF_CHOSEN), refusal(POD_SECURITY_RULE, IF_POD_SECURITY)];
+  return [...base, separateHandlers(), monitoring(), networkPolicy(), ...refusals];
 }
 
-function withValues(name: string, text: string): string {
+function withValues(name: string, text: string, changes: readonly Change[]): string {
   let done = inRelease(text);
-  for (const [place, template] of CHANGES[name] ?? []) {
+  for (const [place, template] of changes) {
     if (!done.includes(place))
       throw new Error(`manifests/base/${name} no longer contains "${place.trim()}": change scripts/chart.ts`);
     done = done.replaceAll(place, () => template);
   }
   return done;
+}
+
+/** A Deployment and a budget of the handlers for each of `onlyNamespaces`, as in cli/install/separate-handlers.ts. */
+function separateHandlers(): Template {
+  const changed = (file: string, changes: readonly Change[]): string =>
+    withValues(file, baseFiles().find(({ name }) => name === file)?.text ?? "", [
+      ...changes,
+      ["  name: redis-ha-handlers\n", "  name: redis-ha-handlers-{{ $namespace }}\n"],
+    ]);
+  const deployment = changed("handlers.yaml", [
+    ...changesOfDeployment("--no-webhook"),
+    ["- --no-webhook\n", "- --no-webhook\n            - --handlers-for={{ $namespace }}\n"],
+  ]);
+  // The file ends with the budget of the handlers, and that budget ends with the rule that excludes separate handlers.
+  const budget = changed("pod-disruption-budget.yaml", [])
+    .replace(/^.*---\n/s, "")
+    .replace(/ *# Separate handlers.*/s, "");
+  const objects = `---\n${deployment}---\n${budget}`.replaceAll(
+    /^( +)app.kubernetes.io\/component: handlers\n/gm,
+    (line, indent) => `${line}${indent}${HANDLERS_FOR}: {{ $namespace | quote }}\n`,
+  );
+  const lines = [
+    "{{- if .Values.separateHandlers }}",
+    '{{- if not .Values.onlyNamespaces }}{{ fail "separateHandlers needs onlyNamespaces" }}{{ end }}',
+    "{{- range $namespace := .Values.onlyNamespaces }}",
+    "{{- with $ }}",
+    `${objects}{{- end }}`,
+    "{{- end }}",
+    "{{- end }}",
+  ];
+  return { name: "separate-handlers.yaml", text: `${HEAD}${lines.join("\n")}\n` };
 }
 
 function refusal(rule: NamespaceRule, condition: string): Template {

@@ -1,8 +1,8 @@
 /** Measures the memory and the open connections of the handlers' processes through /proc. */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withLabels } from "../../cli/handlers.ts";
 import { PATH } from "../../kube/paths.ts";
+import { withLabels } from "../../kube/selector.ts";
 import type { Pod } from "../../kube/types.ts";
 import { HANDLERS_LABELS, SYSTEM_NAMESPACE } from "../../model/names.ts";
 import { containerPid } from "../../test/cluster/cluster.ts";

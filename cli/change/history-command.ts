@@ -41,7 +41,10 @@ async function history(target: Target, text: string, flags: Flags): Promise<unde
 
 async function read(target: Target, text: string): Promise<{ found: Change[]; problem: string | undefined }> {
   const group = groupName(text, target);
-  const [answer, objects] = await Promise.all([askHandlers(target), groupObjects(target, group.namespace)]);
+  const [answer, objects] = await Promise.all([
+    askHandlers({ ...target, namespace: group.namespace }),
+    groupObjects(target, group.namespace),
+  ]);
   const status = answer.ok
     ? answer.groups.find(({ namespace, cluster }) => namespace === group.namespace && cluster === group.cluster)
     : undefined;

@@ -1,10 +1,10 @@
 /** Doctor's checks of the installation: facts in, findings out. Pure. */
 import { authoritiesOf } from "../../certs/inspect.ts";
 import { parseJson } from "../../model/long-values.ts";
-import { DEPLOYMENT, MARK, SERVICES_WEBHOOK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { MARK, SERVICES_WEBHOOK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import { duration } from "../terminal.ts";
-import { type Check, type Facts, type Finding, MISSING } from "./findings.ts";
+import { type Check, type Finding, MISSING } from "./findings.ts";
 import { kubectlFor, workloadOf } from "./group-pods.ts";
 
 const INSTALL = "redis-ha install";
@@ -15,46 +15,6 @@ const DAY_MS = 86_400_000;
 const SKEW_MS = 2000;
 /** A kubelet renews its lease every 10 s. */
 const NODE_RENEW_MS = 10_000;
-
-/** The consequence while a Deployment has no ready pod. */
-const LOSS: Readonly<Record<keyof typeof DEPLOYMENT, string>> = {
-  webhook: "annotated pods are refused",
-  handlers: "no Service follows its master",
-};
-
-export const installed: Check = (facts) => [
-  ...partInstalled(facts, "handlers"),
-  ...partInstalled(facts, "webhook"),
-  ...facts.ownPods.flatMap(({ metadata }) => {
-    const says = facts.readiness[metadata?.name ?? ""];
-    if (says === undefined || says === "ok") return [];
-    const logs = shell`kubectl -n ${facts.system} logs ${metadata?.name ?? ""}`;
-    return [broken("install", `pod ${metadata?.name} is not ready: ${says}`, logs)];
-  }),
-];
-
-function partInstalled({ deployments, system }: Facts, part: keyof typeof DEPLOYMENT): Finding[] {
-  const [deployment, name, loss] = [deployments[part], DEPLOYMENT[part], LOSS[part]];
-  if (deployment === undefined) return [];
-  if (deployment === MISSING)
-    return [
-      broken(
-        "install",
-        `there is no Deployment ${name} in namespace ${system}`,
-        `${INSTALL}   (if it is in another namespace: --system-namespace NAME)`,
-      ),
-    ];
-  const wanted = deployment.spec?.replicas ?? 1;
-  const ready = deployment.status?.readyReplicas ?? 0;
-  const logs = shell`kubectl -n ${system} describe deployment ${name}; kubectl -n ${system} logs deployment/${name}`;
-  const scale = shell`kubectl -n ${system} scale deployment ${name} --replicas=2`;
-  if (wanted === 0) return [broken("install", `${name} is scaled to 0, so ${loss}`, scale)];
-  if (ready === 0) return [broken("install", `no replica of ${name} is ready, so ${loss}`, logs)];
-  return [
-    ...(ready < wanted ? [warning("install", `${ready} of ${wanted} replicas of ${name} are ready`, logs)] : []),
-    ...(wanted < 2 ? [warning("install", `${name} has only one replica. While it restarts, ${loss}`, scale)] : []),
-  ];
-}
 
 /** Whether redis-ha needs a newer Kubernetes than `version`, for example `1.29` or `v1.29.4-gke.1`. */
 export const isTooOld = (version: string): boolean => Number(version.split(".")[1]) < OLDEST_MINOR;

@@ -1,10 +1,11 @@
 /** Runs all checks on all facts, sorts the findings by severity, and makes the lines to print. Pure. */
 import { EXIT } from "../exit.ts";
 import type { Colors } from "../terminal.ts";
-import { certificates, clocks, dns, installed, permissions, versions } from "./checks.ts";
+import { certificates, clocks, dns, permissions, versions } from "./checks.ts";
 import { exposure } from "./exposure-check.ts";
 import { bySeverity, type Check, type Facts, type Finding } from "./findings.ts";
 import { annotations, injection, passwords, selectors, states } from "./group-checks.ts";
+import { installed } from "./install-check.ts";
 import { networks } from "./network-check.ts";
 import { dedicatedNamespaces, podSecurity } from "./pod-security.ts";
 import { proxies } from "./proxy.ts";

@@ -66,6 +66,8 @@ export interface Facts {
   readonly serverNow: number | undefined;
   readonly nodeLeases: readonly NodeLease[] | undefined;
   readonly deployments: Readonly<Record<keyof typeof DEPLOYMENT, Deployment | typeof MISSING | undefined>>;
+  /** the Deployments of the separate handlers of namespaces; empty if all namespaces share the handlers */
+  readonly separateHandlers: readonly Deployment[];
   readonly ownPods: readonly Pod[];
   /** by pod: the answer of /readyz; "ok" if the pod is ready */
   readonly readiness: Readonly<Record<string, string>>;

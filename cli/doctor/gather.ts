@@ -21,6 +21,7 @@ import { ANNOTATION, DEPLOYMENT, LABEL, WEBHOOK_CONFIGURATION } from "../../mode
 import { REASON } from "../../model/reasons.ts";
 import { Problem } from "../exit.ts";
 import { ownPods, proxyPath } from "../handlers.ts";
+import { listSeparateHandlers } from "../install/separate-handlers.ts";
 import { readStatus } from "../status/read.ts";
 import type { Target } from "../target.ts";
 import { VERSION } from "../version.ts";
@@ -72,6 +73,7 @@ export async function gather(target: Target): Promise<Facts> {
   const [
     ofWebhook,
     ofHandlers,
+    separateHandlers,
     webhook,
     systemNamespace,
     policies,
@@ -89,6 +91,7 @@ export async function gather(target: Target): Promise<Facts> {
   ] = await Promise.all([
     found("the Deployment of the webhook", kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.webhook))),
     found("the Deployment of the handlers", kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.handlers))),
+    try_("the Deployments of separate handlers", listSeparateHandlers(kube, system)),
     found("the webhook configuration", kube.get<MutatingWebhookConfiguration>(PATH.webhookConfigurations(WEBHOOK_CONFIGURATION))),
     try_("the system namespace", kube.get<{ metadata?: { labels?: Labels } }>(`/api/v1/namespaces/${system}`)),
     items<NetworkPolicy>("NetworkPolicies", collection("networking.k8s.io/v1", namespace, "networkpolicies")),
@@ -115,6 +118,7 @@ export async function gather(target: Target): Promise<Facts> {
       spec?.renewTime === undefined ? [] : [{ node: metadata?.name ?? "?", renewTime: spec.renewTime }],
     ),
     deployments: { webhook: ofWebhook, handlers: ofHandlers },
+    separateHandlers: separateHandlers ?? [],
     ownPods: own ?? [],
     readiness,
     webhook,

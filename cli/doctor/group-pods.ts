@@ -66,3 +66,6 @@ export function annotate(pod: Pod | undefined, key: string, value: string): stri
   const patch = { spec: { template: { metadata: { annotations: { [key]: value } } } } };
   return `${kubectlFor(pod)} patch ${workloadOf(pod)} ${shell`-p ${JSON.stringify(patch)}`}`;
 }
+
+/** The namespaces that have a group, each once. */
+export const namespacesWithGroups = (facts: Facts): string[] => [...new Set(groupsOf(facts).map(({ namespace }) => namespace))];

@@ -3,7 +3,7 @@
  * Each finding suggests a NetworkPolicy that allows the traffic. Pure.
  */
 import { hasGuard } from "../../model/guard.ts";
-import { GUARD_PORT, HANDLERS_LABELS, LABEL, SENTINEL_PORT } from "../../model/names.ts";
+import { GUARD_PORT, HANDLERS_FOR, HANDLERS_LABELS, LABEL, SENTINEL_PORT } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import { type Check, finding } from "./findings.ts";
 import { type GroupPods, groupsOf } from "./group-pods.ts";
@@ -12,9 +12,10 @@ import { blocking, blockingEgress, type End } from "./network.ts";
 export const networks: Check = (facts) => {
   const { policies, system, systemLabels } = facts;
   if (policies === undefined || policies.length === 0) return [];
-  const handlers: End = { namespace: system, namespaceLabels: systemLabels, labels: HANDLERS_LABELS };
   return groupsOf(facts).flatMap((group) => {
     const { name, namespace, redis } = group;
+    const separate = facts.separateHandlers.length === 0 ? {} : { [HANDLERS_FOR]: namespace };
+    const handlers: End = { namespace: system, namespaceLabels: systemLabels, labels: { ...HANDLERS_LABELS, ...separate } };
     const ingress = new Set<string>();
     const egress = new Set<string>();
     const between = new Set<string>();

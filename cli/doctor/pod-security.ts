@@ -8,7 +8,7 @@ import { DEDICATED_LABEL, POD_SECURITY } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import { CHOSEN_RULE } from "../install/namespace-rules.ts";
 import { type Check, type Facts, finding, MISSING } from "./findings.ts";
-import { groupsOf } from "./group-pods.ts";
+import { namespacesWithGroups } from "./group-pods.ts";
 
 /** The labels of one namespace, or of all, by name. */
 export async function readNamespaceLabels(kube: Kube, namespace: string | undefined): Promise<Map<string, Labels>> {
@@ -46,8 +46,6 @@ export const dedicatedNamespaces: Check = (facts) =>
       shell`kubectl label namespace ${namespace} ${DEDICATED_LABEL}=true --overwrite   (this limits all new pods there, so first allow what they need; see docs/security.md)`,
     );
   });
-
-const namespacesWithGroups = (facts: Facts): string[] => [...new Set(groupsOf(facts).map(({ namespace }) => namespace))];
 
 const firstWebhook = ({ webhook }: Facts) => (webhook === MISSING ? undefined : webhook?.webhooks?.[0]);
 

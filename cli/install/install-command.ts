@@ -5,15 +5,16 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment, KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
-import { DEPLOYMENT, SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { wholeNumber } from "../whole-number.ts";
-import { asYaml, CLUSTER_WIDE_BINDING, manifests, objectsOf, pathOf } from "./manifests.ts";
+import { asYaml, CLUSTER_WIDE_BINDING, type InstallOptions, manifests, objectsOf, pathOf } from "./manifests.ts";
 import { hasOnlyNamedSecrets } from "./named-secrets.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "./namespace-rules.ts";
+import { listChosenNamespaces, listSeparateHandlers, objectsOfSeparate } from "./separate-handlers.ts";
 import { untilNotTerminating } from "./terminating-namespace.ts";
 
 interface Flags extends TargetFlags {
@@ -23,6 +24,7 @@ interface Flags extends TargetFlags {
   allNamespaces?: boolean;
   requirePodSecurity?: boolean;
   onlyNamedSecrets?: boolean;
+  separateHandlers?: boolean;
   dryRun?: boolean;
   timeout: number;
 }
@@ -48,12 +50,14 @@ export function installCommand(): Command {
     .option("--no-require-pod-security", "allow groups in namespaces without Pod Security again")
     .option("--only-named-secrets", "let redis-ha read only the Secrets that you grant by name (default: as installed)")
     .option("--no-only-named-secrets", "let redis-ha read all Secrets in the namespaces of groups again")
+    .option("--separate-handlers", "give each chosen namespace its own handlers (default: as installed)")
+    .option("--no-separate-handlers", "let all namespaces share the handlers again")
     .option("--dry-run", "print the manifests: redis-ha install --dry-run | kubectl apply -f -")
     .option("--timeout <seconds>", "how long to wait until redis-ha is ready", wholeNumber, 120)
     .action((flags: Flags) =>
       runCommand(async () => {
         requireDefaultNamespace(flags);
-        if (flags.dryRun === true) print(asYaml(manifests(flags)).trimEnd());
+        if (flags.dryRun === true) print(asYaml(manifests(checked(flags))).trimEnd());
         else await onCluster(flags, async (target) => await install(target, flags));
         return EXIT.ok;
       }),
@@ -96,13 +100,35 @@ async function hasRule(target: Target, rule: NamespaceRule): Promise<boolean> {
   return (await Promise.all(objectsOf(rule).map((object) => exists(target, object)))).includes(true);
 }
 
+/** @throws Problem if the options ask for separate handlers without any chosen namespace */
+function checked(options: InstallOptions): InstallOptions {
+  if (options.separateHandlers !== true || (options.onlyNamespaces ?? []).length > 0) return options;
+  throw new Problem("separate handlers need chosen namespaces: use --only-namespaces=NAMES, or --no-separate-handlers");
+}
+
+/** Completes the flags with the limits of the present installation, so that an upgrade keeps these limits. */
+async function optionsOf(target: Target, flags: Flags, hasSeparateHandlers: boolean): Promise<InstallOptions> {
+  const given = flags.onlyNamespaces ?? (flags.allNamespaces !== true && (await isLimited(target)) ? [] : undefined);
+  const separateHandlers = flags.separateHandlers ?? hasSeparateHandlers;
+  // The command deletes no binding, so the namespaces that were chosen earlier need handlers too.
+  const earlier = separateHandlers ? await listChosenNamespaces(target.kube) : [];
+  return checked({
+    ...flags,
+    separateHandlers,
+    onlyNamespaces: given && [...new Set([...earlier, ...given])],
+    requirePodSecurity: flags.requirePodSecurity ?? (await hasRule(target, POD_SECURITY_RULE)),
+    onlyNamedSecrets: flags.onlyNamedSecrets ?? (await hasOnlyNamedSecrets(target.kube)),
+  });
+}
+
 async function install(target: Target, flags: Flags): Promise<void> {
   const timeoutS = flags.timeout;
   await untilNotTerminating(target.kube, timeoutS * 1000);
-  const onlyNamespaces = flags.onlyNamespaces ?? (flags.allNamespaces !== true && (await isLimited(target)) ? [] : undefined);
-  const requirePodSecurity = flags.requirePodSecurity ?? (await hasRule(target, POD_SECURITY_RULE));
-  const onlyNamedSecrets = flags.onlyNamedSecrets ?? (await hasOnlyNamedSecrets(target.kube));
-  for (const object of manifests({ ...flags, onlyNamespaces, requirePodSecurity, onlyNamedSecrets })) {
+  const separate = await listSeparateHandlers(target.kube, SYSTEM_NAMESPACE);
+  const options = await optionsOf(target, flags, separate.length > 0);
+  const { onlyNamespaces, requirePodSecurity, onlyNamedSecrets, separateHandlers } = options;
+  const objects = manifests(options);
+  for (const object of objects) {
     await target.kube.request({
       method: "PATCH",
       path: pathOf(object),
@@ -117,22 +143,25 @@ async function install(target: Target, flags: Flags): Promise<void> {
     print("  redis-ha can read Secrets in each namespace that gets a group; --only-namespaces limits that");
   if (onlyNamespaces?.length === 0) print("  redis-ha stays limited to the chosen namespaces; --all-namespaces changes that");
   if (requirePodSecurity) print("  groups need a namespace with Pod Security; redis-ha doctor -A lists those that lack it");
+  if (separateHandlers) print(`  these namespaces have separate handlers: ${onlyNamespaces?.join(", ")}`);
   const unwanted = [
+    ...separate.flatMap(objectsOfSeparate).filter((old) => !objects.some((object) => pathOf(object) === pathOf(old))),
     ...(onlyNamespaces === undefined ? objectsOf(CHOSEN_RULE) : [CLUSTER_WIDE_BINDING]),
     ...(requirePodSecurity ? [] : objectsOf(POD_SECURITY_RULE)),
   ];
   for (const object of unwanted) await removeIfPresent(target, object);
-  await progress("waiting until redis-ha answers", untilReady(target, timeoutS * 1000));
+  const deployments = objects.filter(({ kind }) => kind === "Deployment").flatMap(({ metadata }) => metadata?.name ?? []);
+  await progress("waiting until redis-ha answers", untilReady(target, deployments, timeoutS * 1000));
   print([
     `${colorsFor().green("installed")}: redis-ha ${VERSION}; all replicas are ready`,
     "  next: kubectl annotate deployment NAME redis-ha.io/cluster=NAME, then redis-ha status",
   ]);
 }
 
-async function untilReady({ kube }: Target, withinMs: number): Promise<void> {
+async function untilReady({ kube }: Target, deployments: readonly string[], withinMs: number): Promise<void> {
   const start = performance.now();
   for (;;) {
-    const problem = await notReady(kube);
+    const problem = await notReady(kube, deployments);
     if (problem === undefined) return;
     if (performance.now() - start > withinMs)
       throw new Problem(
@@ -142,8 +171,8 @@ async function untilReady({ kube }: Target, withinMs: number): Promise<void> {
   }
 }
 
-async function notReady(kube: Target["kube"]): Promise<string | undefined> {
-  for (const name of Object.values(DEPLOYMENT)) {
+async function notReady(kube: Target["kube"], deployments: readonly string[]): Promise<string | undefined> {
+  for (const name of deployments) {
     const problem = await notRolledOut(kube, name);
     if (problem !== undefined) return problem;
   }

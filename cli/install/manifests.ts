@@ -1,8 +1,10 @@
 /** The manifests of this version: manifests/install.yaml, which is part of the bundle. */
 import { parseAllDocuments, stringify } from "yaml";
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
+import { GROUPS_ROLE } from "../../model/names.ts";
 import { installYaml } from "./install-yaml.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE, refusalOf, withRule } from "./namespace-rules.ts";
+import { withSeparateHandlers } from "./separate-handlers.ts";
 
 export interface InstallOptions {
   /** image of the webhook and the handlers; default: the name in the manifests */
@@ -15,13 +17,15 @@ export interface InstallOptions {
   readonly requirePodSecurity?: boolean | undefined;
   /** the handlers can read only the Secrets that an administrator grants by name */
   readonly onlyNamedSecrets?: boolean | undefined;
+  /** each of `onlyNamespaces` gets its own Deployment of the handlers */
+  readonly separateHandlers?: boolean | undefined;
 }
 
 /** The binding that gives the handlers their rights on groups in all namespaces. */
 export const CLUSTER_WIDE_BINDING = {
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "ClusterRoleBinding",
-  metadata: { name: "redis-ha-groups" },
+  metadata: { name: GROUPS_ROLE },
 } as const;
 
 /**
@@ -61,7 +65,9 @@ export function manifests(options: InstallOptions = {}): KubeObject[] {
     if (object === configuration)
       return [...rules.flatMap((rule) => refusalOf(configuration, rule)), rules.reduce(withRule, configuration)];
     if (options.onlyNamedSecrets === true && pathOf(object) === pathOf(SECRETS_ROLE)) return [{ ...object, rules: [] }];
-    if (options.onlyNamespaces === undefined || pathOf(object) !== pathOf(CLUSTER_WIDE_BINDING)) return [object];
+    if (options.onlyNamespaces === undefined) return [object];
+    if (pathOf(object) !== pathOf(CLUSTER_WIDE_BINDING))
+      return options.separateHandlers === true ? withSeparateHandlers(object, options.onlyNamespaces) : [object];
     return options.onlyNamespaces.map((namespace) => ({
       ...object,
       kind: "RoleBinding",

@@ -45,7 +45,7 @@ export const CHOSEN_RULE: NamespaceRule = {
   },
   message:
     "redis-ha runs groups only in chosen namespaces. On a shared cluster, these should also be dedicated namespaces. " +
-    "An administrator can choose this one: " +
+    "If namespaces have separate handlers, see docs/security.md. Otherwise an administrator can choose this one: " +
     "kubectl -n NAMESPACE create rolebinding redis-ha --clusterrole=redis-ha-groups " +
     `--serviceaccount=${SYSTEM_NAMESPACE}:${HANDLERS_ACCOUNT}`,
 };

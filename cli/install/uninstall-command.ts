@@ -3,16 +3,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
+import { withLabels } from "../../kube/selector.ts";
 import type { KubeObject, Pod } from "../../kube/types.ts";
 import { LABEL, OWN_LABELS, SYSTEM_NAMESPACE } from "../../model/names.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
-import { withLabels } from "../handlers.ts";
 import type { PrintedGroup } from "../status/printed.ts";
 import { readStatus } from "../status/read.ts";
 import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, confirm, print, progress } from "../terminal.ts";
 import { manifests, objectsOf, pathOf } from "./manifests.ts";
 import { NAMESPACE_RULES } from "./namespace-rules.ts";
+import { listSeparateHandlers, objectsOfSeparate } from "./separate-handlers.ts";
 import { untilNotTerminating } from "./terminating-namespace.ts";
 
 interface Flags extends TargetFlags {
@@ -83,7 +84,10 @@ const LAST = "Namespace";
 
 async function remove(target: Target): Promise<void> {
   const rank = ({ kind = "" }: KubeObject): number => ORDER[kind] ?? 2;
-  const objects = [...manifests(), ...NAMESPACE_RULES.flatMap(objectsOf)].sort((a, b) => rank(a) - rank(b));
+  const separate = await listSeparateHandlers(target.kube, SYSTEM_NAMESPACE);
+  const objects = [...manifests(), ...separate.flatMap(objectsOfSeparate), ...NAMESPACE_RULES.flatMap(objectsOf)].sort(
+    (a, b) => rank(a) - rank(b),
+  );
   const lastDeployment = objects.findLast(({ kind }) => kind === "Deployment");
   for (const object of objects) {
     if (object.kind === LAST && (await othersLiveThere(target))) {

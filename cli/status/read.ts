@@ -16,9 +16,15 @@ export async function readStatus(target: Target): Promise<PrintedGroup[]> {
   const answer = await askHandlers(target);
   if (!answer.ok) return await fallback(target, answer.why);
   const groups = answer.groups.filter(({ namespace }) => target.namespace === undefined || namespace === target.namespace);
-  const isRead = groups.every(({ readAt }) => readAt !== undefined);
-  const objects = isRead ? { pods: [], services: [] } : await groupObjects(target, target.namespace);
-  return groups.map((status) => printedGroup(status, objects, Date.now()));
+  const isComplete = answer.mayLackGroups !== true && groups.every(({ readAt }) => readAt !== undefined);
+  const objects = isComplete ? { pods: [], services: [] } : await groupObjects(target, target.namespace);
+  const reported = groups.map((status) => printedGroup(status, objects, Date.now()));
+  if (answer.mayLackGroups !== true) return reported;
+  const answered = new Set(groups.map(({ namespace }) => namespace));
+  const others = groupsIn(objects)
+    .filter(({ namespace }) => !answered.has(namespace))
+    .map((group) => fromKubernetes(objects, group, "no status from the handlers of this namespace", Date.now()));
+  return [...reported, ...others].sort((a, b) => (`${a.namespace}/${a.cluster}` < `${b.namespace}/${b.cluster}` ? -1 : 1));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Says which right redis-ha lacks in a group's namespace, and the command that grants it. */
 import type { Kube, RequestOptions } from "../../kube/client.ts";
 import { lacksRight } from "../../kube/error.ts";
-import { HANDLERS_ACCOUNT, passwordKeyName, secretName, systemSecretName } from "../../model/names.ts";
+import { GROUPS_ROLE, HANDLERS_ACCOUNT, passwordKeyName, secretName, systemSecretName } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
@@ -30,7 +30,7 @@ export function grantCommand(namespace: string, handlersNamespace: string): stri
     shell`kubectl -n ${namespace} create rolebinding redis-ha`,
     shell`--serviceaccount=${handlersNamespace}:${HANDLERS_ACCOUNT}`,
   ];
-  return `${create} --clusterrole=redis-ha-groups ${account}`;
+  return `${create} --clusterrole=${GROUPS_ROLE} ${account}`;
 }
 
 /** The name of the Secret that the API server did not let redis-ha read; undefined: the error has another cause. */

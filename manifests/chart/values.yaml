@@ -24,6 +24,8 @@ bootImage:
 allNamespaces: true
 # Binds redis-ha-groups in these namespaces instead of cluster-wide. The namespaces must exist.
 onlyNamespaces: []
+# true: each of onlyNamespaces gets its own Deployment of the handlers, so a tenant can disturb only its own handlers.
+separateHandlers: false
 # true: groups can run only in namespaces that enforce the Pod Security standard baseline or restricted.
 requirePodSecurity: false
 # true: redis-ha can read only the Secrets that you grant by name (docs/security.md).

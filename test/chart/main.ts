@@ -101,6 +101,14 @@ await check("requirePodSecurity renders the objects of redis-ha install --requir
   const objects = await rendered("--set", "onlyNamespaces={shop},requirePodSecurity=true");
   equal([...comparable(objects)], [...comparable(wanted)], "chart and command");
 });
+await check("separateHandlers renders the objects of redis-ha install --separate-handlers", async () => {
+  const wanted = manifests({ onlyNamespaces: ["shop", "blog"], separateHandlers: true }).filter(
+    ({ kind }) => kind !== "Namespace",
+  );
+  const objects = await rendered("--set", "onlyNamespaces={shop,blog},separateHandlers=true");
+  equal([...comparable(objects)], [...comparable(wanted)], "chart and command");
+  await refused("separateHandlers=true", /needs onlyNamespaces/);
+});
 await check("onlyNamedSecrets renders the objects of redis-ha install --only-named-secrets", async () => {
   const wanted = manifests({ onlyNamedSecrets: true }).filter(({ kind }) => kind !== "Namespace");
   equal([...comparable(await rendered("--set", "onlyNamedSecrets=true"))], [...comparable(wanted)], "chart and command");

@@ -184,6 +184,22 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
 
+  - name: the separate handlers of two namespaces have no leader; those of a third namespace work
+    interval: 15s
+    input_series:
+      - { series: 'redis_ha_lease_held{pod="webhook"}', values: "0x40" }
+      - { series: 'redis_ha_lease_held{pod="one",handlers_for="shop"}', values: "1x40" }
+      - { series: 'up{pod="one",handlers_for="shop"}', values: "1x40" }
+      - { series: 'redis_ha_lease_held{pod="two",handlers_for="blog"}', values: "0x40" }
+      - { series: 'up{pod="two",handlers_for="blog"}', values: "1x40" }
+      - { series: 'up{pod="three",handlers_for="crashing"}', values: "0x40" }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: RedisHaNoLeader
+        exp_alerts:
+          - exp_labels: { severity: critical, handlers_for: blog }
+          - exp_labels: { severity: critical, handlers_for: crashing }
+
   - name: pods without injection; the one that does not lead counts none
     interval: 15s
     input_series:

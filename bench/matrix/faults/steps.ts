@@ -1,7 +1,7 @@
 /** Steps that several faults use. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { withLabels } from "../../../cli/handlers.ts";
 import { PATH } from "../../../kube/paths.ts";
+import { withLabels } from "../../../kube/selector.ts";
 import type { Lease, Pod } from "../../../kube/types.ts";
 import { HANDLERS_LABELS, INJECTED } from "../../../model/names.ts";
 import { containerPid } from "../../../test/cluster/cluster.ts";

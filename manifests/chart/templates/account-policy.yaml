@@ -84,8 +84,12 @@ spec:
         object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
       reason: Forbidden
       message: The ServiceAccounts of redis-ha cannot change owners or finalizers.
-    # Otherwise the handlers could take the Lease of another program, or fill etcd with Leases.
-    - expression: "request.resource.resource != 'leases' || object.metadata.name == 'redis-ha-handlers'"
+    # The handlers can create only a Lease that their Role names. Otherwise they could take the Lease of another program,
+    # or fill etcd with Leases.
+    - expression: >-
+        request.resource.resource != 'leases' || request.operation == 'UPDATE' ||
+        authorizer.group('coordination.k8s.io').resource('leases').namespace(request.namespace).name(object.metadata.name)
+        .check('update').allowed()
       reason: Forbidden
       message: The handlers of redis-ha can create only their own Lease.
     # Otherwise all new pods and Secrets of the cluster could be sent to another server.

@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/name: redis-ha
     app.kubernetes.io/component: handlers
 spec:
-  replicas: {{ .Values.replicas }}
+  replicas: {{ if .Values.separateHandlers }}0{{ else }}{{ .Values.replicas }}{{ end }}
   selector:
     matchLabels:
       app.kubernetes.io/name: redis-ha

@@ -15,6 +15,10 @@ spec:
     - port: admin
       path: /metrics
       interval: 15s
+      # The alert RedisHaNoLeader needs the namespace that separate handlers manage.
+      relabelings:
+        - sourceLabels: [__meta_kubernetes_pod_label_redis_ha_io_handlers_for]
+          targetLabel: handlers_for
 ---
 # Each alert has a runbook in docs/runbooks.md. A rollout, a drain or a single failover causes no alert.
 # Both replicas of redis-ha-handlers report every group. `max by` and `min by` combine the two reports, so the alerts
@@ -102,11 +106,14 @@ spec:
             description: "If it is down, annotated pods are refused. Running groups are not affected."
             runbook_url: {{ .Values.monitoring.docs }}docs/runbooks.md#redishawebhookdown
         - alert: RedisHaNoLeader
-          expr: sum(redis_ha_lease_held) == 0
+          # The second line checks the separate handlers of each namespace. `up` also covers pods that keep crashing.
+          expr: >-
+            sum(redis_ha_lease_held) == 0 or
+            sum by (handlers_for) (redis_ha_lease_held{handlers_for!=""} or 0 * up{handlers_for!=""}) == 0
           for: 1m
           labels: { severity: critical }
           annotations:
-            summary: "no replica of redis-ha is the leader"
+            summary: "no replica of redis-ha is the leader{{ "{{" }} with $labels.handlers_for {{ "}}" }} for namespace {{ "{{" }} . {{ "}}" }}{{ "{{" }} end {{ "}}" }}"
             description: "Services are still moved, but nothing is promoted, fenced or handed over."
             runbook_url: {{ .Values.monitoring.docs }}docs/runbooks.md#redishanoleader
         - alert: RedisHaUninjectedPods

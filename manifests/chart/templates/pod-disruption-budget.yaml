@@ -30,3 +30,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: redis-ha
       app.kubernetes.io/component: handlers
+    # Separate handlers have their own budgets, so that one tenant's crashing handlers cannot block a drain.
+    matchExpressions:
+      - key: redis-ha.io/handlers-for
+        operator: DoesNotExist

@@ -13,3 +13,7 @@ spec:
     - port: admin
       path: /metrics
       interval: 15s
+      # The alert RedisHaNoLeader needs the namespace that separate handlers manage.
+      relabelings:
+        - sourceLabels: [__meta_kubernetes_pod_label_redis_ha_io_handlers_for]
+          targetLabel: handlers_for

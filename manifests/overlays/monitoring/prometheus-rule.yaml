@@ -84,11 +84,14 @@ spec:
             description: "If it is down, annotated pods are refused. Running groups are not affected."
             runbook_url: docs/runbooks.md#redishawebhookdown
         - alert: RedisHaNoLeader
-          expr: sum(redis_ha_lease_held) == 0
+          # The second line checks the separate handlers of each namespace. `up` also covers pods that keep crashing.
+          expr: >-
+            sum(redis_ha_lease_held) == 0 or
+            sum by (handlers_for) (redis_ha_lease_held{handlers_for!=""} or 0 * up{handlers_for!=""}) == 0
           for: 1m
           labels: { severity: critical }
           annotations:
-            summary: "no replica of redis-ha is the leader"
+            summary: "no replica of redis-ha is the leader{{ with $labels.handlers_for }} for namespace {{ . }}{{ end }}"
             description: "Services are still moved, but nothing is promoted, fenced or handed over."
             runbook_url: docs/runbooks.md#redishanoleader
         - alert: RedisHaUninjectedPods

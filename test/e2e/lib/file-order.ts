@@ -10,7 +10,16 @@ import { BaseSequencer } from "vitest/node";
 const ALONE = ["tls", "quickstart", "rights"];
 
 /** These files take longest. They begin first, so that the clusters finish at about the same time. */
-const LONG = ["total-outage", "versions", "sentinels", "guides", "users", "leave-group", "three-deployments"];
+const LONG = [
+  "total-outage",
+  "versions",
+  "sentinels",
+  "guides",
+  "separate-handlers",
+  "users",
+  "leave-group",
+  "three-deployments",
+];
 
 const indexIn = (names: readonly string[], path: string): number =>
   names.findIndex((name) => path.endsWith(`/test/e2e/${name}.test.ts`));

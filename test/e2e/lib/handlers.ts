@@ -1,7 +1,8 @@
 /** Stops all replicas of the handlers for a test, and finds the replica that leads. */
-import { withLabels } from "../../../cli/handlers.ts";
+
 import { podOfIdentity } from "../../../cli/identity.ts";
 import { PATH } from "../../../kube/paths.ts";
+import { withLabels } from "../../../kube/selector.ts";
 import type { Deployment, Lease, Pod } from "../../../kube/types.ts";
 import { DEPLOYMENT, HANDLERS_LABELS, LEASE } from "../../../model/names.ts";
 import { type K8s, SYSTEM } from "./k8s.ts";

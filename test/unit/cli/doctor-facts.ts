@@ -94,6 +94,7 @@ export const healthy = (): Facts => ({
   serverNow: NOW + 300,
   nodeLeases: [{ node: "node-1", renewTime: new Date(NOW - 4000).toISOString() }],
   deployments: { webhook: DEPLOYMENT, handlers: DEPLOYMENT },
+  separateHandlers: [],
   ownPods: [{ metadata: { name: "one" } }],
   readiness: { one: "ok" },
   webhook: webhook(bundles.good),

@@ -1,0 +1,67 @@
+/** Doctor's check that the webhook and the handlers run, and that each group has handlers. Pure. */
+import { managedNamespaceOf } from "../../handlers/other-handlers.ts";
+import type { Deployment } from "../../kube/types.ts";
+import { DEPLOYMENT } from "../../model/names.ts";
+import { shell } from "../../model/shell.ts";
+import { type Check, type Facts, type Finding, finding, MISSING } from "./findings.ts";
+import { namespacesWithGroups } from "./group-pods.ts";
+
+/** The consequence while a Deployment has no ready pod. */
+const LOSS = { webhook: "annotated pods are refused", handlers: "no Service follows its master" } as const;
+
+export const installed: Check = (facts) => [
+  ...(facts.separateHandlers.length === 0 ? partInstalled(facts, "handlers") : separateHandlers(facts)),
+  ...partInstalled(facts, "webhook"),
+  ...facts.ownPods.flatMap(({ metadata }) => {
+    const says = facts.readiness[metadata?.name ?? ""];
+    if (says === undefined || says === "ok") return [];
+    const logs = shell`kubectl -n ${facts.system} logs ${metadata?.name ?? ""}`;
+    return [broken(`pod ${metadata?.name} is not ready: ${says}`, logs)];
+  }),
+];
+
+function partInstalled({ deployments, system }: Facts, part: keyof typeof DEPLOYMENT): Finding[] {
+  const [deployment, name] = [deployments[part], DEPLOYMENT[part]];
+  if (deployment !== MISSING) return deployment === undefined ? [] : replicas(system, name, deployment, LOSS[part]);
+  const mend = "redis-ha install   (if it is in another namespace: --system-namespace NAME)";
+  return [broken(`there is no Deployment ${name} in namespace ${system}`, mend)];
+}
+
+/** The findings for an installation in which each namespace has its own handlers (ADR 0105). */
+function separateHandlers(facts: Facts): Finding[] {
+  const { system, separateHandlers: all, deployments } = facts;
+  const shared = deployments.handlers === MISSING ? 0 : (deployments.handlers?.spec?.replicas ?? 0);
+  const both = broken(
+    `${DEPLOYMENT.handlers} runs beside the separate handlers of namespaces, so new pods of the handlers cannot lead`,
+    "redis-ha install --separate-handlers   (or --no-separate-handlers; with Helm: helm upgrade with your values)",
+  );
+  return [
+    ...(shared > 0 ? [both] : []),
+    ...all.flatMap((one) =>
+      replicas(system, one.metadata?.name ?? "", one, `${LOSS.handlers} in namespace ${managedNamespaceOf(one)}`),
+    ),
+    ...namespacesWithGroups(facts)
+      .filter((namespace) => !all.some((one) => managedNamespaceOf(one) === namespace))
+      .map((namespace) =>
+        broken(
+          `namespace ${namespace} has a group, but no handlers, so ${LOSS.handlers} there`,
+          shell`redis-ha install --only-namespaces=${namespace}   (with Helm: add the namespace to onlyNamespaces)`,
+        ),
+      ),
+  ];
+}
+
+function replicas(system: string, name: string, { spec, status }: Deployment, loss: string): Finding[] {
+  const [wanted, ready] = [spec?.replicas ?? 1, status?.readyReplicas ?? 0];
+  const logs = shell`kubectl -n ${system} describe deployment ${name}; kubectl -n ${system} logs deployment/${name}`;
+  const scale = shell`kubectl -n ${system} scale deployment ${name} --replicas=2`;
+  if (wanted === 0) return [broken(`${name} is scaled to 0, so ${loss}`, scale)];
+  if (ready === 0) return [broken(`no replica of ${name} is ready, so ${loss}`, logs)];
+  return [
+    ...(ready < wanted ? [warning(`${ready} of ${wanted} replicas of ${name} are ready`, logs)] : []),
+    ...(wanted < 2 ? [warning(`${name} has only one replica. While it restarts, ${loss}`, scale)] : []),
+  ];
+}
+
+const broken = (message: string, mend: string): Finding => finding("broken", "install", message, mend);
+const warning = (message: string, mend: string): Finding => finding("warning", "install", message, mend);

@@ -1,0 +1,79 @@
+/** Gives each chosen namespace its own Deployment of the handlers (ADR 0105). */
+import type { Kube } from "../../kube/client.ts";
+import { listTrimmed } from "../../kube/pages.ts";
+import { PATH } from "../../kube/paths.ts";
+import type { Deployment, KubeObject } from "../../kube/types.ts";
+import {
+  DEPLOYMENT,
+  GROUPS_ROLE,
+  HANDLERS_ACCOUNT,
+  HANDLERS_FOR,
+  HANDLERS_LABELS,
+  handlersName,
+  LEASE,
+  SYSTEM_NAMESPACE,
+} from "../../model/names.ts";
+
+/** The kinds of objects that each namespace gets. */
+const KINDS = ["Deployment", "PodDisruptionBudget"];
+
+interface Role extends KubeObject {
+  readonly rules?: readonly { readonly resourceNames?: readonly string[] }[];
+}
+
+/**
+ * Returns the objects that replace this object of the default installation. The shared Deployment stays with 0
+ * replicas, so that `kubectl apply` stops its pods too. Pure.
+ */
+export function withSeparateHandlers(object: KubeObject, namespaces: readonly string[]): KubeObject[] {
+  if (object.kind === "Role") return [withLeases(object, namespaces)];
+  if (!KINDS.includes(object.kind ?? "") || object.metadata?.name !== DEPLOYMENT.handlers) return [object];
+  const shared = object.kind === "Deployment" ? { ...object, spec: { ...(object as Deployment).spec, replicas: 0 } } : object;
+  return [...namespaces.map((namespace) => copyFor(object, namespace)), shared];
+}
+
+function withLeases(role: Role, namespaces: readonly string[]): Role {
+  const resourceNames = [LEASE, ...namespaces.map(handlersName)];
+  return {
+    ...role,
+    rules: (role.rules ?? []).map((rule) => (rule.resourceNames?.includes(LEASE) ? { ...rule, resourceNames } : rule)),
+  };
+}
+
+function copyFor(shared: KubeObject, namespace: string): KubeObject {
+  const component = "app.kubernetes.io/component";
+  const copy: KubeObject = JSON.parse(JSON.stringify(shared), (key, value) => {
+    if (key === "args") return [...value, `--handlers-for=${namespace}`];
+    // Drop the expression with which the shared budget excludes separate handlers.
+    if (key === "matchExpressions" && shared.kind === "PodDisruptionBudget") return undefined;
+    // Add the label to each set of labels and to each selector.
+    return value?.[component] === HANDLERS_LABELS[component] ? { ...value, [HANDLERS_FOR]: namespace } : value;
+  });
+  return { ...copy, metadata: { ...copy.metadata, name: handlersName(namespace) } };
+}
+
+/** The installed Deployments of separate handlers. Rejects after an API error. */
+export const listSeparateHandlers = async (kube: Kube, system: string): Promise<Deployment[]> =>
+  (await kube.list<Deployment>(PATH.deployments(system), { query: { labelSelector: HANDLERS_FOR } })).items;
+
+/** References to this Deployment of separate handlers, and to its PodDisruptionBudget. */
+export const objectsOfSeparate = ({ metadata = {} }: Deployment): KubeObject[] => [
+  { apiVersion: "apps/v1", kind: "Deployment", metadata },
+  { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata },
+];
+
+interface Binding extends KubeObject {
+  readonly roleRef?: { readonly kind?: string; readonly name?: string };
+  readonly subjects?: readonly { readonly name?: string; readonly namespace?: string }[];
+}
+
+const isForHandlers = ({ roleRef, subjects = [] }: Binding): boolean =>
+  roleRef?.kind === "ClusterRole" &&
+  roleRef.name === GROUPS_ROLE &&
+  subjects.some(({ name, namespace }) => name === HANDLERS_ACCOUNT && namespace === SYSTEM_NAMESPACE);
+
+/** The namespaces in which a RoleBinding gives the handlers their rights on groups. Rejects after an API error. */
+export async function listChosenNamespaces(kube: Kube): Promise<string[]> {
+  const bindings = await listTrimmed<Binding>(kube, PATH.roleBindings(), {}, isForHandlers);
+  return bindings.flatMap(({ metadata }) => metadata?.namespace ?? []);
+}

@@ -1,0 +1,58 @@
+/**
+ * Keeps the shared handlers and the separate handlers of a namespace from leading at the same time (ADR 0105). They
+ * hold different Leases, so the Leases alone do not prevent that.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Kube } from "../kube/client.ts";
+import { PATH } from "../kube/paths.ts";
+import { withLabels } from "../kube/selector.ts";
+import type { KubeObject, Pod } from "../kube/types.ts";
+import { HANDLERS_FOR, HANDLERS_LABELS } from "../model/names.ts";
+import type { Logger } from "../report/log.ts";
+
+const ASK_EVERY_MS = 500;
+const HOW_TO_CONTINUE =
+  "this replica cannot lead while other handlers can manage the same groups. " +
+  "If their pods do not end, delete their Deployment or scale it to 0";
+
+/** The only namespace that this pod or Deployment of the handlers manages; undefined: it is shared by all namespaces. */
+export const managedNamespaceOf = ({ metadata }: KubeObject): string | undefined => metadata?.labels?.[HANDLERS_FOR];
+
+/**
+ * The names of the handlers' pods that can manage the same groups under another Lease. A pod that is being deleted
+ * counts, because its process may still lead. Pure.
+ * @param handlersFor the only namespace that this process manages; undefined: all namespaces
+ */
+export function competingPods(pods: readonly Pod[], handlersFor: string | undefined): string[] {
+  return pods
+    .filter(({ status }) => status?.phase !== "Succeeded" && status?.phase !== "Failed")
+    .filter((pod) => (managedNamespaceOf(pod) === undefined) !== (handlersFor === undefined))
+    .map(({ metadata }) => metadata?.name ?? "");
+}
+
+interface Options {
+  readonly kube: Kube;
+  readonly log: Logger;
+  /** the namespace of redis-ha */
+  readonly namespace: string;
+  readonly handlersFor?: string | undefined;
+}
+
+/**
+ * Resolves when no competing pod exists. One such check is enough: a competing pod that is created later finds the pod
+ * of this process, and waits. Never rejects.
+ */
+export async function untilNoCompetingPods({ kube, log, namespace, handlersFor }: Options): Promise<void> {
+  let logged = "";
+  for (;;) {
+    const found = await kube.list<Pod>(PATH.pods(namespace), { query: withLabels(HANDLERS_LABELS) }).then(
+      ({ items }) => ({ pods: competingPods(items, handlersFor) }),
+      (error: unknown) => ({ error: String(error) }),
+    );
+    if ("pods" in found && found.pods.length === 0) return;
+    if (JSON.stringify(found) !== logged)
+      log.warn(found, "pods" in found ? HOW_TO_CONTINUE : "could not list the handlers' pods");
+    logged = JSON.stringify(found);
+    await sleep(ASK_EVERY_MS);
+  }
+}

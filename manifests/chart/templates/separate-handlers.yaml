@@ -1,0 +1,182 @@
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- if .Values.separateHandlers }}
+{{- if not .Values.onlyNamespaces }}{{ fail "separateHandlers needs onlyNamespaces" }}{{ end }}
+{{- range $namespace := .Values.onlyNamespaces }}
+{{- with $ }}
+---
+# Manages the groups. One replica holds the Lease and acts. The other replica watches the groups, ready to take over.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: redis-ha-handlers-{{ $namespace }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+    app.kubernetes.io/component: handlers
+    redis-ha.io/handlers-for: {{ $namespace | quote }}
+spec:
+  replicas: {{ .Values.replicas }}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: redis-ha
+      app.kubernetes.io/component: handlers
+      redis-ha.io/handlers-for: {{ $namespace | quote }}
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      # A replica must manage the groups during an update.
+      maxSurge: 1
+      maxUnavailable: 0
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: redis-ha
+        app.kubernetes.io/component: handlers
+        redis-ha.io/handlers-for: {{ $namespace | quote }}
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "8080"
+        kubectl.kubernetes.io/default-container: redis-ha
+    spec:
+      serviceAccountName: redis-ha
+      priorityClassName: redis-ha
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets:
+        {{- range . }}
+        - name: {{ . | quote }}
+        {{- end }}
+      {{- end }}
+      {{- with .Values.nodeSelector }}
+      nodeSelector:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      # Otherwise Kubernetes sets an environment variable for each Service, such as REDIS_HA_WEBHOOK_PORT.
+      enableServiceLinks: false
+      # Covers 5 s of preStop and the actions in progress.
+      terminationGracePeriodSeconds: 30
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: redis-ha
+          image: {{ print .Values.image.repository ":" (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - serve
+            - --no-webhook
+            - --handlers-for={{ $namespace }}
+            {{- range .Values.extraArgs }}
+            - {{ . | quote }}
+            {{- end }}
+          env:
+            {{- with .Values.logLevel }}
+            - name: REDIS_HA_LOG_LEVEL
+              value: {{ . }}
+            {{- end }}
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            # See deployment.yaml. The heap is a share of the memory limit, so more groups need only a higher limit.
+            - name: NODE_OPTIONS
+              value: --expose-gc --max-semi-space-size=4 --max-old-space-size-percentage=62
+            - name: MALLOC_ARENA_MAX
+              value: "1"
+            - name: MALLOC_MMAP_THRESHOLD_
+              value: "131072"
+            - name: MALLOC_TRIM_THRESHOLD_
+              value: "131072"
+          ports:
+            - name: admin
+              containerPort: 8080
+          livenessProbe:
+            httpGet:
+              path: /healthz
+              port: admin
+            periodSeconds: 10
+            # Restart only after two minutes of failures: on a busy node a restart would only add work (docs/adr/0088).
+            timeoutSeconds: 10
+            failureThreshold: 12
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: admin
+            initialDelaySeconds: 1
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 2
+          lifecycle:
+            preStop:
+              # Keep managing the groups while the pods of the next version start, even if a rollback deletes this
+              # Deployment.
+              sleep:
+                seconds: 5
+          resources:
+            # No CPU limit, because a throttled process delays a failover.
+            {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+      # Spreading is only preferred, so that redis-ha also runs in a cluster with one node.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: redis-ha
+              app.kubernetes.io/component: handlers
+              redis-ha.io/handlers-for: {{ $namespace | quote }}
+          matchLabelKeys: [pod-template-hash]
+      # Zones use anti-affinity. With a second spread constraint, the scheduler would ignore both constraints in a
+      # cluster without zones (docs/adr/0035).
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: redis-ha
+                    app.kubernetes.io/component: handlers
+                    redis-ha.io/handlers-for: {{ $namespace | quote }}
+                matchLabelKeys: [pod-template-hash]
+      # Replace a replica on a lost node after 30 s instead of 5 minutes. A shorter time is unsafe: during a brief
+      # outage of the control plane all nodes look lost, and both replicas would be evicted.
+      tolerations:
+        - key: node.kubernetes.io/not-ready
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 30
+        - key: node.kubernetes.io/unreachable
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 30
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: redis-ha-handlers-{{ $namespace }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  maxUnavailable: 1
+  # An unhealthy replica must not block a drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: redis-ha
+      app.kubernetes.io/component: handlers
+      redis-ha.io/handlers-for: {{ $namespace | quote }}
+{{- end }}
+{{- end }}
+{{- end }}

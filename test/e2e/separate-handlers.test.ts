@@ -1,0 +1,90 @@
+/** Each chosen namespace has its own handlers (ADR 0105), so a fault of one tenant's handlers harms no other tenant. */
+import { join } from "node:path";
+import { expect } from "vitest";
+import { askHandlers, handlerPods } from "../../cli/handlers.ts";
+import { isNotFound } from "../../kube/error.ts";
+import { PATH } from "../../kube/paths.ts";
+import type { Lease } from "../../kube/types.ts";
+import { DEPLOYMENT, handlersName } from "../../model/names.ts";
+import { commandLine } from "./lib/cli.ts";
+import { ownCluster } from "./lib/clusters.ts";
+import { underFault, verdict } from "./lib/fault.ts";
+import { WHOLE_MS } from "./lib/group.ts";
+import { EXAMPLES, type K8s, SYSTEM, signal } from "./lib/k8s.ts";
+import { inOtherNamespace } from "./lib/namespace.ts";
+import { test } from "./lib/scenario.ts";
+import { waitUntil } from "./lib/wait.ts";
+import { untilInjected } from "./lib/webhook-reach.ts";
+
+const EXPECTED = { replicas: 2, sentinels: 3 };
+const QUICKSTART = join(EXAMPLES, "quickstart.yaml");
+/** The most writes that a killed master may have acknowledged but not sent to a replica yet. */
+const KILL_LOST = 8;
+
+/** The holder of the Lease of a namespace's handlers, or of the shared handlers; "" if the Lease is free. */
+const holderOf = (k8s: K8s, namespace: string | undefined): Promise<string> =>
+  k8s.kube.get<Lease>(PATH.leases(SYSTEM, handlersName(namespace))).then(
+    ({ spec }) => spec?.holderIdentity ?? "",
+    (error: unknown) => (isNotFound(error) ? "" : Promise.reject(error)),
+  );
+
+const untilLed = (k8s: K8s, namespace: string | undefined): Promise<void> =>
+  waitUntil(`a holder of ${handlersName(namespace)}`, 30_000, async () => expect(await holderOf(k8s, namespace)).not.toBe(""));
+
+const scale = (k8s: K8s, name: string, replicas: number): Promise<unknown> =>
+  k8s.kubectl(["-n", SYSTEM, "scale", "deployment", name, `--replicas=${replicas}`]);
+
+test("a group fails over while the handlers of another namespace are down", { timeout: 360_000 }, async ({ k8s, space }) => {
+  const cli = commandLine(ownCluster());
+  const install = async (...flags: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await cli.run("install", ...flags);
+    expect(code, stderr).toBe(0);
+    return stdout;
+  };
+  const doctor = async (): Promise<string> => (await cli.run("doctor", "-A")).stdout;
+  const group = space.group();
+  expect((await cli.run("install", "--separate-handlers")).stderr).toContain("need chosen namespaces");
+  await inOtherNamespace(k8s, async (other) => {
+    for (const namespace of [space.namespace, other]) await k8s.kubectl(["-n", namespace, "apply", "-f", QUICKSTART]);
+    await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
+    try {
+      await install(`--only-namespaces=${space.namespace}`, "--separate-handlers");
+      expect(await holderOf(k8s, undefined), "the shared handlers have ended").toBe("");
+      expect(await doctor()).toContain(`namespace ${other} has a group, but no handlers`);
+      expect(await install(`--only-namespaces=${other}`), "one more namespace").toMatch(/separate handlers: t-\w+, t-\w+/);
+      for (const namespace of [space.namespace, other]) {
+        await untilLed(k8s, namespace);
+        const answer = await askHandlers({ kube: k8s.kube, system: SYSTEM, namespace });
+        expect(answer, "the handlers know only their own groups").toMatchObject({ groups: [{ namespace }] });
+      }
+      expect(await doctor()).not.toContain("install:");
+
+      await scale(k8s, handlersName(other), 0);
+      await waitUntil("the other handlers to end", 30_000, async () => expect(await holderOf(k8s, other)).toBe(""));
+      expect((await cli.run("status", "-A")).stdout, "status still shows their group").toContain(other);
+      await group.client.startWriters(await group.throughService());
+      await underFault(
+        group,
+        "kill -9",
+        EXPECTED,
+        async (master) => await signal(k8s, space.namespace, master, "redis", "SIGKILL"),
+      );
+      expect((await verdict(group)).missing).toBeLessThanOrEqual(KILL_LOST);
+
+      await scale(k8s, DEPLOYMENT.handlers, 1);
+      await waitUntil("the shared handlers to wait for the separate handlers", 60_000, async () => {
+        const [pod] = await handlerPods({ kube: k8s.kube, system: SYSTEM, namespace: other });
+        const { stdout } = await k8s.kubectl(["-n", SYSTEM, "logs", pod?.metadata?.name ?? "none"]);
+        expect(stdout).toContain("this replica cannot lead");
+      });
+      expect(await holderOf(k8s, undefined)).toBe("");
+      expect(await doctor()).toContain("runs beside the separate handlers");
+    } finally {
+      await install("--all-namespaces", "--no-separate-handlers");
+      await untilInjected(k8s, other);
+    }
+  });
+  await untilLed(k8s, undefined);
+  const { stdout } = await k8s.kubectl(["-n", SYSTEM, "get", "deployments,pdb", "-o", "jsonpath={.items[*].metadata.name}"]);
+  expect(new Set(stdout.split(" "))).toEqual(new Set(Object.values(DEPLOYMENT)));
+});
