@@ -14,8 +14,9 @@ apply_users() {
   pending=no
   [ -n "$HA_USERS" ] && [ -r "$HA_USERS/users.acl" ] || return 0
   wanted=$(cat "$HA_USERS/users.acl")
-  [ "$wanted" != "${applied:-}" ] || return 0
-  pending=yes
+  [ "=$wanted" != "${applied:-}" ] || return 0
+  # A pass that fails can leave some changes, so no version of the file counts as applied until a pass succeeds.
+  applied='' pending=yes
   [ -n "$(cli 1 "$HA_LOCAL" "$HA_PORT" ping)" ] || return 0
   pending=no problem='' present=' '
   while IFS= read -r rule || [ -n "$rule" ]; do
@@ -26,15 +27,25 @@ apply_users() {
   done <<END
 $(printf '%s\n' "$wanted" | tr -d '\r')
 END
+  [ -n "$problem" ] || delete_former_users
   if [ -n "$problem" ]; then
     say "cannot set the users of $HA_USERS/users.acl, and tries again: $problem"
     return 0
   fi
-  for name in ${former:-}; do
-    case $present in *" $name "*) ;; *) cli 5 "$HA_LOCAL" "$HA_PORT" acl deluser "$name" >/dev/null ;; esac
-  done
-  applied=$wanted former=$present
+  applied="=$wanted" former=$present
   log "applied $HA_USERS/users.acl"
+}
+
+# delete_former_users: deletes the users that an earlier pass has set, and that the file no longer has. Sets `problem` if
+# the server does not confirm a deletion.
+delete_former_users() {
+  set -f
+  for name in ${former:-}; do
+    case $present in *" $name "*) continue ;; esac
+    reply=$(cli 5 "$HA_LOCAL" "$HA_PORT" acl deluser "$name")
+    case $reply in 0 | 1) ;; *) problem=${reply:-no answer} ;; esac
+  done
+  set +f
 }
 
 # set_user user NAME RULE…: replaces all rules of one user. If the server refuses a rule, the former rules stay.
@@ -54,6 +65,7 @@ set_user() {
     ;;
   esac
   present="$present$name "
+  case ${former:-} in *" $name "*) ;; *) former="${former:- }$name " ;; esac
   shift 2
   count=$#
   while [ $count -gt 0 ]; do

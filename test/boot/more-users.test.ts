@@ -20,7 +20,7 @@ something else
 const NO_LOGIN = /WRONGPASS|closed/;
 const SECOND = "user app on >changed ~app:* +get\r\n";
 
-test.concurrent.for(SUPPORTED)("%s", { timeout: 60_000 }, async (version, { expect }) => {
+test.concurrent.for(SUPPORTED)("%s", { timeout: 120_000 }, async (version, { expect }) => {
   const sandbox = await Sandbox.make(await serverBinary(version), version === "valkey 8.1" ? "ash" : "dash");
   try {
     const pod = await sandbox.pod();
@@ -54,6 +54,14 @@ test.concurrent.for(SUPPORTED)("%s", { timeout: 60_000 }, async (version, { expe
     expect(await as("app", password, "get", "app:1")).toMatch(NO_LOGIN);
     expect(await as("app", "changed", "set", "app:1", "y")).toMatch(/NOPERM/);
     await until("the end of the user reader", async () => NO_LOGIN.test(await as("reader", "r", "get", "app:1")));
+
+    // The server refuses the first attempt to delete a user.
+    await pod.call("acl", "setuser", "admin", "on", ">a", "+@all");
+    await as("admin", "a", "acl", "setuser", "default", "-acl");
+    await writeFile(join(folder, USERS_FILE), "# no users\n");
+    await log().toMatch(/cannot set the users .* NOPERM/);
+    await as("admin", "a", "acl", "setuser", "default", "+@all");
+    await until("the end of the user app", async () => NO_LOGIN.test(await as("app", "changed", "get", "app:1")));
   } finally {
     await sandbox.close();
   }
