@@ -100,7 +100,8 @@ export function networkPolicySpec(
     ports: groupPorts.map((port) => ({ protocol: "TCP", port })),
   };
   const toGuard = { from: [{ podSelector: own }], ports: [{ protocol: "TCP", port: GUARD_PORT }] };
-  return { podSelector: own, policyTypes, ingress: [toRedis, isolated ? toGuard : { ports: otherPorts(groupPorts) }] };
+  const toOthers = isolated ? [] : [{ ports: otherPorts([...groupPorts, GUARD_PORT]) }];
+  return { podSelector: own, policyTypes, ingress: [toRedis, toGuard, ...toOthers] };
 }
 
 /**

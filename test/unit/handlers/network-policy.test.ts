@@ -54,10 +54,11 @@ const ALL = [1, 6379, 9121, 26379, 65_535];
 const OURS = [6379, 26379];
 const OTHERS = [1, 9121, 65_535];
 
-test("in a namespace that denies all traffic, only members reach the guard", () => {
-  const deny = [other("deny", { podSelector: {}, policyTypes: ["Ingress"] })];
-  expect(reached("namespace", deny, MEMBER, [26378])).toEqual([26378]);
-  expect(reached("namespace", deny, CLIENT, [26378])).toEqual([]);
+test("only members reach the guard, with and without a policy that denies all traffic", () => {
+  for (const others of [[], [other("deny", { podSelector: {}, policyTypes: ["Ingress"] })]]) {
+    expect(reached("namespace", others, MEMBER, [26378])).toEqual([26378]);
+    expect(reached("namespace", others, CLIENT, [26378])).toEqual([]);
+  }
 });
 
 test("if no other policy selects the pods, only the ports of Redis and Sentinel are limited", () => {
