@@ -8,12 +8,13 @@ import { env } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
-import type { Deployment } from "../../kube/types.ts";
-import { DEPLOYMENT } from "../../model/names.ts";
+import { withLabels } from "../../kube/selector.ts";
+import type { Pod } from "../../kube/types.ts";
+import { HANDLERS_LABELS } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { sayRow } from "./lib/crash-row.ts";
 import { underFault, verdict } from "./lib/fault.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
+import { type Group, isReady, WHOLE_MS } from "./lib/group.ts";
 import { leader, leadingProcess, podOf } from "./lib/handlers.ts";
 import { EXAMPLES, type K8s, SYSTEM, signal } from "./lib/k8s.ts";
 import { newestTimeline } from "./lib/newest-timeline.ts";
@@ -64,10 +65,11 @@ const PROOF = /connections to it are refused, and replica|the kubelet reports th
 let breakpoint: Breakpoint | undefined;
 afterEach(() => breakpoint?.close());
 
+/** Also waits until deleted pods are gone, because such a pod can hold the Lease for some more seconds. */
 async function twoHandlers(k8s: K8s): Promise<void> {
   await waitUntil("two replicas of the handlers", WHOLE_MS, async () => {
-    const { status } = await k8s.kube.get<Deployment>(PATH.deployments(SYSTEM, DEPLOYMENT.handlers));
-    if (status?.readyReplicas !== 2 || status.replicas !== 2) throw new Error(`${status?.readyReplicas ?? 0} ready`);
+    const { items } = await k8s.kube.list<Pod>(PATH.pods(SYSTEM), { query: withLabels(HANDLERS_LABELS) });
+    expect(items.map((pod) => isReady(pod) && pod.metadata?.deletionTimestamp === undefined)).toEqual([true, true]);
   });
 }
 
