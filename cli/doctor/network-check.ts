@@ -2,6 +2,7 @@
  * Doctor's check for NetworkPolicies that block traffic from redis-ha to the pods of a group, or between these pods.
  * Each finding suggests a NetworkPolicy that allows the traffic. Pure.
  */
+import { handlersPeers } from "../../handlers/owned/network-policy.ts";
 import { hasGuard } from "../../model/guard.ts";
 import { GUARD_PORT, HANDLERS_FOR, HANDLERS_LABELS, LABEL, SENTINEL_PORT } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
@@ -64,14 +65,13 @@ const apply = (policy: object): string =>
  */
 function letIn(group: GroupPods, system: string): string {
   const own = podsOf(group);
-  const handlers = { ...inNamespace(system), podSelector: { matchLabels: HANDLERS_LABELS } };
   const command = apply({
     metadata: { namespace: group.namespace, name: `${group.cluster}-let-redis-ha-in` },
     spec: {
       ...own,
       policyTypes: ["Ingress"],
       ingress: [
-        { from: [own, handlers], ports: portsOf(group) },
+        { from: [own, ...handlersPeers(system, group.namespace)], ports: portsOf(group) },
         { from: [own], ports: [{ protocol: "TCP", port: GUARD_PORT }] },
       ],
     },

@@ -7,7 +7,7 @@ import { messageOf } from "../act/context.ts";
 import type { UserCredential } from "../observe/redis-client.ts";
 import { budgetChanges } from "../owned/disruption-budget.ts";
 import { exposureChanges } from "../owned/exposure.ts";
-import { networkPolicyChanges } from "../owned/network-policy.ts";
+import { handlersPeers, networkPolicyChanges } from "../owned/network-policy.ts";
 import { Reconciler } from "../owned/reconcile.ts";
 import { GroupServices } from "../owned/services.ts";
 import { withoutValidSettings } from "../watch/valid-settings.ts";
@@ -125,7 +125,8 @@ export class GroupObjects {
       const released = allTerminating && (before?.outsiders.length ?? 0) > 0;
       if (source.leading() && (released || !allTerminating)) {
         const wanted = released ? openForOutsiders(settings) : settings;
-        this.#networkPolicy.keep(networkPolicyChanges(source.networkPolicies(), wanted, handlersNamespace, this.#masterService));
+        const handlers = handlersPeers(handlersNamespace, group.namespace);
+        this.#networkPolicy.keep(networkPolicyChanges(source.networkPolicies(), wanted, handlers, this.#masterService));
       }
       this.#problem = undefined;
       this.#notifier.clear(REASON.RightsMissing, group.cluster);

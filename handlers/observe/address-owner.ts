@@ -10,8 +10,8 @@ import { ADDRESS } from "../../model/timing.ts";
 import { flatFields } from "./replies.ts";
 
 /**
- * held: the pod has the address. left: the pod has ended, is gone or has another address. unknown: the handlers' copy
- * of the pod is outdated.
+ * held: the pod has the address. left: the pod has ended, is gone, has no sandbox or has another address. unknown: the
+ * handlers' copy of the pod is outdated.
  */
 export type AddressState = "held" | "left" | "unknown";
 

@@ -16,7 +16,10 @@ import { listen, type SentinelEvent } from "./sentinel-events.ts";
 import { SettingsReader } from "./settings-reader.ts";
 
 /** An outsider: a pod of the same workload that runs without redis-ha, as the API server describes it. */
-export type OutsiderPod = Omit<OutsiderFact, "redis" | "open">;
+export type OutsiderPod = Omit<OutsiderFact, "redis" | "open"> & {
+  /** true: another pod may have the address now. The pod stays an outsider, because its volume may have data */
+  readonly hasNoSandbox?: boolean;
+};
 
 interface Outsider {
   readonly address: Address;
@@ -152,13 +155,14 @@ export class GroupLinks {
       this.#outsiders.delete(uid);
     }
     return Promise.all(
-      pods.map(async (pod) => {
+      pods.map(async ({ hasNoSandbox, ...pod }) => {
+        const at = hasNoSandbox === true ? Number.NEGATIVE_INFINITY : listedAt;
         let outsider = this.#outsiders.get(pod.uid);
         if (outsider === undefined) {
           const { ip, port } = pod.address;
           const { cpu, replies, wake } = this.#options;
           const budgets = { cpu, memory: replies?.().ofOutsider() };
-          const listed = { at: listedAt };
+          const listed = { at };
           const link = new Link({
             owner: listedOwner(pod.uid, () => listed.at),
             host: ip,
@@ -171,7 +175,7 @@ export class GroupLinks {
           outsider = { address: pod.address, link, listed, open: this.#password === undefined };
           this.#outsiders.set(pod.uid, outsider);
         }
-        outsider.listed.at = listedAt;
+        outsider.listed.at = at;
         const { link } = outsider;
         const [info, config] = await link.all([["INFO"], ["CONFIG", "GET", "requirepass"]]);
         const fact = info instanceof Error ? undefined : parseCharged(this.#options.cpu, () => redisFact(info, []));

@@ -22,6 +22,7 @@ import { givenBack, originalOf } from "../act/give-back.ts";
 import { type Budgets, promotePlainReplica } from "../act/left-replica.ts";
 import { passwordsOn } from "../group/kept-passwords.ts";
 import { type AddressOwner, listedOwner } from "../observe/address-owner.ts";
+import { hasNoSandbox } from "../watch/address-state.ts";
 import { masterRecord } from "../watch/service-fact.ts";
 import { outsiderOf } from "../watch/workloads.ts";
 
@@ -99,7 +100,9 @@ export function selectorBack(service: Service, deployment: Deployment): Labels |
 }
 
 /** Whether this pod runs, is not being deleted, and has no label or annotation of redis-ha. */
-export function isOutsider({ metadata, status }: Pod): boolean {
+export function isOutsider(pod: Pod): boolean {
+  const { metadata, status } = pod;
+  if (hasNoSandbox(pod)) return false;
   const keys = [...Object.keys(metadata?.annotations ?? {}), ...Object.keys(metadata?.labels ?? {})];
   return status?.phase === "Running" && metadata?.deletionTimestamp === undefined && !keys.some((key) => key.startsWith(PREFIX));
 }

@@ -1,12 +1,21 @@
 /**
  * The NetworkPolicy of a group. It opens Redis and Sentinel only to the group's own pods, redis-ha and the clients that
- * the annotation allows. The group's pods can always reach the guard's port. Apart from that, other TCP and UDP ports
+ * the annotation allows. Only the group's pods can reach the guard's port. Apart from that, other TCP and UDP ports
  * stay as open or closed as they are without the policy (ADR 0065). Pure.
  */
 import { selects } from "../../kube/selector.ts";
 import type { NetworkPolicy, Pod } from "../../kube/types.ts";
 import type { GroupId, ServiceFact } from "../../model/facts.ts";
-import { ANNOTATION, GUARD_PORT, LABEL, MANAGED_BY, networkPolicyName, SENTINEL_PORT } from "../../model/names.ts";
+import {
+  ANNOTATION,
+  GUARD_PORT,
+  HANDLERS_FOR,
+  LABEL,
+  MANAGED_BY,
+  networkPolicyName,
+  OWN_LABELS,
+  SENTINEL_PORT,
+} from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import type { Change, Pace } from "./change.ts";
@@ -70,13 +79,30 @@ function otherPorts(groupPorts: readonly number[]): Port[] {
 }
 
 /**
+ * The peers of a NetworkPolicy that select the handlers of the groups in `namespace`. They exclude the separate handlers
+ * of other namespaces, which another tenant could lead to this pod's address (ADR 0105).
+ * @param system the namespace of redis-ha
+ */
+export function handlersPeers(system: string, namespace: string): object[] {
+  const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": system } };
+  return [
+    {
+      namespaceSelector,
+      podSelector: { matchLabels: OWN_LABELS, matchExpressions: [{ key: HANDLERS_FOR, operator: "DoesNotExist" }] },
+    },
+    { namespaceSelector, podSelector: { matchLabels: { ...OWN_LABELS, [HANDLERS_FOR]: namespace } } },
+  ];
+}
+
+/**
  * The spec for a group.
+ * @param handlers see `handlersPeers`
  * @param isolated whether another policy selects the pods. Then only Redis, Sentinel and the guard are opened.
  * Otherwise this policy is the one that isolates the pods, and it must allow all other ports, such as an exporter's
  */
 export function networkPolicySpec(
   { cluster, networkPolicy, port }: GroupSettings,
-  handlersNamespace: string,
+  handlers: readonly object[],
   isolated: boolean,
 ): object {
   const own = { matchLabels: { [LABEL.cluster]: cluster } };
@@ -90,13 +116,9 @@ export function networkPolicySpec(
     networkPolicy === "labelled"
       ? { matchLabels: { [LABEL.client]: cluster } }
       : { matchExpressions: [{ key: LABEL.cluster, operator: "DoesNotExist" }] };
-  const handlers = {
-    namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": handlersNamespace } },
-    podSelector: { matchLabels: { [LABEL.appName]: MANAGED_BY } },
-  };
   const groupPorts = [...new Set([port, SENTINEL_PORT])];
   const toRedis = {
-    from: [{ podSelector: own }, handlers, { podSelector: clients }],
+    from: [{ podSelector: own }, ...handlers, { podSelector: clients }],
     ports: groupPorts.map((port) => ({ protocol: "TCP", port })),
   };
   const toGuard = { from: [{ podSelector: own }], ports: [{ protocol: "TCP", port: GUARD_PORT }] };
@@ -110,13 +132,13 @@ export function networkPolicySpec(
 export function networkPolicyChanges(
   { managed, taken, unknown, isolated }: NetworkPolicyFacts,
   settings: GroupSettings,
-  handlersNamespace: string,
+  handlers: readonly object[],
   owner: ServiceFact | undefined,
 ): Change[] | undefined {
   if (owner === undefined || unknown) return undefined;
   if (taken || (managed === undefined && settings.networkPolicy === "none")) return [];
   const alone = !isolated();
-  const spec = networkPolicySpec(settings, handlersNamespace, !alone);
+  const spec = networkPolicySpec(settings, handlers, !alone);
   if (managed !== undefined && same(managed.spec, spec)) return [];
   const name = networkPolicyName(settings.cluster);
   const others = alone ? "other ports stay open" : "other NetworkPolicies of the namespace apply to the other ports";

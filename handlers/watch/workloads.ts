@@ -13,6 +13,7 @@ import { steadyNow } from "../../model/clock.ts";
 import { LABEL, LONGEST_NAME, REDIS_PORT } from "../../model/names.ts";
 import { sizeOf } from "../../model/size.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
+import { hasNoSandbox } from "./address-state.ts";
 import { serviceFact } from "./service-fact.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -234,6 +235,7 @@ export function outsiderOf(pod: Pod): OutsiderPod | undefined {
     address: { ip, port: serverPort(pod) },
     createdAt: creationTimestamp === undefined ? 0 : new Date(creationTimestamp).getTime(),
     terminating: deletionTimestamp !== undefined,
+    hasNoSandbox: hasNoSandbox(pod),
   };
 }
 

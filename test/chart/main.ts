@@ -51,7 +51,9 @@ function equal(one: unknown, other: unknown, what: string): void {
 }
 
 async function refused(set: string, words: RegExp): Promise<void> {
-  const answer = await helm("template", "redis-ha", CHART, "--set", set).catch((error: Error) => error.message);
+  const answer = await helm("template", "redis-ha", CHART, "--kube-version", "1.37.0", "--set", set).catch(
+    (error: Error) => error.message,
+  );
   if (!words.test(answer)) throw new Error(`--set ${set} is not refused: ${answer.slice(0, 300)}`);
 }
 

@@ -5,7 +5,7 @@
  */
 import { expect } from "vitest";
 import { givenBack, originalOf } from "../../handlers/act/give-back.ts";
-import { networkPolicySpec } from "../../handlers/owned/network-policy.ts";
+import { handlersPeers, networkPolicySpec } from "../../handlers/owned/network-policy.ts";
 import { secretsBinding } from "../../handlers/owned/secret-rights.ts";
 import { serviceSpecs } from "../../handlers/owned/service-specs.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -200,7 +200,9 @@ test("the handlers cannot redirect or isolate other applications", async ({ k8s,
     expect(await create({ podSelector, ...egress })).toContain("can have only rules for ingress");
   const { settings } = parseSettings(consent.metadata.annotations);
   for (const networkPolicy of ["none", "namespace"] as const)
-    expect(await create(networkPolicySpec({ ...settings, networkPolicy }, SYSTEM, false))).toContain("created (server dry run)");
+    expect(await create(networkPolicySpec({ ...settings, networkPolicy }, handlersPeers(SYSTEM, "shop"), false))).toContain(
+      "created (server dry run)",
+    );
 });
 
 const OWN = { [LABEL.managedBy]: MANAGED_BY };

@@ -3,7 +3,9 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { type AddressState, mayConnect } from "../../../handlers/observe/address-owner.ts";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import type { Link } from "../../../handlers/observe/link.ts";
+import { isOutsider } from "../../../handlers/owned/abandoned-services.ts";
 import { addressState } from "../../../handlers/watch/address-state.ts";
+import { outsiderOf } from "../../../handlers/watch/workloads.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { steadyNow } from "../../../model/clock.ts";
 import type { PodFact } from "../../../model/facts.ts";
@@ -112,4 +114,22 @@ test.each([
   const items = new Map([["shop/a", { metadata: { uid }, status: { phase, podIP } } as Pod]]);
   const pods = { items: () => items, outdatedForMs: () => outdatedMs };
   expect(addressState(pods, "shop", { name: "a", uid: "own", ip: "10.0.0.1" })).toBe(expected);
+});
+
+test("a running pod without a sandbox has left its address, as a member and as an outsider", async () => {
+  const { links, port } = await setUp("redis", "held");
+  const podWith = (status: string): Pod => ({
+    metadata: { name: "a", uid: "own" },
+    spec: { containers: [{ name: "redis", ports: [{ containerPort: port }] }] },
+    status: { phase: "Running", podIP: "127.0.0.1", conditions: [{ type: "PodReadyToStartContainers", status }] },
+  });
+  const pods = { items: () => new Map([["shop/a", podWith("False")]]), outdatedForMs: () => 0 };
+  expect(addressState(pods, "shop", { name: "a", uid: "own", ip: "127.0.0.1" })).toBe("left");
+  expect(["False", "True"].map(podWith).map(isOutsider)).toEqual([false, true]);
+  const read = (status: string) => links.readOutsiders([outsiderOf(podWith(status))].filter((one) => one !== undefined));
+  expect(await read("False")).toHaveLength(1);
+  const link = links.outsiderLinkAt({ ip: "127.0.0.1", port })?.link;
+  expect(link?.state).toBe("timeout");
+  await read("True");
+  await reaches(link, "up");
 });

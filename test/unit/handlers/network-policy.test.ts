@@ -6,7 +6,12 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { blocking, type End } from "../../../cli/doctor/network.ts";
 import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";
-import { networkPolicyChanges, networkPolicyFacts, networkPolicySpec } from "../../../handlers/owned/network-policy.ts";
+import {
+  handlersPeers,
+  networkPolicyChanges,
+  networkPolicyFacts,
+  networkPolicySpec,
+} from "../../../handlers/owned/network-policy.ts";
 import { Reconciler } from "../../../handlers/owned/reconcile.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { NetworkPolicy, Pod } from "../../../kube/types.ts";
@@ -33,6 +38,7 @@ const LABELLED = end("shop", { "redis-ha.io/client": "cache" });
 const OTHER_GROUP = end("shop", { "redis-ha.io/cluster": "carts" });
 const STRANGER = end("elsewhere", { app: "web" });
 const HANDLERS = end("redis-ha-system", { "app.kubernetes.io/name": "redis-ha" });
+const PEERS = handlersPeers("redis-ha-system", "shop");
 
 const other = (name: string, spec: object): NetworkPolicy =>
   ({ metadata: { name, namespace: "shop" }, spec }) as unknown as NetworkPolicy;
@@ -45,7 +51,7 @@ const asMap = (policies: readonly NetworkPolicy[]) => new Map(policies.map((one)
  */
 function reached(policy: string, others: readonly NetworkPolicy[], from: End, ports = ALL): number[] {
   const isolated = networkPolicyFacts(GROUP, PODS, asMap(others)).isolated();
-  const spec = networkPolicySpec(settings(policy), "redis-ha-system", isolated);
+  const spec = networkPolicySpec(settings(policy), PEERS, isolated);
   const all = [...others, other("cache-redis-ha", spec)] as Parameters<typeof blocking>[0];
   return ports.filter((port) => blocking(all, from, MEMBER, port).length === 0);
 }
@@ -53,6 +59,15 @@ function reached(policy: string, others: readonly NetworkPolicy[], from: End, po
 const ALL = [1, 6379, 9121, 26379, 65_535];
 const OURS = [6379, 26379];
 const OTHERS = [1, 9121, 65_535];
+
+test("the separate handlers of another namespace cannot reach Redis or Sentinel", () => {
+  const handlersFor = (namespace: string): End => ({
+    ...HANDLERS,
+    labels: { ...HANDLERS.labels, "redis-ha.io/handlers-for": namespace },
+  });
+  expect(reached("namespace", [], handlersFor("shop"), OURS)).toEqual(OURS);
+  expect(reached("namespace", [], handlersFor("blog"), OURS)).toEqual([]);
+});
 
 test("only members reach the guard, with and without a policy that denies all traffic", () => {
   for (const others of [[], [other("deny", { podSelector: {}, policyTypes: ["Ingress"] })]]) {
@@ -117,7 +132,7 @@ function keeper(): { keep: (policy: string, port?: string) => void; said: string
   const policy = new Reconciler(options as unknown as GroupOptions, notifier as unknown as GroupNotifier);
   const keep = (wanted: string, port?: string): void => {
     const facts = networkPolicyFacts(GROUP, PODS, asMap(policies()));
-    policy.keep(networkPolicyChanges(facts, settings(wanted, port), "redis-ha-system", service));
+    policy.keep(networkPolicyChanges(facts, settings(wanted, port), PEERS, service));
   };
   return { keep, said };
 }

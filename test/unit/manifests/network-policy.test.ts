@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { blocking, type End, type NetworkPolicy } from "../../../cli/doctor/network.ts";
-import { ADMIN_PORT, HANDLERS_LABELS, SYSTEM_NAMESPACE } from "../../../model/names.ts";
+import { ADMIN_PORT, HANDLERS_FOR, HANDLERS_LABELS, REDIS_PORT, SYSTEM_NAMESPACE } from "../../../model/names.ts";
 
 const FILE = new URL("../../../manifests/overlays/network-policy/network-policy.yaml", import.meta.url);
 const WEBHOOK_PORT = 8443;
@@ -28,4 +28,13 @@ test.each([
   const to = end(SYSTEM_NAMESPACE, HANDLERS_LABELS);
   const isBlocked = (port: number): boolean => blocking([policy()], end(namespace), to, port).length > 0;
   expect([isBlocked(WEBHOOK_PORT), isBlocked(ADMIN_PORT)]).toEqual([webhookBlocked, adminBlocked]);
+});
+
+test("the example for a chosen namespace admits only its pods, its handlers and its applications", () => {
+  const page = readFileSync(new URL("../../../docs/security.md", import.meta.url), "utf8");
+  const example = parse(/ {2}apiVersion: networking[^`]+/.exec(page)?.[0] ?? "") as NetworkPolicy;
+  const handlersFor = (namespace: string): End => end(SYSTEM_NAMESPACE, { ...HANDLERS_LABELS, [HANDLERS_FOR]: namespace });
+  const isAdmitted = (from: End): boolean => blocking([example], from, end("shop"), REDIS_PORT).length === 0;
+  expect([end("shop"), handlersFor("shop"), end("shop-apps")].map(isAdmitted)).toEqual([true, true, true]);
+  expect([end("blog"), handlersFor("blog"), end(SYSTEM_NAMESPACE)].map(isAdmitted)).toEqual([false, false, false]);
 });
