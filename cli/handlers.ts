@@ -30,9 +30,7 @@ export async function ownPods(target: Pick<Target, "kube" | "system">, labels: L
 /** Running pods that manage the groups of the target's namespace, or of any namespace if the target has none. */
 export async function handlerPods(target: Pick<Target, "kube" | "system"> & Partial<Target>): Promise<Pod[]> {
   const pods = await ownPods(target, HANDLERS_LABELS);
-  return pods.filter(
-    (pod) => target.namespace === undefined || (managedNamespaceOf(pod) ?? target.namespace) === target.namespace,
-  );
+  return pods.filter((pod) => target.namespace === undefined || manages(pod, target.namespace));
 }
 
 /** The error text if `handlerPods` finds no pod. */
@@ -47,13 +45,7 @@ export async function askHandlers(target: Target): Promise<Answer> {
   try {
     const pods = await handlerPods(target);
     if (pods.length === 0) return { ok: false, why: noHandlers(target) };
-    const asked = await Promise.all(
-      pods.map(({ metadata }) =>
-        target.kube
-          .get<unknown>(proxyPath(target.system, metadata?.name ?? "", "groups"))
-          .then(readAnswer, (error: unknown): Answer => ({ ok: false, why: reasonOf(error) })),
-      ),
-    );
+    const asked = await Promise.all(pods.map((pod) => askPod(target, pod)));
     const answers = asked.filter((one) => one.ok);
     const failed = asked.find((one) => !one.ok);
     if (answers.length === 0 && failed !== undefined) return failed;
@@ -63,6 +55,18 @@ export async function askHandlers(target: Target): Promise<Answer> {
     return { ok: false, why: reasonOf(error) };
   }
 }
+
+/** The answer of one pod. Separate handlers can report only the groups of their own namespace. */
+async function askPod({ kube, system }: Target, pod: Pod): Promise<Answer> {
+  try {
+    const answer = readAnswer(await kube.get<unknown>(proxyPath(system, pod.metadata?.name ?? "", "groups")));
+    return answer.ok ? { ok: true, groups: answer.groups.filter(({ namespace }) => manages(pod, namespace)) } : answer;
+  } catch (error) {
+    return { ok: false, why: reasonOf(error) };
+  }
+}
+
+const manages = (pod: Pod, namespace: string): boolean => (managedNamespaceOf(pod) ?? namespace) === namespace;
 
 /** A compromised handlers pod can send any text as its version, so print the version only if it has this form. */
 const VERSION_FORM = /^[\w.+-]{1,64}$/;

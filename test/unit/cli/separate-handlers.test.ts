@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
 import { installed } from "../../../cli/doctor/install-check.ts";
-import { handlerPods } from "../../../cli/handlers.ts";
+import { askHandlers, handlerPods, proxyPath } from "../../../cli/handlers.ts";
 import { manifests } from "../../../cli/install/manifests.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Deployment } from "../../../kube/types.ts";
 import { HANDLERS_FOR, HANDLERS_LABELS } from "../../../model/names.ts";
+import { STATUS_VERSION } from "../../../model/status.ts";
 import { startFakeApi } from "../kube/fake-api.ts";
 import { DEPLOYMENT, healthy } from "./doctor-facts.ts";
 
@@ -47,6 +48,21 @@ test("commands ask only the handlers that manage their namespace", async () => {
     (await handlerPods({ kube: api.kube, system: "sys", namespace })).map(({ metadata }) => metadata?.name);
   expect(await asked("shop")).toEqual(["shop", "shared"]);
   expect(await asked(undefined)).toEqual(["shop", "blog", "shared"]);
+  await api.close();
+});
+
+test("the handlers of one namespace cannot report a group of another namespace", async () => {
+  const api = await startFakeApi();
+  const groups = ["shop", "blog"].map((namespace) => ({ namespace, cluster: "cache", changes: [] }));
+  api.put(PATH.pods("sys", "one"), {
+    metadata: { name: "one", labels: { [HANDLERS_FOR]: "shop" } },
+    status: { phase: "Running" },
+  } as object);
+  api.fault = (request, response) =>
+    request.url === proxyPath("sys", "one", "groups") &&
+    response.end(JSON.stringify({ version: STATUS_VERSION, groups })) !== undefined;
+  const answer = await askHandlers({ kube: api.kube, system: "sys", namespace: undefined });
+  expect(answer).toMatchObject({ groups: [{ namespace: "shop" }], mayLackGroups: true });
   await api.close();
 });
 
