@@ -44,7 +44,7 @@ export const networks: Check = (facts) => {
       messages.size === 0 ? [] : [finding(level, "network", `${name}: ${[...messages].join("; ")}`, mend)];
     return [
       ...found("broken", ingress, letIn(group, system)),
-      ...found("broken", egress, letOut(group, system)),
+      ...found("broken", egress, letOut(group, handlers)),
       ...found("broken", between, letBetween(group)),
       // Skip the guard warning if there is an ingress finding. The fix for that finding also opens the guard's port.
       ...(ingress.size === 0 ? found("warning", guard, letIn(group, system)) : []),
@@ -79,12 +79,17 @@ function letIn(group: GroupPods, system: string): string {
   return `${command}   (clients need a rule of their own)`;
 }
 
-function letOut(group: GroupPods, system: string): string {
+/**
+ * Returns a command that creates a NetworkPolicy for egress from the handlers to the group. The policy selects only the
+ * group's own handlers, because it would block all other egress of pods that have no egress policy yet.
+ */
+function letOut(group: GroupPods, handlers: End): string {
   const members = { ...inNamespace(group.namespace), ...podsOf(group) };
   return apply({
-    metadata: { namespace: system, name: `redis-ha-to-${group.namespace}-${group.cluster}` },
+    // A namespace's name has no dot, so the groups of two namespaces never get the same name.
+    metadata: { namespace: handlers.namespace, name: `redis-ha-to-${group.namespace}.${group.cluster}` },
     spec: {
-      podSelector: { matchLabels: HANDLERS_LABELS },
+      podSelector: { matchLabels: handlers.labels },
       policyTypes: ["Egress"],
       egress: [{ to: [members], ports: portsOf(group) }],
     },

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { installed } from "../../../cli/doctor/install-check.ts";
+import { networks } from "../../../cli/doctor/network-check.ts";
 import { askHandlers, handlerPods, proxyPath } from "../../../cli/handlers.ts";
 import { manifests } from "../../../cli/install/manifests.ts";
 import { PATH } from "../../../kube/paths.ts";
@@ -81,4 +82,11 @@ test("doctor reports separate handlers that are down or missing, and shared hand
   expect(messages({ shop: 2, blog: 0 })).toEqual([expect.stringMatching(/redis-ha-handlers-blog is ready.* in namespace blog/)]);
   expect(messages({ blog: 2 })).toEqual([expect.stringContaining("namespace shop has a group, but no handlers")]);
   expect(messages({ shop: 2 }, DEPLOYMENT)).toEqual([expect.stringContaining("runs beside the separate handlers")]);
+});
+
+test("doctor's fix for the egress of one namespace's handlers selects no other handlers", () => {
+  const podSelector = { matchLabels: { ...HANDLERS_LABELS, [HANDLERS_FOR]: "shop" } };
+  const policies = [{ metadata: { name: "deny", namespace: "redis-ha-system" }, spec: { podSelector, policyTypes: ["Egress"] } }];
+  const [found] = networks({ ...healthy(), policies, separateHandlers: [deployment("redis-ha-handlers-shop")] });
+  expect(found?.mend).toContain(`"name":"redis-ha-to-shop.cache"},"spec":{"podSelector":${JSON.stringify(podSelector)}`);
 });
