@@ -8,16 +8,23 @@ const [OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = [0x5b, 0x5d, 0x7b, 0x7d] as
 /** A list or map with fewer values than this is never removed. */
 const SHORT = 100;
 
-/**
- * Calls `visit` for each list and map at this depth; the outermost list or map has depth 1. Returns the approximate
- * number of values in the text.
- */
-export function scan(text: string, depth: number, visit: (start: number, end: number, values: number) => void): number {
-  let [level, values, start, before] = [0, 0, 0, 0];
+export interface Scanned {
+  /** about how many values the text has, at all depths */
+  readonly values: number;
+  /** whether the scanned text has a key that `withoutLongKeys` would replace */
+  readonly hasLongKey: boolean;
+}
+
+/** Calls `visit` for each list and map at this depth; the outermost list or map has depth 1. */
+export function scan(text: string, depth: number, visit: (start: number, end: number, values: number) => void): Scanned {
+  let [level, values, start, before, hasLongKey] = [0, 0, 0, 0, false];
   for (let at = 0; at < text.length; at += 1) {
     const code = text.charCodeAt(at);
-    if (code === QUOTE) at = endOfString(text, at);
-    else if (code === COMMA) values += 1;
+    if (code === QUOTE) {
+      const end = endOfString(text, at);
+      hasLongKey ||= isLongKey(text, at, end + 1);
+      at = end;
+    } else if (code === COMMA) values += 1;
     else if (code === OPEN_LIST || code === OPEN_MAP) {
       level += 1;
       if (level === depth) [start, before] = [at, values];
@@ -27,7 +34,7 @@ export function scan(text: string, depth: number, visit: (start: number, end: nu
       level -= 1;
     }
   }
-  return values;
+  return { values, hasLongKey };
 }
 
 /** A part of a JSON string. The limit of 256 escapes bounds the memory that V8 keeps for backtracking. */
@@ -54,6 +61,13 @@ function endOfString(text: string, start: number): number {
 const LONGEST_KEY = 16_000;
 const COLON = /\s*:/y;
 
+/** Whether the string from `start` to before `end`, with its quotes, is a key and longer than LONGEST_KEY. */
+function isLongKey(text: string, start: number, end: number): boolean {
+  if (end - start <= LONGEST_KEY) return false;
+  COLON.lastIndex = end;
+  return COLON.test(text);
+}
+
 /** A quick check. A string longer than LONGEST_KEY covers a whole window of half that length, with only escaped quotes. */
 function mayHaveLongString(text: string): boolean {
   const window = LONGEST_KEY / 2 - 2;
@@ -71,8 +85,7 @@ export function withoutLongKeys(text: string): string {
   let [done, from] = ["", 0];
   for (let start = text.indexOf('"'); start >= 0 && start < text.length - LONGEST_KEY; ) {
     const end = endOfString(text, start) + 1;
-    COLON.lastIndex = end;
-    if (end - start > LONGEST_KEY && COLON.test(text)) [done, from] = [`${done}${text.slice(from, start)}""`, end];
+    if (isLongKey(text, start, end)) [done, from] = [`${done}${text.slice(from, start)}""`, end];
     start = text.indexOf('"', end);
   }
   return done + text.slice(from);
@@ -93,10 +106,9 @@ export function mayHaveMoreValues(text: string, most: number): boolean {
   return count > most;
 }
 
-export interface Shortened {
+/** The shortened text, and the number of values that remain in it. */
+export interface Shortened extends Scanned {
   readonly text: string;
-  /** about how many values remain, at all depths */
-  readonly values: number;
 }
 
 /**
@@ -111,7 +123,7 @@ export function withoutLongValues(
   replacement?: string,
 ): Shortened {
   let [done, from, kept, removed] = ["", 0, 0, 0];
-  const all = scan(text, depth, (start, end, values) => {
+  const { values: all, hasLongKey } = scan(text, depth, (start, end, values) => {
     if (values < SHORT || (values <= most.each && kept + values <= most.all)) {
       kept += values;
       return;
@@ -120,5 +132,5 @@ export function withoutLongValues(
     from = end;
     removed += values;
   });
-  return { text: done + text.slice(from), values: all - removed };
+  return { text: done + text.slice(from), values: all - removed, hasLongKey };
 }

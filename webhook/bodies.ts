@@ -133,12 +133,11 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
 
 /** Returns the parsed body, or undefined if it is not JSON or would take long to parse. */
 function parseBody(text: string): unknown {
-  if (withoutLongKeys(text).length < text.length) return undefined;
   const short = mayHaveMoreValues(text, MOST_VALUES)
     ? withoutLongValues(text, OBJECT_DEPTH, VALUES, JSON.stringify(OVERSIZED))
-    : { text, values: 0 };
+    : { text, values: 0, hasLongKey: withoutLongKeys(text) !== text };
   try {
-    return short.values > VALUES.all ? undefined : JSON.parse(short.text);
+    return short.hasLongKey || short.values > VALUES.all ? undefined : JSON.parse(short.text);
   } catch {
     return undefined;
   }

@@ -45,8 +45,8 @@ export function objects(value: unknown): readonly { readonly index: number; read
 }
 
 /**
- * Returns the first object in the list whose `name` matches, with its index. Uses a plain loop for speed, because the
- * webhook calls this function for every injected variable.
+ * Returns the first object in the list whose `name` matches, with its index. Uses a plain loop for speed, because
+ * each admission calls this function many times.
  */
 export function named(value: unknown, name: string): { readonly index: number; readonly object: JsonObject } | undefined {
   const list = asArray(value);

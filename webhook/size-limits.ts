@@ -1,6 +1,6 @@
 /** Finds oversized objects, which would take the webhook seconds to check or would exhaust its memory. Pure. */
 import { LONGEST_NAME } from "../model/names.ts";
-import { asObject, asString, at, field, type Json, objects, stringMap } from "./json.ts";
+import { asArray, asObject, asString, at, field, type Json, objects } from "./json.ts";
 
 /**
  * The most entries in a map or list, such as labels, containers or mounts. No real object has this many. The API server
@@ -39,7 +39,9 @@ export function sizeProblem(object: unknown, kind: string): string | undefined {
 function manyKeys(object: unknown): string | undefined {
   const found = MAPS.find((path) => hasMany(at(object, ...path)));
   if (found !== undefined) return found.join(".");
-  return podSpecsOf(object).flatMap((spec) => longListOf(spec) ?? [])[0];
+  return podSpecsOf(object)
+    .map(longListOf)
+    .find((name) => name !== undefined);
 }
 
 function longListOf(spec: unknown): string | undefined {
@@ -59,15 +61,18 @@ const ANNOTATIONS_BYTES = 256 * 1024;
 function hasLongAnnotations(object: unknown): boolean {
   return [at(object, "metadata"), at(object, "spec", "template", "metadata")].some(
     (metadata) =>
-      Object.values(stringMap(at(metadata, "annotations"))).reduce((sum, text) => sum + text.length, 0) > ANNOTATIONS_BYTES,
+      Object.values(asObject(at(metadata, "annotations")) ?? {}).reduce(
+        (sum: number, text) => sum + (asString(text)?.length ?? 0),
+        0,
+      ) > ANNOTATIONS_BYTES,
   );
 }
 
 /** Whether a container or volume has a name longer than LONGEST_NAME. Thousands of messages could repeat that name. */
 function hasLongName(object: unknown): boolean {
-  const named = podSpecsOf(object).flatMap((spec) => LISTS.flatMap((list) => objects(at(spec, list))));
   // The API server checks the length of names only after the webhooks.
-  return named.some((entry) => (asString(field(entry.object, "name")) ?? "").length > LONGEST_NAME);
+  const isLong = (entry: Json): boolean => (asString(asObject(entry)?.name)?.length ?? 0) > LONGEST_NAME;
+  return podSpecsOf(object).some((spec) => LISTS.some((list) => asArray(at(spec, list))?.some(isLong)));
 }
 
 /** The spec of a pod, and that of a workload's template. A forged object can have both. */

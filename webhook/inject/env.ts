@@ -14,7 +14,7 @@ import {
   systemSecretName,
 } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
-import { asNumber, at, covers, field, type JsonObject, named } from "../json.ts";
+import { asNumber, at, covers, field, type JsonObject, named, objects } from "../json.ts";
 import type { Patch, Path } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
@@ -70,15 +70,22 @@ export function groupEnv(view: PodView): JsonObject[] {
 /** Sets variables of a container by name. All other variables and their order stay. */
 export function injectEnv(view: PodView, patch: Patch, container: JsonObject, path: Path, wanted: readonly JsonObject[]): void {
   const list = field(container, "env");
+  // Index the variables once, because a container can have hundreds. Of two equal names, the first counts.
+  const existing = new Map(
+    objects(list)
+      .toReversed()
+      .map((entry) => [entry.object.name, entry]),
+  );
   // The pod's template can be a copy of an injected pod that had other settings. So set each optional variable that
   // this pod does not need to "".
   for (const name of OPTIONAL) {
-    const stale = view.fresh && named(wanted, name) === undefined ? named(list, name) : undefined;
-    if (stale !== undefined && field(stale.object, "value") !== "") patch.replace([...path, "env", stale.index], text(name, ""));
+    const stale = view.fresh ? existing.get(name) : undefined;
+    if (stale !== undefined && named(wanted, name) === undefined && field(stale.object, "value") !== "")
+      patch.replace([...path, "env", stale.index], text(name, ""));
   }
   for (const variable of wanted) {
     const name = String(field(variable, "name"));
-    const found = named(list, name);
+    const found = existing.get(name);
     if (found === undefined) patch.append([...path, "env"], list, variable);
     else if (view.fresh && !CLI_PASSWORDS.includes(name) && !covers(found.object, variable))
       patch.replace([...path, "env", found.index], variable);

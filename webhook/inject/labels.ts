@@ -51,7 +51,9 @@ export function injectAnnotations(view: PodView, patch: Patch): void {
  * one in 7 · 10^9.
  */
 function randomInstance(random: () => number): string {
-  return Array.from({ length: INSTANCE_LENGTH }, () => ALPHABET[Math.floor(random() * ALPHABET.length)]).join("");
+  let instance = "";
+  while (instance.length < INSTANCE_LENGTH) instance += ALPHABET[Math.floor(random() * ALPHABET.length)];
+  return instance;
 }
 
 function status(view: PodView): string {

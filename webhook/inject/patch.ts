@@ -13,11 +13,15 @@ export type Path = readonly (string | number)[];
 /** A JSON pointer. `/` in a key becomes `~1`, and `~` becomes `~0`. */
 export function pointer(path: Path): string {
   let text = "";
-  for (const part of path) text += `/${typeof part === "string" && /[~/]/.test(part) ? escaped(part) : part}`;
+  for (const part of path) text += `/${typeof part === "string" ? escaped(part) : part}`;
   return text;
 }
 
-const escaped = (part: string): string => part.replaceAll("~", "~0").replaceAll("/", "~1");
+/** Tests before it replaces, because `replaceAll` is slow and most parts need no escaping. */
+function escaped(part: string): string {
+  const text = part.includes("~") ? part.replaceAll("~", "~0") : part;
+  return text.includes("/") ? text.replaceAll("/", "~1") : text;
+}
 
 export class Patch {
   readonly operations: Operation[] = [];

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { mayHaveMoreValues, scan, withoutLongKeys } from "../../../model/long-values.ts";
 
-const count = (text: string): number => scan(text, 1, () => undefined);
+const count = (text: string): number => scan(text, 1, () => undefined).values;
 const trickyText = fc.string({ unit: fc.constantFrom('"', "\\", ",", "[", "{", "a", "\n"), maxLength: 700, size: "max" });
 
 test("quotes, backslashes and brackets inside strings are not counted", () => {
