@@ -605,7 +605,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.namespace
             - name: NODE_OPTIONS
-              value: --expose-gc --max-semi-space-size=2 --max-old-space-size=160
+              value: --expose-gc --max-semi-space-size=4 --max-old-space-size=160
             - name: MALLOC_ARENA_MAX
               value: "1"
             - name: MALLOC_MMAP_THRESHOLD_

@@ -9,6 +9,7 @@ import type { Server } from "node:https";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { pino } from "pino";
 import { mayHaveMoreValues, withoutLongKeys, withoutLongValues } from "../model/long-values.ts";
+import { bodyBuffers } from "./body-buffers.ts";
 import { connectionLimit } from "./connections.ts";
 import { namespaceOf } from "./namespace.ts";
 import { Pauses } from "./pauses.ts";
@@ -57,6 +58,7 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
   const pauses = new Pauses();
   const usual = createTurns(USUAL_ROOM, maxDelayMs, USUAL_SHARE, pauses);
   const large = createTurns(LARGE_ROOM, maxDelayMs, LARGE_ROOM, pauses);
+  const bufferFor = bodyBuffers(LARGE, LARGE_ROOM);
   const count = connectionLimit(OPEN.room);
   const largeTurns = new WeakMap<FastifyRequest, Turn>();
   const namespaces = new WeakMap<FastifyRequest, string>();
@@ -108,8 +110,13 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
   app.addContentTypeParser("application/json", (request, payload, done) => {
     if (lengthOf(request) > BODY_LIMIT) return done(refusal(413, "the body is too large"));
     // Copy into one Buffer, so that a body sent in many small pieces needs no extra memory.
-    let body = Buffer.allocUnsafe(lengthOf(request));
+    let { bytes: body, release } = bufferFor(lengthOf(request));
     let filled = 0;
+    const free = (): void => {
+      body = NOTHING;
+      release();
+    };
+    payload.once("close", free);
     payload.on("data", (piece: Buffer) => {
       filled += piece.copy(body, filled);
     });
@@ -122,7 +129,7 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
         // Treat invalid UTF-8 as an empty text, which is refused. Decoding would turn each invalid byte into U+FFFD,
         // which takes three bytes if the answer quotes it.
         const text = isUtf8(body.subarray(0, filled)) ? body.toString("utf8", 0, filled) : "";
-        body = NOTHING;
+        free();
         const review = parseBody(text);
         if (review === undefined) done(refusal(400, "the body is not JSON, has too many values, or has an overlong key"));
         else done(null, review);

@@ -4,7 +4,6 @@ import { mkdtempSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { PROGRAM } from "../../scripts/bundle.ts";
 import { createAuthority, writePair } from "../../test/unit/webhook/certificate.ts";
 import { buildCommit } from "../earlier.ts";
 import { quantile } from "../quantile.ts";
@@ -43,7 +42,7 @@ const FIRST_PORT = 21_000;
 const CORE = cpus().length - 1;
 if (CORE > 0) execFileSync("taskset", ["-a", "-c", "-p", `0-${CORE - 1}`, String(process.pid)], { stdio: "ignore" });
 
-const earlier = values.before === undefined ? undefined : join(buildCommit(values.before), "dist", PROGRAM);
+const earlier = values.before === undefined ? undefined : buildCommit(values.before);
 const startOther: typeof startGo = async (...where) =>
   earlier === undefined
     ? await startGo(...where)

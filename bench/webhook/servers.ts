@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "node:tls";
 import { parse } from "yaml";
-import { bundle } from "../../scripts/bundle.ts";
+import { bundle, PROGRAM, ROOT } from "../../scripts/bundle.ts";
 
 export interface Server {
   readonly name: string;
@@ -26,9 +26,12 @@ const SOURCES = join(import.meta.dirname, "go");
 /** The unit of the CPU times in /proc/PID/stat. */
 const TICK_MS = 10;
 
-/** Starts the same program as in the image. @param other the bundle of another version */
+/**
+ * Starts the same program as in the image, with the environment of its manifest.
+ * @param other the folder of another version (`buildCommit`)
+ */
 export async function startRedisHa(port: number, certs: string, core: string, other?: string): Promise<Server> {
-  const program = other ?? (await bundle());
+  const program = other === undefined ? await bundle() : join(other, "dist", PROGRAM);
   const flags = [
     "--no-handlers",
     `--certs-dir=${certs}`,
@@ -39,7 +42,7 @@ export async function startRedisHa(port: number, certs: string, core: string, ot
   // No API server is needed, because the certificate is in a directory.
   const env = {
     ...process.env,
-    ...manifestEnv(),
+    ...manifestEnv("deployment.yaml", other),
     NODE_ENV: "production",
     KUBECONFIG: "/nonexistent",
   };
@@ -49,8 +52,8 @@ export async function startRedisHa(port: number, certs: string, core: string, ot
 }
 
 /** The environment from the manifest: memory limits of Node and of the C library. */
-export function manifestEnv(file = "deployment.yaml"): Record<string, string> {
-  const manifest = parse(readFileSync(join(import.meta.dirname, "../../manifests/base", file), "utf8")) as {
+export function manifestEnv(file = "deployment.yaml", root = ROOT): Record<string, string> {
+  const manifest = parse(readFileSync(join(root, "manifests", "base", file), "utf8")) as {
     spec: { template: { spec: { containers: { env: { name: string; value?: string }[] }[] } } };
   };
   const variables = manifest.spec.template.spec.containers[0]?.env ?? [];

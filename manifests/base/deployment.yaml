@@ -61,7 +61,7 @@ spec:
             # These settings keep the memory below the limit. Without them, many large reviews raised the memory use to
             # 310 MiB permanently (bench/webhook/README.md).
             - name: NODE_OPTIONS
-              value: --expose-gc --max-semi-space-size=2 --max-old-space-size=160
+              value: --expose-gc --max-semi-space-size=4 --max-old-space-size=160
             - name: MALLOC_ARENA_MAX
               value: "1"
             - name: MALLOC_MMAP_THRESHOLD_

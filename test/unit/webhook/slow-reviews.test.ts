@@ -11,6 +11,8 @@ test("an overlong key is refused before the body is parsed, and an equally long 
   const post = (nodeSelector: Record<string, string>) =>
     served.client.post("/mutate/pods", review(redisPod(undefined, { nodeSelector })));
   expect(await post({ [long]: "a" })).toMatchObject({ status: 400, body: expect.stringContaining("overlong key") });
+  const withManyCommas = { [long]: ",".repeat(30_000) };
+  expect(await post(withManyCommas)).toMatchObject({ status: 400, body: expect.stringContaining("overlong key") });
   expect((await post({ a: long })).json).toHaveProperty("response.allowed", true);
 });
 
