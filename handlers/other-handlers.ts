@@ -9,6 +9,7 @@ import { withLabels } from "../kube/selector.ts";
 import type { KubeObject, Pod } from "../kube/types.ts";
 import { HANDLERS_FOR, HANDLERS_LABELS } from "../model/names.ts";
 import type { Logger } from "../report/log.ts";
+import { hasEnded } from "./watch/pod-fact.ts";
 
 const ASK_EVERY_MS = 500;
 const HOW_TO_CONTINUE =
@@ -25,7 +26,7 @@ export const managedNamespaceOf = ({ metadata }: KubeObject): string | undefined
  */
 export function competingPods(pods: readonly Pod[], handlersFor: string | undefined): string[] {
   return pods
-    .filter(({ status }) => status?.phase !== "Succeeded" && status?.phase !== "Failed")
+    .filter((pod) => !hasEnded(pod))
     .filter((pod) => (managedNamespaceOf(pod) === undefined) !== (handlersFor === undefined))
     .map(({ metadata }) => metadata?.name ?? "");
 }

@@ -57,8 +57,4 @@ export const areCostly = (selectors: readonly (Selector | undefined)[], pods: nu
   pods * selectors.reduce((sum, one) => sum + 1 + (one === undefined ? 0 : termsOf(one)), 0) > MOST_COMPARISONS;
 
 /** The query for objects with these labels. */
-export const withLabels = (labels: Labels): { labelSelector: string } => ({
-  labelSelector: Object.entries(labels)
-    .map(([key, value]) => `${key}=${value}`)
-    .join(","),
-});
+export const withLabels = (matchLabels: Labels): { labelSelector: string } => ({ labelSelector: selectorText({ matchLabels }) });

@@ -4,7 +4,7 @@
  * and the chart from this file.
  */
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
-import { HANDLERS_ACCOUNT, LABEL, OWN_LABELS, POD_SECURITY, SYSTEM_NAMESPACE } from "../../model/names.ts";
+import { GROUPS_ROLE, HANDLERS_ACCOUNT, LABEL, OWN_LABELS, POD_SECURITY, SYSTEM_NAMESPACE } from "../../model/names.ts";
 
 type Webhook = NonNullable<MutatingWebhookConfiguration["webhooks"]>[number];
 
@@ -46,7 +46,7 @@ export const CHOSEN_RULE: NamespaceRule = {
   message:
     "redis-ha runs groups only in chosen namespaces. On a shared cluster, these should also be dedicated namespaces. " +
     "If namespaces have separate handlers, see docs/security.md. Otherwise an administrator can choose this one: " +
-    "kubectl -n NAMESPACE create rolebinding redis-ha --clusterrole=redis-ha-groups " +
+    `kubectl -n NAMESPACE create rolebinding redis-ha --clusterrole=${GROUPS_ROLE} ` +
     `--serviceaccount=${SYSTEM_NAMESPACE}:${HANDLERS_ACCOUNT}`,
 };
 
