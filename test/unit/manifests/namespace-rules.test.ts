@@ -21,7 +21,9 @@ test("the components match the rules (after a change: npm run manifests)", () =>
 
 test("the default installation has no rule", () => {
   const text = JSON.stringify(manifests());
-  for (const word of ["redis-ha-pod-security", "redis-ha-chosen-namespaces", "authorizer.serviceAccount"]) expect(text).not.toContain(word);
+  for (const word of ["redis-ha-pod-security", "redis-ha-chosen-namespaces", "authorizer.serviceAccount"])
+    expect(text).not.toContain(word);
+  expect(text.match(/authorizer[^)]*\)/g), "only the rule for Leases").toEqual(["authorizer.group('coordination.k8s.io')"]);
 });
 
 test("each webhook gets both rules", () => {
