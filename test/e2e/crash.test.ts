@@ -7,15 +7,11 @@ import { join } from "node:path";
 import { env } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect } from "vitest";
-import { PATH } from "../../kube/paths.ts";
-import { withLabels } from "../../kube/selector.ts";
-import type { Pod } from "../../kube/types.ts";
-import { HANDLERS_LABELS } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { sayRow } from "./lib/crash-row.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { type Group, isReady, WHOLE_MS } from "./lib/group.ts";
-import { leader, leadingProcess, podOf } from "./lib/handlers.ts";
+import { allHandlerPods, leader, leadingProcess, podOf } from "./lib/handlers.ts";
 import { EXAMPLES, type K8s, SYSTEM, signal } from "./lib/k8s.ts";
 import { newestTimeline } from "./lib/newest-timeline.ts";
 import { test } from "./lib/scenario.ts";
@@ -34,8 +30,6 @@ const BREAKPOINTS: typeof EVERY = ALL
   ? { handover: ["voted", "promoted", "agreed", "patched"], failover: EVERY.failover }
   : { handover: ["promoted"], failover: [] };
 
-/** The most writes that a killed master may have acknowledged but not sent to a replica yet. */
-const KILL_LOST = 8;
 /** The maximum number of tries to set a breakpoint in the leader. A try fails if the Lease gets a new holder. */
 const ARM_TRIES = 5;
 /**
@@ -68,8 +62,8 @@ afterEach(() => breakpoint?.close());
 /** Also waits until deleted pods are gone, because such a pod can hold the Lease for some more seconds. */
 async function twoHandlers(k8s: K8s): Promise<void> {
   await waitUntil("two replicas of the handlers", WHOLE_MS, async () => {
-    const { items } = await k8s.kube.list<Pod>(PATH.pods(SYSTEM), { query: withLabels(HANDLERS_LABELS) });
-    expect(items.map((pod) => isReady(pod) && pod.metadata?.deletionTimestamp === undefined)).toEqual([true, true]);
+    const pods = await allHandlerPods(k8s);
+    expect(pods.map((pod) => isReady(pod) && pod.metadata?.deletionTimestamp === undefined)).toEqual([true, true]);
   });
 }
 

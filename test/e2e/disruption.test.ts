@@ -12,7 +12,7 @@ import { REASON } from "../../model/reasons.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { waitForEvent } from "./lib/events.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { type K8s, signal } from "./lib/k8s.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
@@ -31,8 +31,6 @@ const HANDOVER_GAP_MS = 3000;
  * the evictions cause syncs too. So the change of the Service may have to wait for the next sync.
  */
 const DRAIN_GAP_MS = 5000;
-/** The most writes that a killed master may have acknowledged but not sent yet. */
-const KILL_LOST = 8;
 /** An address from a range for documentation (RFC 5737). */
 const BALANCER = "192.0.2.77";
 const GROUP_BUDGET = budgetName("cache");

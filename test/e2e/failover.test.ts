@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
 import type { Timeline } from "../../model/timeline.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import type { Group } from "./lib/group.ts";
 import { timelines } from "./lib/handlers-view.ts";
 import { metricOfEachReplica } from "./lib/installation.ts";
@@ -14,11 +14,6 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 /** The longest allowed gaps in writes, in ms. They allow for a busy machine; bench/failover measures exact gaps. */
 const KILL_GAP_MS = 4000;
 const HANDOVER_GAP_MS = 3000;
-/**
- * At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed.
- * Replication is asynchronous.
- */
-const KILL_LOST = 8;
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
 /**

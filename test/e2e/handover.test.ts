@@ -12,7 +12,7 @@ import type { Pod } from "../../kube/types.ts";
 import { ANNOTATION, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { gapText, servedGapMs } from "./lib/client-pod.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { withoutHandlers } from "./lib/handlers.ts";
 import { EXAMPLES, type K8s, signal } from "./lib/k8s.ts";
@@ -28,8 +28,6 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const HANDOVER_GAP_MS = 3000;
 /** The longest allowed time without writes after a kill, if Sentinel promotes a replica, in ms. */
 const KILL_GAP_MS = 6000;
-/** At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed. */
-const KILL_LOST = 8;
 
 async function ask(group: Group, pod = "any"): Promise<void> {
   const annotations = { [REQUEST.handover]: pod };

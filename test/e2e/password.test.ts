@@ -2,15 +2,13 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { MARK, REDIS_PORT, secretName } from "../../model/names.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { WHOLE_MS } from "./lib/group.ts";
 import { EXAMPLES, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
 import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
-/** At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed. */
-const KILL_LOST = 8;
 const NEW = "another-one-123";
 
 test("the password in the Secret changes, a replica is deleted, the master is killed: the new master has the data", async ({

@@ -5,7 +5,7 @@
 import { expect } from "vitest";
 import { ANNOTATION } from "../../model/names.ts";
 import { countOf, seed } from "./lib/data.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { withoutHandlers } from "./lib/handlers.ts";
 import { signal } from "./lib/k8s.ts";
@@ -16,8 +16,6 @@ import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = 50_000;
-/** At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed. */
-const KILL_LOST = 8;
 /** The group's down-after, in ms. A container restarts faster than that, also on a busy machine. */
 const DOWN_AFTER_MS = 10_000;
 

@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import { expect } from "vitest";
 import { LABEL, masterName, SENTINEL_PORT } from "../../model/names.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { withoutHandlers } from "./lib/handlers.ts";
 import { EXAMPLES, signal } from "./lib/k8s.ts";
@@ -17,8 +17,6 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const FORGOTTEN_MS = 60_000;
 const REPLACEMENTS = 10;
 const KILL_AFTER_MS = 30_000;
-/** At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed. */
-const KILL_LOST = 8;
 const TEST_MS = 240_000;
 
 async function sentinelPods(group: Group): Promise<string[]> {

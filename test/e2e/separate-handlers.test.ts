@@ -8,8 +8,9 @@ import type { Lease } from "../../kube/types.ts";
 import { DEPLOYMENT, handlersName } from "../../model/names.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { WHOLE_MS } from "./lib/group.ts";
+import { groupStatuses } from "./lib/handlers-view.ts";
 import { EXAMPLES, type K8s, SYSTEM, signal } from "./lib/k8s.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";
@@ -18,8 +19,6 @@ import { untilInjected } from "./lib/webhook-reach.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const QUICKSTART = join(EXAMPLES, "quickstart.yaml");
-/** The most writes that a killed master may have acknowledged but not sent to a replica yet. */
-const KILL_LOST = 8;
 
 /** The holder of the Lease of a namespace's handlers, or of the shared handlers; "" if the Lease is free. */
 const holderOf = (k8s: K8s, namespace: string | undefined): Promise<string> =>
@@ -55,8 +54,14 @@ test("a group fails over while the handlers of another namespace are down", { ti
       for (const namespace of [space.namespace, other]) {
         await untilLed(k8s, namespace);
         const answer = await askHandlers({ kube: k8s.kube, system: SYSTEM, namespace });
-        expect(answer, "the handlers know only their own groups").toMatchObject({ groups: [{ namespace }] });
+        expect(answer, "the command line finds the group").toMatchObject({ groups: [{ namespace }] });
       }
+      // Ask the pods directly, because askHandlers drops the groups of other namespaces.
+      for (const { pod, groups } of await groupStatuses(k8s))
+        expect(
+          groups.filter(({ namespace }) => !pod.startsWith(handlersName(namespace))),
+          pod,
+        ).toEqual([]);
       expect(await doctor()).not.toContain("install:");
 
       await scale(k8s, handlersName(other), 0);

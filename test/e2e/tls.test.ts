@@ -10,7 +10,7 @@ import { REDIS_PORT, REQUEST, SENTINEL_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { noticedIn } from "./lib/client-pod.ts";
 import { waitForEvent } from "./lib/events.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { EXAMPLES, type K8s, signal } from "./lib/k8s.ts";
 import { type Space, test } from "./lib/scenario.ts";
@@ -27,8 +27,6 @@ const TEST_MS = 400_000;
 /** The longest allowed times without writes on a busy machine, in ms. */
 const HANDOVER_GAP_MS = 3000;
 const KILL_GAP_MS = 4000;
-/** At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed. */
-const KILL_LOST = 8;
 
 /**
  * Renews the Secret, and then annotates the group's pods. A change of a pod makes the kubelet read the Secret at once,

@@ -4,15 +4,13 @@ import { PATH } from "../../kube/paths.ts";
 import { ANNOTATION, masterServiceName, USERS_FILE } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { waitForEvent } from "./lib/events.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { EXAMPLES, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
 import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
-/** At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed. */
-const KILL_LOST = 8;
 const ROLLED_OUT_MS = 180_000;
 /** The Secret with more users for applications. */
 const MORE_USERS = "cache-users";

@@ -4,6 +4,12 @@ import { gapText, servedGapMs, type Verdict, type Window } from "./client-pod.ts
 import { type Expected, type Group, WHOLE_MS } from "./group.ts";
 import { say, waitUntil } from "./wait.ts";
 
+/**
+ * At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed.
+ * Replication is asynchronous.
+ */
+export const KILL_LOST = 8;
+
 export interface FaultResult {
   /** the pods that were the master before and after */
   readonly before: string;

@@ -24,7 +24,7 @@ export async function withoutHandlers<T>(k8s: K8s, work: () => Promise<T>): Prom
   try {
     await scale(0);
     await waitUntil("the handlers to be gone", AWAY_MS, async () => {
-      const remaining = await pods(k8s);
+      const remaining = await allHandlerPods(k8s);
       if (remaining.length > 0) throw new Error(`${remaining.length} are left`);
     });
     return await work();
@@ -62,7 +62,8 @@ export async function leader(k8s: K8s): Promise<string> {
 /** The pod of a process, from its identity. */
 export const podOf = (identity: string): string => podOfIdentity(identity) ?? "";
 
-async function pods(k8s: K8s): Promise<Pod[]> {
+/** All pods of the handlers, also those that are starting or ending. */
+export async function allHandlerPods(k8s: K8s): Promise<Pod[]> {
   const { items } = await k8s.kube.list<Pod>(PATH.pods(SYSTEM), { query: withLabels(HANDLERS_LABELS) });
   return items;
 }

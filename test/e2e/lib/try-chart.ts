@@ -8,7 +8,7 @@ import { buildHelm } from "../../cluster/build/helm.ts";
 import { kubeconfigPath } from "../../cluster/cluster.ts";
 import { run } from "../../cluster/process.ts";
 import { ownCluster } from "./clusters.ts";
-import { underFault, verdict } from "./fault.ts";
+import { KILL_LOST, underFault, verdict } from "./fault.ts";
 import { type Group, WHOLE_MS } from "./group.ts";
 import { type K8s, signal } from "./k8s.ts";
 import type { Space } from "./scenario.ts";
@@ -35,8 +35,6 @@ export const RELEASE = "shop";
 export const CHART_MS = 900_000;
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = Array.from({ length: 1000 }, (_, at) => `key-${at}`);
-/** At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed. */
-const KILL_LOST = 8;
 /** The longest allowed gap in writes, in ms. The check can also fail because kube-proxy is busy with other changes. */
 const GAP_MS = 1000;
 
