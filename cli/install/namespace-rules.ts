@@ -78,8 +78,9 @@ const LABELLING = {
 };
 
 /**
- * A CEL expression for requests that set a label by which the handlers watch pods and Services. The handlers are
- * exempt, because they still maintain the Services of groups that existed before the rule was installed.
+ * A CEL expression for requests that add or change the cluster or instance label of a pod or Service. The handlers
+ * watch objects with these labels. Their own requests are exempt, because they still maintain the Services of groups
+ * that existed before the rule was installed.
  */
 const SETS_WATCHED_LABEL = [
   "request.resource.resource in ['pods', 'services']",

@@ -16,7 +16,8 @@ const WAIT_MS = 50;
 const SOURCE_RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
 /**
- * Removes the selector, label and annotations of redis-ha from the Service. Returns why that failed, or undefined.
+ * Points the Service at the workload's pods, and removes the marks and requests of redis-ha. An adopted Service also
+ * loses the group's label. Returns why that failed, or undefined.
  * @param deadline a time by performance.now(); no retry starts if the retry could end after this time
  */
 export async function giveBack({ kube, group, facts, leading }: ActContext, deadline: number): Promise<string | undefined> {

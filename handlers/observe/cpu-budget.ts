@@ -36,8 +36,8 @@ export class CpuBudget {
 
   /**
    * @param onExceeded called after each piece of work that leaves the budget below zero
-   * @param mostSlowdown `charge` takes the work's elapsed time from the budget, but at most `mostSlowdown` times its
-   * CPU time. With 1, only the CPU time counts.
+   * @param mostSlowdown limits the cost of work on a busy machine. Work costs its elapsed time, up to this factor
+   * times its CPU time. With 1, only the CPU time counts.
    */
   constructor(onExceeded: () => void = () => undefined, clocks = CLOCKS, mostSlowdown = 1) {
     this.#onExceeded = onExceeded;
@@ -60,7 +60,7 @@ export class CpuBudget {
     return this.connections === 0 && this.waitMs() === 0 && this.#left === CPU_MS.atOnce;
   }
 
-  /** Runs synchronous work, and takes its CPU time from the budget. Ask `waitMs` first. */
+  /** Runs synchronous work, and takes its cost (see `mostSlowdown`) from the budget. Ask `waitMs` first. */
   charge<T>(work: () => T): T {
     const [before, startedAt] = [this.#clocks.cpu(), this.#clocks.now()];
     try {

@@ -1,7 +1,7 @@
 /**
  * Makes the sentinels watch the right master with the right settings, and removes their dead peers. Gives each sentinel
- * a slot: a number that determines its identity, and passes to the pod that replaces it. The settings come from the
- * annotations of the newest Redis pod.
+ * a slot, which is a number that determines its identity. A replacement pod reuses the freed slot. The settings come
+ * from the annotations of the newest Redis pod.
  */
 import type { Address, GroupFacts, MemberFact, Monitored, PeerSeen, PodFact, SentinelUp } from "../../model/facts.ts";
 import {

@@ -26,7 +26,7 @@ export interface Link {
   /** the y coordinates of the middle of the master's card (`from`) and of the replica's card (`at`) */
   readonly from: number;
   readonly at: number;
-  /** how far the line extends to the right of the pods */
+  /** how far the line extends to the right of the pods; larger for a replica further from the master */
   readonly reach: number;
   readonly state: "live" | "syncing" | "down";
 }

@@ -1,6 +1,6 @@
 /**
- * Installs a chart, upgrades it and rolls it back, while clients write through the chart's Service. At the end,
- * uninstalls the chart and installs it again.
+ * Installs a chart. While clients write through its Service, kills the master, deletes the next master's pod, upgrades
+ * the chart and rolls it back. At the end, uninstalls the chart and installs it again.
  */
 import { env } from "node:process";
 import { expect } from "vitest";
@@ -42,7 +42,7 @@ async function hasAllKeys(group: Group): Promise<void> {
   expect(await group.client.command(await group.throughService(), "EXISTS", ...KEYS)).toBe(KEYS.length);
 }
 
-/** Fails if a step loses a key or interrupts writes for too long, or if the group is not whole afterwards. */
+/** Fails if an initial key or over KILL_LOST writes are lost, writes stop for too long, or the group is not whole. */
 export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...space }: Space): Promise<void> {
   const { name, folder, container } = chart;
   const group = space.group();

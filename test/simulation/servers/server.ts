@@ -106,8 +106,8 @@ export abstract class Server {
   }
 
   /**
-   * Called before each try of a command. A fault replaces this function to wait for a certain command, to drop the
-   * command, or to delay the answer.
+   * Called before each try of a command. A fault can replace this hook to see each command. Return a CommandFault to
+   * drop the command or to delay its answer.
    */
   onCommand: (connection: Connection, command: readonly string[]) => CommandFault | undefined = () => undefined;
 
