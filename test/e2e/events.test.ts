@@ -44,7 +44,8 @@ test("a start, a failover, a deleted Secret and the loss of all pods: the Events
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   const policyPath = PATH.networkPolicies(space.namespace, networkPolicyName("cache"));
   const policy = await k8s.kube.get<NetworkPolicy>(policyPath);
-  expect(policy.spec?.ingress).toHaveLength(2);
+  // The three rules cover the servers, the guard, and all other ports.
+  expect(policy.spec?.ingress).toHaveLength(3);
   // Open the policy, as another program could. redis-ha must restore the policy.
   await k8s.kube.mergePatch(policyPath, { spec: { ingress: [{}] } });
 
