@@ -1214,6 +1214,9 @@ spec:
     - expression: request.resource.resource != 'rolebindings' || object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'redis-ha-secrets' && object.subjects.size() == 1 && object.subjects.all(one, one.kind == 'ServiceAccount' && request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
       reason: Forbidden
       message: The handlers of redis-ha can bind only the role redis-ha-secrets, and only to their own account.
+    - expression: request.resource.resource != 'rolebindings' || object.metadata.name == 'redis-ha-secrets.' + object.subjects[0].?namespace.orValue('')
+      reason: Forbidden
+      message: The RoleBinding of the handlers must have the name redis-ha-secrets.NAMESPACE, with the namespace of redis-ha.
     - expression: request.resource.resource != 'services' || oldObject != null || object.spec.type == 'ClusterIP' && 'redis-ha.io/cluster' in object.spec.?selector.orValue({})
       reason: Forbidden
       message: A new Service of redis-ha must have the type ClusterIP and select pods of a group.

@@ -174,6 +174,7 @@ test("the handlers can get access to Secrets only in a namespace with a pod of a
     { roleRef: { ...binding.roleRef, name: "redis-ha-groups" } },
   ])
     expect(await bind(namespace, changed)).toContain("only the role redis-ha-secrets");
+  expect(await bind(namespace, { metadata: { ...binding.metadata, name: "another" } })).toContain("must have the name");
 });
 
 test("the handlers cannot redirect or isolate other applications", async ({ k8s, space: { namespace } }) => {

@@ -208,6 +208,12 @@ spec:
         request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
       reason: Forbidden
       message: The handlers of redis-ha can bind only the role redis-ha-secrets, and only to their own account.
+    # Kubernetes does not limit the name of a RoleBinding, and an overlong name breaks each list of RoleBindings.
+    - expression: >-
+        request.resource.resource != 'rolebindings' ||
+        object.metadata.name == 'redis-ha-secrets.' + object.subjects[0].?namespace.orValue('')
+      reason: Forbidden
+      message: The RoleBinding of the handlers must have the name redis-ha-secrets.NAMESPACE, with the namespace of redis-ha.
     # A new Service always has the type ClusterIP. If a group has redis-ha.io/expose, the handlers change the type
     # later.
     - expression: >-
