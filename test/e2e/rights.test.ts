@@ -4,6 +4,7 @@
  * logged.
  */
 import { expect, test } from "vitest";
+import { DEPLOYMENT } from "../../model/names.ts";
 import { allClusters } from "./lib/clusters.ts";
 import { SYSTEM } from "./lib/k8s.ts";
 import { askedBy, grantedBy, unusedOf } from "./lib/rights.ts";
@@ -12,7 +13,7 @@ import { say } from "./lib/wait.ts";
 test.for([
   // Refusals are ignored for the rights in the files of `unbound` and `former`.
   // `unbound`: a namespace can lack the RoleBinding for these rights for a while.
-  // `former`: the account had these rights in version 0.1, and webhook-rollout.test.ts restores that state for a while.
+  // `former`: only for the pods of version 0.1, which had these rights. webhook-rollout.test.ts starts such pods.
   {
     name: "redis-ha",
     roles: ["base/cluster-role.yaml", "base/group-rights.yaml", "base/secret-rights.yaml", "base/role.yaml"],
@@ -21,14 +22,15 @@ test.for([
   },
   { name: "redis-ha-webhook", roles: ["base/webhook-rights.yaml"], unbound: [], former: [] },
 ])("the account $name was denied nothing, and uses every right of its roles", async ({ name, roles, unbound, former }) => {
-  const asked = await askedBy(SYSTEM, allClusters(), { name });
+  const rightsIn = (files: readonly string[]): Set<string> => new Set(grantedBy(...files).map(({ right }) => right));
+  const [unboundRights, formerRights] = [rightsIn(unbound), rightsIn(former)];
+  const isExpected = (right: string, pod: string): boolean =>
+    unboundRights.has(right) || (formerRights.has(right) && !pod.startsWith(DEPLOYMENT.handlers));
+  const asked = await askedBy(SYSTEM, allClusters(), { name, isExpected });
   const requests = [...asked.used.values()].reduce((sum, count) => sum + count, 0);
   say(`${requests} requests of the account ${name} with ${asked.used.size} rights`);
   expect(requests).toBeGreaterThan(0);
   const granted = grantedBy(...roles);
-  const isGranted = new Set(granted.map(({ right }) => right));
-  for (const { right } of grantedBy(...unbound)) asked.denied.delete(right);
-  for (const { right } of grantedBy(...former)) if (!isGranted.has(right)) asked.denied.delete(right);
   expect([...asked.denied].map(([right, example]) => `${right} was denied: ${example}; add it to a role`)).toEqual([]);
   // `bind` is checked within the request that creates a RoleBinding, so the log does not show it.
   expect(

@@ -22,6 +22,12 @@ export interface Right {
   readonly rule: string;
 }
 
+interface Filter {
+  readonly name?: string;
+  readonly pods?: readonly string[];
+  readonly isExpected?: (right: string, pod: string) => boolean;
+}
+
 interface AuditEvent {
   readonly stage?: string;
   readonly verb?: string;
@@ -54,11 +60,12 @@ const POD_NAME = "authentication.kubernetes.io/pod-name";
  * Reads the requests of a service account in `namespace` from the audit logs of clusters of test/cluster.
  * @param name the account; default: the handlers' account
  * @param pods only the requests of these pods; default: all pods with the account
+ * @param isExpected whether to ignore that this right was denied to this pod
  */
 export async function askedBy(
   namespace: string,
   clusters: readonly string[],
-  { name = HANDLERS_ACCOUNT, pods }: { name?: string; pods?: readonly string[] } = {},
+  { name = HANDLERS_ACCOUNT, pods, isExpected }: Filter = {},
 ): Promise<Asked> {
   const account = `system:serviceaccount:${namespace}:${name}`;
   const used = new Map<string, number>();
@@ -67,7 +74,8 @@ export async function askedBy(
     if (!line.includes(account)) continue;
     const event = eventOf(line);
     if (event?.user?.username !== account || event.objectRef?.resource === undefined) continue;
-    if (pods !== undefined && !(event.user.extra?.[POD_NAME] ?? []).some((pod) => pods.includes(pod))) continue;
+    const [pod = ""] = event.user.extra?.[POD_NAME] ?? [];
+    if (pods?.includes(pod) === false) continue;
     if (event.responseStatus?.code === TOO_MANY_REQUESTS) continue;
     // When separate handlers are removed, the Role loses their Lease some seconds before their pods end.
     if (event.objectRef.resource === "leases" && event.objectRef.name?.startsWith(`${LEASE}-`)) continue;
@@ -76,7 +84,8 @@ export async function askedBy(
     // The log has two entries for a watch, for its start and its end. Count them once.
     if (event.verb === "watch" && event.stage === "ResponseComplete" && used.has(right)) continue;
     if (event.annotations?.["authorization.k8s.io/decision"] === "allow") used.set(right, (used.get(right) ?? 0) + 1);
-    else denied.set(right, `${event.requestURI}: ${event.annotations?.["authorization.k8s.io/reason"] ?? "no role allows it"}`);
+    else if (isExpected?.(right, pod) !== true)
+      denied.set(right, `${event.requestURI}: ${event.annotations?.["authorization.k8s.io/reason"] ?? "no role allows it"}`);
   }
   return { used, denied };
 }
