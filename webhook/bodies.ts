@@ -6,6 +6,7 @@
 
 import { isUtf8 } from "node:buffer";
 import type { Server } from "node:https";
+import type { Socket } from "node:net";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { pino } from "pino";
 import { mayHaveMoreValues, withoutLongKeys, withoutLongValues } from "../model/long-values.ts";
@@ -56,6 +57,7 @@ const TOO_MANY = "HTTP/1.1 429 Too Many Requests\r\nconnection: close\r\ncontent
 /** @param maxDelayMs how long a slow body may delay others */
 export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, maxDelayMs: number = MAX_DELAY_MS): void {
   const pauses = new Pauses();
+  app.server.on("connection", (socket: Socket) => pauses.noteConnection(socket.remoteAddress ?? ""));
   const usual = createTurns(USUAL_ROOM, maxDelayMs, USUAL_SHARE, pauses);
   const large = createTurns(LARGE_ROOM, maxDelayMs, LARGE_ROOM, pauses);
   const bufferFor = bodyBuffers(LARGE, LARGE_ROOM);

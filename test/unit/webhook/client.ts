@@ -1,5 +1,5 @@
 /** Acts as the API server: posts reviews over TLS on kept-alive connections. */
-import { Agent, request } from "node:https";
+import { Agent, type AgentOptions, request } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { JsonObject } from "../../../webhook/json.ts";
@@ -22,8 +22,8 @@ export interface Client {
   readonly close: () => void;
 }
 
-/** @param client a client certificate to present */
-export function connect({ app }: Webhook, ca: string, client: { readonly cert?: string; readonly key?: string } = {}): Client {
+/** @param client options of the connections, such as a client certificate or the local address */
+export function connect({ app }: Webhook, ca: string, client: AgentOptions = {}): Client {
   const { port } = app.server.address() as AddressInfo;
   const agent = new Agent({ keepAlive: true, ca, ...client });
   return {

@@ -1,5 +1,6 @@
 /** A review that would take long, or has taken long, must leave time for the reviews of other tenants. */
 import { expect, onTestFinished, test, vi } from "vitest";
+import { connect } from "./client.ts";
 import { review } from "./review.ts";
 import { startServed } from "./served.ts";
 import { NOW, redisPod } from "./support.ts";
@@ -16,7 +17,8 @@ test("an overlong key is refused before the body is parsed, and an equally long 
   expect((await post({ a: long })).json).toHaveProperty("response.allowed", true);
 });
 
-test("after a costly review, the next review of that namespace waits, and that of another namespace does not", async () => {
+/** Starts a server whose first review takes 700 ms of CPU time. `answered` lists the namespaces of its answers. */
+async function withCostlyFirstReview() {
   let isCostly = true;
   const now = (): number => {
     const before = process.threadCpuUsage();
@@ -27,13 +29,18 @@ test("after a costly review, the next review of that namespace waits, and that o
   const served = await startServed({ now });
   onTestFinished(() => served.close());
   const answered: string[] = [];
-  const post = async (namespace: string): Promise<void> => {
+  const post = async (namespace: string, client = served.client): Promise<void> => {
     const body = JSON.stringify(review(redisPod())).replace(/"namespace":"[^"]*"/, `"namespace":"${namespace}"`);
-    expect((await served.client.post("/mutate/pods", body)).status).toBe(200);
+    expect((await client.post("/mutate/pods", body)).status).toBe(200);
     answered.push(namespace);
   };
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
+  return { served, answered, post };
+}
+
+test("after a costly review, the next review of that namespace waits, and that of another namespace does not", async () => {
+  const { answered, post } = await withCostlyFirstReview();
   await post("evil");
   const paused = post("evil");
   await post("shop");
@@ -43,6 +50,25 @@ test("after a costly review, the next review of that namespace waits, and that o
   vi.advanceTimersByTime(2000);
   await paused;
   expect(answered).toEqual(["evil", "shop", "shop", "evil"]);
+});
+
+test("a caller that names a new namespace in each review waits after a costly review, if another caller has connected", async () => {
+  const { served, answered, post } = await withCostlyFirstReview();
+  const stranger = connect(served.webhook, served.authority.ca, { localAddress: "127.0.0.2", family: 4 });
+  onTestFinished(() => stranger.close());
+  // Advance the clock only with CPU time, so that a connection stays new on a busy machine.
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => process.threadCpuUsage().user / 1000);
+  onTestFinished(() => clock.mockRestore());
+  await served.client.post("/mutate/pods", {});
+  await post("first", stranger);
+  const paused = post("second", stranger);
+  for (let round = 0; round < 2; round += 1) {
+    vi.advanceTimersByTime(300);
+    await post("shop");
+  }
+  vi.advanceTimersByTime(2000);
+  await paused;
+  expect(answered).toEqual(["first", "shop", "shop", "second"]);
 });
 
 test.each([
