@@ -77,7 +77,8 @@ export function injectOptions(): Option[] {
 export function injectConfig(version: string, flags: InjectFlags = {}): InjectConfig {
   return {
     version,
-    bootImage: flags.bootImage ?? `redis-ha-boot:${version}`,
+    // A node could pull a name without a registry from a stranger. No registry can have the name registry.invalid.
+    bootImage: flags.bootImage ?? `registry.invalid/redis-ha-boot:${version}`,
     bootImagePullPolicy: flags.bootImagePullPolicy ?? "IfNotPresent",
     bootPullSecrets: flags.bootPullSecrets ?? [],
     bootResources: flags.bootResources ?? DEFAULT_BOOT_RESOURCES,

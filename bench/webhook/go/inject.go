@@ -27,7 +27,7 @@ func inject(pod *corev1.Pod, redis *corev1.Container, cluster, namespace string)
 	variables := env(cluster, namespace)
 	always := corev1.ContainerRestartPolicyAlways
 	pod.Spec.InitContainers = append([]corev1.Container{{
-		Name: "redis-ha-boot", Image: "redis-ha-boot:0.1.0", ImagePullPolicy: corev1.PullIfNotPresent, Args: []string{"/redis-ha"},
+		Name: "redis-ha-boot", Image: "registry.invalid/redis-ha-boot:0.1.0", ImagePullPolicy: corev1.PullIfNotPresent, Args: []string{"/redis-ha"},
 		Resources: resources("10m", "16Mi", "64Mi"), SecurityContext: restricted(nil), VolumeMounts: []corev1.VolumeMount{shared},
 	}, {
 		Name: "redis-ha-sentinel", Image: redis.Image, ImagePullPolicy: redis.ImagePullPolicy, RestartPolicy: &always,

@@ -21,7 +21,7 @@ function parse(args: readonly string[], env: Readonly<Record<string, string>> = 
 test("defaults", () => {
   expect(parse([])).toEqual({
     version: "1.2.3",
-    bootImage: "redis-ha-boot:1.2.3",
+    bootImage: "registry.invalid/redis-ha-boot:1.2.3",
     bootImagePullPolicy: "IfNotPresent",
     bootPullSecrets: [],
     bootResources: DEFAULT_BOOT_RESOURCES,

@@ -99,7 +99,7 @@ describe("identity", () => {
     (old.metadata as { annotations: Record<string, string> }).annotations[ANNOTATION.cluster] = "queue";
     (old.metadata as { labels: Record<string, string> }).labels[LABEL.cluster] = "queue";
     const pod = injected(old);
-    expect(named(at(pod, "spec", "initContainers"), "redis-ha-boot")?.object.image).toBe("redis-ha-boot:0.1.0");
+    expect(named(at(pod, "spec", "initContainers"), "redis-ha-boot")?.object.image).toBe("registry.invalid/redis-ha-boot:0.1.0");
     for (const list of ["containers", "initContainers"]) {
       const container = named(at(pod, "spec", list), list === "containers" ? "redis" : "redis-ha-sentinel")?.object;
       expect(named(container?.env, "REDIS_HA_CLUSTER")?.object.value).toBe("queue");
