@@ -11,6 +11,22 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   return [line(head), line(widths.map((width) => "-".repeat(width))), ...rows.map(line)].join("\n");
 }
 
+/** Splits a wide table. `tables` maps the caption of each new table to its columns, which are titles from `head`. */
+export function splitTable(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+  tables: Readonly<Record<string, readonly string[]>>,
+): string {
+  const shown = Object.values(tables).flat();
+  const missing = head.filter((title) => !shown.includes(title));
+  if (missing.length > 0) throw new Error(`no table has the columns ${missing.join(", ")}`);
+  const parts = Object.entries(tables).map(([caption, columns]) => {
+    const cells = rows.map((row) => columns.map((title) => row[head.indexOf(title)] ?? ""));
+    return `${caption}:\n\n${table(columns, cells)}`;
+  });
+  return parts.join("\n\n");
+}
+
 /** Replaces the text between two markers of a file; throws unless it has both, in this order. */
 export function replaceBetween(file: string, [begin, end]: readonly [string, string], content: string): void {
   const text = readFileSync(file, "utf8");

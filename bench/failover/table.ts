@@ -1,5 +1,5 @@
 /** Writes the results as Markdown between two markers of a file. */
-import { circumstances, replaceBetween, table } from "../markdown.ts";
+import { circumstances, replaceBetween, splitTable, table } from "../markdown.ts";
 import { quantile } from "../quantile.ts";
 import { FAULTS } from "./faults.ts";
 import { forcedText } from "./forced.ts";
@@ -47,6 +47,10 @@ const HEAD = [
   "lost acknowledged writes",
   "whole again p50",
 ];
+const TABLES = {
+  Gaps: ["fault", "who", "n", "gap p50", "p99", "worst", "p50 against redis-ha"],
+  "Lost writes and recovery": ["fault", "who", "lost acknowledged writes", "whole again p50"],
+};
 
 function gapTable(results: Results): string {
   const rows = Object.entries(FAULTS).flatMap(([fault, { what }]) => {
@@ -60,7 +64,7 @@ function gapTable(results: Results): string {
       return [[what, NAMES[solution], String(one.n), ...gaps, ratio, lost, ms(one.wholeP50)]];
     });
   });
-  return table(HEAD, rows);
+  return splitTable(HEAD, rows, TABLES);
 }
 
 function stepTable(results: Results): string {

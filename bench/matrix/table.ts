@@ -1,6 +1,6 @@
-/** The matrix as a Markdown table. */
+/** The matrix as Markdown tables. */
 
-import { circumstances, replaceBetween, table } from "../markdown.ts";
+import { circumstances, replaceBetween, splitTable } from "../markdown.ts";
 import { quantile } from "../quantile.ts";
 import type { MatrixFault } from "./fault.ts";
 import { CONVERGED_MS } from "./judge.ts";
@@ -28,6 +28,10 @@ const HEAD = [
   "INV1, INV2, INV3",
   "load",
 ];
+const TABLES = {
+  "Gaps and errors": ["fault", "n", "gap p50", "p99", "worst", "errors p50", "load"],
+  "Lost writes and invariants": ["fault", "lost", "allowed loss", "two writable", "whole after", "INV1, INV2, INV3"],
+};
 
 /** Replaces the text between the markers of a file. */
 export function writeMatrix(file: string, results: MatrixResults, faults: Readonly<Record<string, MatrixFault>>): void {
@@ -40,7 +44,7 @@ export function matrix(results: MatrixResults, faults: Readonly<Record<string, M
     return samples.length === 0 ? [] : [[what, ...cells(samples)]];
   });
   const failed = results.failures.map(({ fault, error }) => `- ${fault}: ${error}`);
-  const parts = [circumstances(results.about), table(HEAD, rows)];
+  const parts = [circumstances(results.about), splitTable(HEAD, rows, TABLES)];
   const targets = Object.entries(faults).flatMap(([name, { what, varies }]) => {
     const samples = results.samples.filter(({ fault }) => fault === name);
     return varies === true && samples.length > 0 ? [`- ${what}: ${notesOf(samples)}`] : [];

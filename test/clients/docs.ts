@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { extname, join } from "node:path";
-import { circumstances, replaceBetween, table } from "../../bench/markdown.ts";
+import { circumstances, replaceBetween, splitTable, table } from "../../bench/markdown.ts";
 import { CONFIGS, type Config, known, PROGRAMS, settingsOf, versionOf } from "./programs.ts";
 import { type Results, samplesOf } from "./results.ts";
 import type { Sample } from "./trial.ts";
@@ -55,6 +55,10 @@ const HEAD = [
   "stuck writers",
   "lost",
 ];
+const TABLES = {
+  Gaps: ["fault", "settings", "n", "gap", "worst writer", "longest call"],
+  "Errors and lost writes": ["fault", "settings", "errors the application saw", "writes to a replica", "stuck writers", "lost"],
+};
 
 function clientTable(results: Results, name: string): string {
   const rows = Object.entries(FAULT_TITLES).flatMap(([fault, title]) =>
@@ -64,7 +68,7 @@ function clientTable(results: Results, name: string): string {
       return [[title, config, String(samples.length), ...numbers(samples), errorsOf(samples), ...counts(samples)]];
     }),
   );
-  return rows.length === 0 ? "Not measured yet." : table(HEAD, rows);
+  return rows.length === 0 ? "Not measured yet." : splitTable(HEAD, rows, TABLES);
 }
 
 function numbers(samples: readonly Sample[]): string[] {
