@@ -1,0 +1,28 @@
+/** A rendered table with many columns does not fit a normal window. `splitTable` in bench/markdown.ts splits one. */
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+
+const ROOT = join(import.meta.dirname, "..", "..", "..");
+const MAX_COLUMNS = 7;
+
+/** The line numbers of the headers of tables with too many columns. The row of dashes gives the number of columns. */
+function wideTables(markdown: string): number[] {
+  return markdown.split("\n").flatMap((line, at) => {
+    const columns = /^[-|:>\s]+$/.test(line) ? line.split("|").filter((cell) => cell.includes("-")).length : 0;
+    return columns > MAX_COLUMNS ? [at] : [];
+  });
+}
+
+test("finds a table with one column too many", () => {
+  const table = (columns: number): string => `|${" a |".repeat(columns)}\n|${" --: |".repeat(columns)}\n`;
+  expect(wideTables(table(MAX_COLUMNS))).toEqual([]);
+  expect(wideTables(table(MAX_COLUMNS + 1))).toEqual([1]);
+});
+
+test(`no table has more than ${MAX_COLUMNS} columns`, () => {
+  const files = globSync("**/*.md", { cwd: ROOT, exclude: ["**/node_modules", "results"] });
+  expect(files).toContain("docs/faults.md");
+  const wide = files.flatMap((file) => wideTables(readFileSync(join(ROOT, file), "utf8")).map((line) => `${file}:${line}`));
+  expect(wide).toEqual([]);
+});
