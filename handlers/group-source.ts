@@ -23,13 +23,13 @@ import type { GroupSource } from "./group/source.ts";
 import { budgetFacts } from "./owned/budget-facts.ts";
 import { masterServiceNames } from "./owned/master-service.ts";
 import { networkPolicyFacts } from "./owned/network-policy.ts";
+import { askSlices, EndpointsView } from "./service/endpoints-view.ts";
+import { isOwn, serviceFact } from "./service/service-fact.ts";
 import { addressState } from "./watch/address-state.ts";
-import { askSlices, EndpointsView } from "./watch/endpoints-view.ts";
 import type { Indexes } from "./watch/indexes.ts";
 import { podFact } from "./watch/pod-fact.ts";
 import type { ProxyWatch } from "./watch/proxy-watch.ts";
 import { rivalsOf } from "./watch/rivals.ts";
-import { isOwn, serviceFact } from "./watch/service-fact.ts";
 import { settingsPod, withLastValid } from "./watch/valid-settings.ts";
 import { podRef, type WorkloadRefs } from "./watch/workloads.ts";
 

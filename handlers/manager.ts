@@ -21,16 +21,16 @@ import { groupSource, podReader } from "./group-source.ts";
 import { NamespaceBudgets } from "./namespace-budgets.ts";
 import { untilNoCompetingPods } from "./other-handlers.ts";
 import { watchAbandoned } from "./owned/abandoned-services.ts";
+import { type EndpointsView, usedOfSlice } from "./service/endpoints-view.ts";
 import { groupSummary } from "./status/group-summary.ts";
 import { onCordon } from "./watch/cordons.ts";
 import { DeletedGroups } from "./watch/deleted-groups.ts";
-import type { EndpointsView } from "./watch/endpoints-view.ts";
 import { indexes } from "./watch/indexes.ts";
 import { groupOf } from "./watch/pod-spec.ts";
 import { watchProxies } from "./watch/proxy-watch.ts";
 import { withSecretCache } from "./watch/secret-cache.ts";
 import { watchUninjected } from "./watch/uninjected.ts";
-import { usedOfBudget, usedOfPod, usedOfPolicy, usedOfService, usedOfSlice } from "./watch/used-fields.ts";
+import { usedOfBudget, usedOfPod, usedOfPolicy, usedOfService } from "./watch/used-fields.ts";
 import { WorkloadRefs } from "./watch/workloads.ts";
 
 export interface HandlersOptions {

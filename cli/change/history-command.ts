@@ -1,6 +1,6 @@
 /** `redis-ha history GROUP`: the recorded changes of master; with `--steps`, also the steps of each. */
 import { Command } from "commander";
-import { serviceFact } from "../../handlers/watch/service-fact.ts";
+import { serviceFact } from "../../handlers/service/service-fact.ts";
 import type { Service } from "../../kube/types.ts";
 import { MARK } from "../../model/names.ts";
 import { mergeTimelines, type Timeline, unpackTimelines } from "../../model/timeline.ts";

@@ -1,5 +1,5 @@
 /** Doctor's checks of master Services for clients outside the cluster: of type LoadBalancer or NodePort. Pure. */
-import { NO_ADDRESS, serviceFact } from "../../handlers/watch/service-fact.ts";
+import { NO_ADDRESS, serviceFact } from "../../handlers/service/service-fact.ts";
 import { LABEL } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import type { Check } from "./findings.ts";

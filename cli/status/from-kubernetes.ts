@@ -2,7 +2,7 @@
  * A group's status from Kubernetes objects alone, for when there is no status from the handlers. It shows the last
  * recorded state, which may be out of date. Pure.
  */
-import { serviceFact } from "../../handlers/watch/service-fact.ts";
+import { serviceFact } from "../../handlers/service/service-fact.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { ANNOTATION, IN_SYNC_GATE, LABEL } from "../../model/names.ts";
 import type { GroupName } from "../target.ts";

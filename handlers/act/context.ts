@@ -6,7 +6,7 @@ import type { Reason } from "../../model/reasons.ts";
 import type { Timeline } from "../../model/timeline.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import type { Link } from "../observe/link.ts";
-import type { Endpoints } from "../watch/endpoints-view.ts";
+import type { Endpoints } from "../service/endpoints-view.ts";
 
 export interface ActContext {
   readonly kube: Kube;

@@ -8,7 +8,7 @@ import type { CutAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { ROUTING } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
-import { askSlices, servedAddresses } from "../watch/endpoints-view.ts";
+import { askSlices, servedAddresses } from "../service/endpoints-view.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE } from "./context.ts";
 import { newestLoop } from "./newest-loop.ts";

@@ -7,7 +7,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import { serviceFact } from "../watch/service-fact.ts";
+import { serviceFact } from "../service/service-fact.ts";
 import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
 
 /** The wait after the first failed try, in ms. Each further wait is longer by the same time. */

@@ -9,7 +9,7 @@ import type { MasterRecord } from "../../model/facts.ts";
 import { IN_SYNC_GATE, LABEL, MARK, REQUEST } from "../../model/names.ts";
 import type { ClaimAction, MarkPodAction, MarkServiceAction, RestoreRecordAction } from "../../model/plan.ts";
 import { CLAIM_REASON, REASON } from "../../model/reasons.ts";
-import { haltText } from "../watch/service-fact.ts";
+import { haltText } from "../service/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
 import { recordOf } from "./route-service.ts";
 
@@ -88,7 +88,7 @@ export async function restoreRecord(context: ActContext, { pod, address, epoch }
 
 /**
  * Returns the record of a master whose pod is gone. The pod name is a placeholder, because `asRecord`
- * (watch/service-fact.ts) ignores a record without a name.
+ * (service/service-fact.ts) ignores a record without a name.
  */
 export function recordOfAddress(ip: string, epoch: number, since: string): MasterRecord {
   return { pod: "unknown", uid: "", instance: "", ip, epoch, since, reason: REASON.RecordRestored };

@@ -13,7 +13,7 @@ import { MARK, REQUEST } from "../../model/names.ts";
 import type { RouteAction } from "../../model/plan.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
 import { ROUTING } from "../../model/timing.ts";
-import { HISTORY_LENGTH, isOwn, serviceFact } from "../watch/service-fact.ts";
+import { HISTORY_LENGTH, isOwn, serviceFact } from "../service/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
 import { cutAfterRouting } from "./cut.ts";
 import { Stopwatch } from "./keep-timeline.ts";

@@ -11,7 +11,7 @@ import type { Service } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { MARK, passwordKeyName } from "../../model/names.ts";
 import { createSecret, NoPassword, PASSWORDS, readPassword, type SecretPlace } from "../owned/password-secret.ts";
-import { PASSWORDS_VERSION_LENGTH } from "../watch/service-fact.ts";
+import { PASSWORDS_VERSION_LENGTH } from "../service/service-fact.ts";
 import type { GroupOptions } from "./source.ts";
 
 const ALGORITHM = "aes-256-gcm";

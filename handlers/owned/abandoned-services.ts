@@ -22,8 +22,8 @@ import { givenBack, originalOf } from "../act/give-back.ts";
 import { type Budgets, promotePlainReplica } from "../act/left-replica.ts";
 import { passwordsOn } from "../group/kept-passwords.ts";
 import { type AddressOwner, listedOwner } from "../observe/address-owner.ts";
+import { masterRecord } from "../service/service-fact.ts";
 import { hasNoSandbox } from "../watch/address-state.ts";
-import { masterRecord } from "../watch/service-fact.ts";
 import { outsiderOf } from "../watch/workloads.ts";
 
 export interface AbandonedOptions {

@@ -7,8 +7,8 @@ import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, masterServiceName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { shell } from "../../model/shell.ts";
+import { MOST_ORIGINAL_LABELS, ownerOf, serviceFact } from "../service/service-fact.ts";
 import type { Rival } from "../watch/rivals.ts";
-import { MOST_ORIGINAL_LABELS, ownerOf, serviceFact } from "../watch/service-fact.ts";
 
 /** The possible names of the master Service: the one in the annotation, then the default. */
 export function masterServiceNames({ cluster }: GroupId, { masterService }: GroupSettings): readonly [string, ...string[]] {

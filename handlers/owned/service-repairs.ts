@@ -10,7 +10,7 @@ import { LABEL, MARK } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import type { GroupSource } from "../group/source.ts";
-import { selectorManager } from "../watch/selector-manager.ts";
+import { selectorManager } from "../service/selector-manager.ts";
 import { MOST_IN_SERVICE } from "../watch/used-fields.ts";
 import type { Change, Pace } from "./change.ts";
 import { type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";

@@ -6,8 +6,8 @@ import { readPart } from "../../kube/read-part.ts";
 import type { Service } from "../../kube/types.ts";
 import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, MARK } from "../../model/names.ts";
-import { askSlices } from "../watch/endpoints-view.ts";
-import { isOwn, ownerOf } from "../watch/service-fact.ts";
+import { askSlices } from "../service/endpoints-view.ts";
+import { isOwn, ownerOf } from "../service/service-fact.ts";
 import { awaitsConsent, objection } from "./master-service.ts";
 
 /**

@@ -1,27 +1,12 @@
-/** The fields of watched objects that the handlers read. Add a field here before you read it. Pure. */
-import type { EndpointSlice, NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kube/types.ts";
+/**
+ * The fields of watched objects that the handlers read. Add a field here before you read it. The fields of an
+ * EndpointSlice are in service/endpoints-view.ts. Pure.
+ */
+import { type Fields, METADATA, pick } from "../../kube/pick.ts";
+import type { NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kube/types.ts";
 import { ENV, LABEL, MANAGED_BY } from "../../model/names.ts";
 import { IN_SPEC } from "./pod-spec.ts";
 
-/**
- * Describes the fields of T to keep. true: keep the whole value. For a list, the description applies to each element.
- */
-type Fields<T> = true | (T extends readonly (infer E)[] ? Fields<E> : { readonly [K in keyof T]?: Fields<NonNullable<T[K]>> });
-
-function copy(value: unknown, fields: unknown): unknown {
-  if (typeof fields !== "object" || typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map((one) => copy(one, fields));
-  const kept: Record<string, unknown> = {};
-  for (const key in fields) {
-    const found: unknown = Reflect.get(value, key);
-    if (found !== undefined) kept[key] = copy(found, Reflect.get(fields, key));
-  }
-  return kept;
-}
-
-const pick = <T>(object: T, fields: Fields<NoInfer<T>>): T => copy(object, fields) as T;
-
-const METADATA = { name: true, namespace: true, uid: true, resourceVersion: true, labels: true } as const;
 const CONTAINER = {
   name: true,
   command: true,
@@ -86,10 +71,6 @@ export function usedOfService(service: Service): Service {
   if (spec.selector) spec.selector = Object.fromEntries(Object.entries(spec.selector).slice(0, MOST_IN_SERVICE + 1));
   return { ...service, metadata, spec };
 }
-
-/** Keeps which pods are behind the Service. */
-export const usedOfSlice = (slice: EndpointSlice): EndpointSlice =>
-  pick(slice, { metadata: METADATA, endpoints: { addresses: true, conditions: { ready: true }, targetRef: { uid: true } } });
 
 /** Keeps the spec, and how many pods Kubernetes expects. */
 export const usedOfBudget = (budget: PodDisruptionBudget): PodDisruptionBudget =>

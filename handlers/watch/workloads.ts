@@ -13,8 +13,8 @@ import { steadyNow } from "../../model/clock.ts";
 import { LABEL, LONGEST_NAME, REDIS_PORT } from "../../model/names.ts";
 import { sizeOf } from "../../model/size.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
+import { serviceFact } from "../service/service-fact.ts";
 import { hasNoSandbox } from "./address-state.ts";
-import { serviceFact } from "./service-fact.ts";
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -131,7 +131,7 @@ spec:
     - name: oldOriginal
       expression: variables.oldAnnotations[?'redis-ha.io/original-selector'].orValue('')
     # CEL cannot parse JSON. Labels contain no commas or quotes, so the pairs of a selector can be compared as texts.
-    # The limit of 64 labels is MOST_ORIGINAL_LABELS in handlers/watch/service-fact.ts.
+    # The limit of 64 labels is MOST_ORIGINAL_LABELS in handlers/service/service-fact.ts.
     - name: recordsOldSelector
       expression: >-
         variables.oldSelector.size() == 0 ? variables.original == '{}' : variables.oldSelector.size() <= 64 &&

@@ -6,7 +6,7 @@
 import type { GroupOptions, GroupSource } from "../../handlers/group/source.ts";
 import { Group } from "../../handlers/group.ts";
 import type { OutsiderPod } from "../../handlers/observe/group-links.ts";
-import { serviceFact } from "../../handlers/watch/service-fact.ts";
+import { serviceFact } from "../../handlers/service/service-fact.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Secret, Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";

@@ -1,6 +1,6 @@
 /** One simulated group with its environment. Faults and invariants read its state here. */
 
-import { serviceFact } from "../../handlers/watch/service-fact.ts";
+import { serviceFact } from "../../handlers/service/service-fact.ts";
 import type { Service } from "../../kube/types.ts";
 import type { MasterRecord } from "../../model/facts.ts";
 import { ANNOTATION, MARK, masterServiceName, REDIS_PORT, SECRET_KEY, secretName } from "../../model/names.ts";

@@ -59,6 +59,14 @@ test("each folder imports only what docs/architecture.md allows", () => {
   expect(forbidden.map(({ file, imported }) => `${file} imports ${imported}`)).toEqual([]);
 });
 
+test("the table allows no import between watch/, policies/ and act/", () => {
+  const folders = ["handlers/watch/", "handlers/policies/", "handlers/act/"];
+  const layers = readLayers().filter(({ folder }) => folders.includes(folder));
+  expect(layers).toHaveLength(folders.length);
+  const overlaps = (path: string): boolean => folders.some((folder) => path.startsWith(folder) || folder.startsWith(path));
+  expect(layers.flatMap(({ mayImport }) => mayImport).filter(overlaps)).toEqual([]);
+});
+
 test(`no TypeScript file of the program has more than ${MOST_LINES} lines`, () => {
   const long = FILES.filter((file) => readFileSync(join(ROOT, file), "utf8").split("\n").length - 1 > MOST_LINES);
   expect(long).toEqual([]);

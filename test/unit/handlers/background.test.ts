@@ -1,7 +1,7 @@
 /** The work that actions leave in the background is limited, also if a server causes the same action in every round. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { CarryOut } from "../../../handlers/group/carry-out.ts";
-import { EndpointsView } from "../../../handlers/watch/endpoints-view.ts";
+import { EndpointsView } from "../../../handlers/service/endpoints-view.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { Action } from "../../../model/plan.ts";
 import { silentLog } from "../../../report/log.ts";

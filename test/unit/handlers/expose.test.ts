@@ -7,7 +7,7 @@ import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { exposureChanges, planExpose } from "../../../handlers/owned/exposure.ts";
 import { Reconciler } from "../../../handlers/owned/reconcile.ts";
 import { writeChange } from "../../../handlers/owned/write.ts";
-import { serviceFact } from "../../../handlers/watch/service-fact.ts";
+import { serviceFact } from "../../../handlers/service/service-fact.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { ServiceFact } from "../../../model/facts.ts";

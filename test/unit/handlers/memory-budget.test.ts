@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { startHandlers } from "../../../handlers/manager.ts";
 import { NamespaceBudgets } from "../../../handlers/namespace-budgets.ts";
 import { serviceSpecs } from "../../../handlers/owned/service-specs.ts";
-import { askSlices } from "../../../handlers/watch/endpoints-view.ts";
+import { askSlices } from "../../../handlers/service/endpoints-view.ts";
 import { podFact } from "../../../handlers/watch/pod-fact.ts";
 import { usedOfPod, usedOfPolicy } from "../../../handlers/watch/used-fields.ts";
 import { MemoryBudget } from "../../../kube/memory-budget.ts";

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import { GroupObjects } from "../../../handlers/group/objects.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";
-import { serviceFact } from "../../../handlers/watch/service-fact.ts";
+import { serviceFact } from "../../../handlers/service/service-fact.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { KubeObject, Service } from "../../../kube/types.ts";
 import { MARK, REQUEST } from "../../../model/names.ts";

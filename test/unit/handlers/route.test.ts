@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { recordOf, writeRoute } from "../../../handlers/act/route-service.ts";
-import { HISTORY_LENGTH, serviceFact } from "../../../handlers/watch/service-fact.ts";
+import { HISTORY_LENGTH, serviceFact } from "../../../handlers/service/service-fact.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";

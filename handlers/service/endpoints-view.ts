@@ -5,15 +5,19 @@
 import type { Kube } from "../../kube/client.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
+import { METADATA, pick } from "../../kube/pick.ts";
 import type { EndpointSlice } from "../../kube/types.ts";
 import { sizeOf } from "../../model/size.ts";
-import { usedOfSlice } from "./used-fields.ts";
 
 /** How long to wait for each answer of the API server. */
 const ASK_MS = 1500;
 const PAGE = 100;
 /** Stop reading when the slices take this many bytes: about 500 endpoints. A master Service has one endpoint. */
 const MOST_BYTES = 256 * 1024;
+
+/** Keeps which pods are behind the Service. */
+export const usedOfSlice = (slice: EndpointSlice): EndpointSlice =>
+  pick(slice, { metadata: METADATA, endpoints: { addresses: true, conditions: { ready: true }, targetRef: { uid: true } } });
 
 /**
  * Reads the EndpointSlices of a Service from the API server, in case the watch is silent. Returns undefined if the
