@@ -5,7 +5,7 @@
  *
  * Each pair of guards has one TCP connection, and both guards send one byte in each tick. The peer's kernel
  * acknowledges the byte, so a peer that waits for the CPU does not look lost. SCRIPT (boot/guard-task) sends all
- * commands to Redis and Sentinel. Most limits mirror model/guard-timing.ts, which has their reasons.
+ * commands to Redis and Sentinel. Most limits mirror model/timing/guard.ts, which has their reasons.
  */
 #define _GNU_SOURCE
 #include <errno.h>

@@ -4,11 +4,10 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";
+import { FAILOVER } from "../../model/timing.ts";
 import { flatFields } from "../observe/replies.ts";
 import { type ActContext, sentinelLink } from "./context.ts";
 
-/** A sentinel that asks for votes counts them every 100 ms. After this time it has counted all votes already sent. */
-const COUNT_MS = 120;
 /** How many times the sentinels are asked again, at most. */
 const COUNTS = 2;
 /**
@@ -27,7 +26,7 @@ export async function sentinelWasElected(context: ActContext, sentinels: readonl
     const states = await Promise.all(sentinels.map((member) => failoverState(context, member)));
     if (states.some((state) => state !== undefined && state !== WAITS)) return true;
     if (!states.includes(WAITS) || count === COUNTS) return false;
-    await sleep(COUNT_MS);
+    await sleep(FAILOVER.countVotesMs);
   }
 }
 

@@ -18,9 +18,6 @@ import { demote, isDemoted, PAUSE } from "./demote.ts";
 import { newestLoop } from "./newest-loop.ts";
 import { type Replication, replicationOf } from "./replication-info.ts";
 
-/** How long to wait for an answer. A server that was stopped answers slowly at first. */
-const ANSWER_MS = 600;
-
 /**
  * Pauses writes on the server, demotes it, and only then lifts the pause. If the demotion fails, the pause expires, and
  * the next round tries again (ADR 0068).
@@ -37,8 +34,8 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
   }
   // Read both offsets now, even if the answers are slow: after the demotion the lost bytes cannot be counted.
   const [oldMaster = new Map(), newMaster = new Map()] = await Promise.all([
-    replicationOf(link, ANSWER_MS),
-    replicationOf(context.links.redisLinkAt(action.master), ANSWER_MS),
+    replicationOf(link, TRANSFER.fenceOffsetsMs),
+    replicationOf(context.links.redisLinkAt(action.master), TRANSFER.fenceOffsetsMs),
   ]);
   if (!context.leading()) return refused(NOT_LEADING);
   const demotion = await demote(context, link, action.master, TRANSFER.demoteMs.fence);

@@ -5,12 +5,12 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact, Monitored, PeerSeen } from "../../model/facts.ts";
+import { SENTINELS } from "../../model/timing.ts";
 import { flatFields } from "../observe/replies.ts";
 import { type ActContext, sentinelLink } from "./context.ts";
 import { firstAnswers } from "./first-answers.ts";
 
 const HELLO = "__sentinel__:hello";
-const ANSWER_MS = 500;
 
 /** A sentinel as its peers list it. */
 type Peer = Pick<PeerSeen, "ip" | "port" | "runId">;
@@ -24,7 +24,7 @@ export async function sayHello(context: ActContext, member: MemberFact, master: 
   const hello = helloTo(context, member, master, epoch);
   const link = sentinelLink(context, member);
   if (hello === undefined || link === undefined) return false;
-  return await link.call(hello, ANSWER_MS).then(
+  return await link.call(hello, SENTINELS.helloAnswerMs).then(
     () => true,
     () => false,
   );
@@ -53,7 +53,7 @@ export async function introduce(
   peer: Peer,
   { address, configEpoch }: Pick<Monitored, "address" | "configEpoch">,
 ): Promise<void> {
-  await sentinelLink(context, member)?.call(helloFrom(context, peer, address, configEpoch), ANSWER_MS);
+  await sentinelLink(context, member)?.call(helloFrom(context, peer, address, configEpoch), SENTINELS.helloAnswerMs);
 }
 
 /** Whether a sentinel names `master` with at least this epoch now. undefined: it does not answer. */
@@ -76,7 +76,7 @@ async function agreesAfter(
 ): Promise<boolean | undefined> {
   const link = sentinelLink(context, member);
   if (link === undefined) return undefined;
-  const answers = await link.all([...commands, ["SENTINEL", "MASTER", context.links.masterName]], ANSWER_MS);
+  const answers = await link.all([...commands, ["SENTINEL", "MASTER", context.links.masterName]], SENTINELS.helloAnswerMs);
   const answer = answers.at(-1);
   // Only the error "No such master" proves that the sentinel does not watch the group. Any other error, such as a
   // closed connection, counts as no answer.

@@ -4,6 +4,7 @@
  * after the copy, the server stays a replica and refuses writes.
  */
 import type { Address } from "../../model/facts.ts";
+import { CONNECTION } from "../../model/timing.ts";
 import { parseCharged } from "../observe/cpu-budget.ts";
 import { Link, type LinkOptions } from "../observe/link.ts";
 import { redisFact } from "../observe/replies.ts";
@@ -11,9 +12,6 @@ import { redisFact } from "../observe/replies.ts";
 /** The limits on the CPU time and the memory that replies from the servers of one namespace may use. */
 export type Budgets = Pick<LinkOptions, "cpu" | "replies">;
 type Limits = Budgets & Pick<LinkOptions, "owner">;
-
-/** How long to wait for the connection, in ms. */
-const CONNECT_MS = 2000;
 
 /**
  * Makes the server a master if it follows the group's last master, or has lost its link to another master. Returns
@@ -43,7 +41,7 @@ export async function promotePlainReplica(
   }
 }
 
-/** Resolves when the connection is open, or after CONNECT_MS. */
+/** Resolves when the connection is open, or after CONNECTION.plainReplicaMs. */
 async function connected(
   host: string,
   port: number,
@@ -63,7 +61,7 @@ async function connected(
         if (link.state === "up") finish();
       },
     });
-    const timer = setTimeout(() => finish(), CONNECT_MS);
+    const timer = setTimeout(() => finish(), CONNECTION.plainReplicaMs);
     const finish = (): void => {
       clearTimeout(timer);
       resolve(link);

@@ -8,12 +8,6 @@ import { sentinelWasElected } from "./elected-sentinel.ts";
 import { agrees } from "./hello.ts";
 
 /**
- * The wait between two tries of `resume`, in ms. `stateOf` also asks again if the sentinels took longer than this to
- * answer.
- */
-const LOOK_MS = 100;
-
-/**
  * Returns true, and lifts the pause, if the old master stays master. Returns false if a sentinel is promoting or has
  * promoted another server, because writes to the old master would be lost. `fence` then demotes the old master. Tries
  * again in the background while an election runs, or while the old master does not confirm CLIENT UNPAUSE.
@@ -28,7 +22,7 @@ export async function resume(
   // Ask the sentinels before each try: another server may become master while the old master does not answer.
   const lifted = state === "stays" && (await unpause(old.link));
   if (!lifted && state !== "replaced" && performance.now() < endsAt && context.leading())
-    context.background(sleep(LOOK_MS).then(() => resume(context, old, sentinels, endsAt)));
+    context.background(sleep(TRANSFER.resumeMs).then(() => resume(context, old, sentinels, endsAt)));
   return state === "stays";
 }
 
@@ -50,6 +44,7 @@ async function stateOf(
   const ask = (members: readonly MemberFact[]) => Promise.all(members.map((member) => agrees(context, member, old, 0)));
   const answers = await ask(sentinels);
   // While a slow sentinel was answering, another server may have been promoted. Ask the agreeing sentinels again.
-  if (performance.now() - askedAt > LOOK_MS) answers.push(...(await ask(sentinels.filter((_, at) => answers[at] === true))));
+  if (performance.now() - askedAt > TRANSFER.resumeMs)
+    answers.push(...(await ask(sentinels.filter((_, at) => answers[at] === true))));
   return answers.includes(false) ? "replaced" : "stays";
 }

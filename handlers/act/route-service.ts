@@ -19,12 +19,10 @@ import { cutAfterRouting } from "./cut.ts";
 import { Stopwatch } from "./keep-timeline.ts";
 import { Late, Tries } from "./tries.ts";
 
-/** Give up after this many refusals, conflicts and broken connections. A try that exceeds TRY_MS does not count. */
+/**
+ * Give up after this many refusals, conflicts and broken connections. A try that exceeds ROUTING.tryMs does not count.
+ */
 const ATTEMPTS = 6;
-/** After this time in ms, another try starts while the earlier try continues: its connection may be dead. */
-const TRY_MS = 2000;
-/** Time limit in ms for reading the Service after a try has exceeded TRY_MS. */
-const LOOK_MS = 500;
 
 export function recordOf(pod: PodFact, epoch: number, reason: string, replid: string, since: string): MasterRecord {
   return {
@@ -117,7 +115,7 @@ async function patchUntilTaken(
     };
     try {
       const options = { timeoutMs: ROUTING.patchMs, signal: tries.signal };
-      learnService(await tries.add(kube.mergePatch<Service>(path, patch, options), TRY_MS));
+      learnService(await tries.add(kube.mergePatch<Service>(path, patch, options), ROUTING.tryMs));
       return done(record, true);
     } catch (error) {
       problem = messageOf(error);
@@ -128,7 +126,7 @@ async function patchUntilTaken(
       if (!late && !isConflict(error)) await sleep(waitAfter(error, failures));
       // If the patch got no answer, the connection may be dead, and this request would hang too. Use a short timeout.
       service = await kube
-        .get<Service>(path, { timeoutMs: late ? LOOK_MS : TRY_MS })
+        .get<Service>(path, { timeoutMs: late ? ROUTING.readAfterTryMs : ROUTING.tryMs })
         .then((found) => {
           learnService(found);
           // Another Service may have taken the name meanwhile.
@@ -140,12 +138,9 @@ async function patchUntilTaken(
   return service?.record !== undefined && isRouted(service, group, pod, epoch) ? done(service.record) : failed(problem);
 }
 
-/** The longest wait in ms before the next try, even if the API server asks for more (Retry-After). */
-const MAX_RETRY_AFTER_MS = 1000;
-
 function waitAfter(error: unknown, failures: number): number {
   const asked = error instanceof KubeError ? error.retryAfterMs : undefined;
-  return asked === undefined ? 50 * failures : Math.min(asked, MAX_RETRY_AFTER_MS);
+  return asked === undefined ? 50 * failures : Math.min(asked, ROUTING.maxRetryAfterMs);
 }
 
 /** Whether the Service leads to this pod already, and its record says so. */

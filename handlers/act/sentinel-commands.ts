@@ -16,12 +16,11 @@ import type {
   SetSentinelAction,
 } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
+import { SENTINELS } from "../../model/timing.ts";
 import { flatFields } from "../observe/replies.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, sentinelLink } from "./context.ts";
 import { agrees, introduce, sayHello } from "./hello.ts";
 import { askVote } from "./votes.ts";
-
-const ANSWER_MS = 1000;
 
 const notConnected = ({ pod }: MemberFact): ActResult => refused(`redis-ha is not connected to sentinel ${pod.name}`);
 
@@ -41,7 +40,7 @@ export async function monitor(context: ActContext, action: MonitorAction): Promi
         ["SENTINEL", "MONITOR", name, master.ip, String(master.port), String(settings.quorum)],
         ["SENTINEL", "SET", name, ...authentication(context, action.member), ...optionsOf(settings)],
       ],
-      ANSWER_MS,
+      SENTINELS.commandMs,
     );
     // Ignore the answer of REMOVE: if REMOVE failed, MONITOR is refused.
     for (const answer of answers.slice(-2)) if (answer instanceof Error) throw answer;
@@ -99,11 +98,11 @@ export async function setSentinel(context: ActContext, action: SetSentinelAction
     if (options.length > 0)
       await link.call(
         ["SENTINEL", "SET", context.links.masterName, ...authentication(context, action.member), ...options],
-        ANSWER_MS,
+        SENTINELS.commandMs,
       );
-    for (const name of action.remove ?? []) await link.call(["SENTINEL", "REMOVE", name], ANSWER_MS);
+    for (const name of action.remove ?? []) await link.call(["SENTINEL", "REMOVE", name], SENTINELS.commandMs);
     for (const [name, ms] of Object.entries(action.periods))
-      await link.call(["SENTINEL", "DEBUG", PERIOD[name as keyof typeof PERIOD], String(ms)], ANSWER_MS);
+      await link.call(["SENTINEL", "DEBUG", PERIOD[name as keyof typeof PERIOD], String(ms)], SENTINELS.commandMs);
     return DONE;
   } catch (error) {
     return failed(`sentinel ${action.member.pod.name}: ${messageOf(error)}`);
@@ -145,7 +144,7 @@ export async function forget(context: ActContext, action: ForgetAction): Promise
       : [],
   );
   try {
-    await link.call(["SENTINEL", "RESET", context.links.masterName], ANSWER_MS);
+    await link.call(["SENTINEL", "RESET", context.links.masterName], SENTINELS.commandMs);
     // With `promotion: sentinel` the peers send their own hellos within 2 s.
     if (context.facts.settings.promotion !== "sentinel")
       for (const peer of peers) await introduce(context, action.member, peer, action.monitored);
@@ -170,10 +169,10 @@ export async function sentinelFailover(context: ActContext, action: SentinelFail
     // Another sentinel may have promoted a replica meanwhile. This failover would replace that healthy master, and lose
     // its writes.
     const watched = action.sentinel.sentinel?.state === "up" ? action.sentinel.sentinel.master?.address : undefined;
-    const current = flatFields(await link.call(["SENTINEL", "MASTER", context.links.masterName], ANSWER_MS));
+    const current = flatFields(await link.call(["SENTINEL", "MASTER", context.links.masterName], SENTINELS.commandMs));
     if (current.get("ip") !== watched?.ip || current.get("port") !== String(watched?.port))
       return refused(`sentinel ${action.sentinel.pod.name} now names another master`);
-    await link.call(["SENTINEL", "FAILOVER", context.links.masterName], ANSWER_MS);
+    await link.call(["SENTINEL", "FAILOVER", context.links.masterName], SENTINELS.commandMs);
     context.say(
       REASON.FailoverBySentinel,
       `redis-ha started a failover on sentinel ${action.sentinel.pod.name}: ${action.message}`,
@@ -192,7 +191,7 @@ export async function restartSentinel(context: ActContext, action: RestartSentin
   const link = sentinelLink(context, action.member);
   if (link === undefined) return notConnected(action.member);
   try {
-    await link.call(["SHUTDOWN"], ANSWER_MS);
+    await link.call(["SHUTDOWN"], SENTINELS.commandMs);
     return failed(`sentinel ${action.member.pod.name} did not stop after SHUTDOWN`);
   } catch (error) {
     // A server that stops closes the connection without an answer.

@@ -5,7 +5,7 @@
  */
 import type { MemberFact } from "../../model/facts.ts";
 import type { RouteAction } from "../../model/plan.ts";
-import { LEADERSHIP, TRANSFER } from "../../model/timing.ts";
+import { LEADERSHIP, ROUTING, TRANSFER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, type Server } from "./context.ts";
@@ -18,12 +18,6 @@ import { pointTo } from "./promote.ts";
 import { replicationIdOf } from "./redis.ts";
 import { resume } from "./resume.ts";
 import { writeRoute } from "./route-service.ts";
-
-/**
- * After a release, the Service may no longer have the group's label, so the watch may miss its new endpoints. redis-ha
- * then asks the API server every `askMs`, for up to `withinMs`.
- */
-const UNWATCHED = { withinMs: 2000, askMs: 50 } as const;
 
 /** What differs between a hand-over, an adoption and a release. */
 export interface Transfer {
@@ -154,7 +148,7 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   const addresses = { to: master.address.ip, from: old.address.ip };
   const moved =
     routed.outcome === "done" &&
-    (await untilRouted(context, addresses.to, addresses.from, record === undefined ? UNWATCHED : {}));
+    (await untilRouted(context, addresses.to, addresses.from, record === undefined ? ROUTING.unwatched : {}));
   if (moved) stopwatch.mark("routed");
 
   // 5. Disconnect the clients, and lift the pause. Never disconnect before the Service has moved (law 4 in

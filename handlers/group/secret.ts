@@ -9,6 +9,7 @@ import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { shell } from "../../model/shell.ts";
+import { SECRETS } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
 import { createSecret, NoPassword, newPassword, readPassword, type SecretPlace, secretOf } from "../owned/password-secret.ts";
 import { BackgroundRead } from "./background-read.ts";
@@ -16,12 +17,6 @@ import type { GroupNotifier } from "./notifier.ts";
 import type { GroupPasswords } from "./passwords.ts";
 import { secretPeriodMs } from "./schedule.ts";
 import type { GroupOptions } from "./source.ts";
-
-/**
- * The shortest time between two reads of the Secret, in two cases: while servers refuse the password, and after a
- * failed read while pods run with the known password.
- */
-const DENIED_MS = 5000;
 
 /** Identifies the source of the password (the setting `auth`). This is not the key of a value in a Secret. */
 const keyOf = ({ auth }: GroupSettings): string => JSON.stringify(auth);
@@ -80,11 +75,11 @@ export class GroupSecret {
     // A new leader reads the Secret at once: the former leader may have changed the password meanwhile.
     if (source.leading() && !this.#led) this.#checkedAt = 0;
     this.#led = source.leading();
-    const stale = denied && this.#known !== undefined && steadyNow() - this.#known.readAt > DENIED_MS;
+    const stale = denied && this.#known !== undefined && steadyNow() - this.#known.readAt > SECRETS.deniedMs;
     if (this.#known?.key !== key || stale || this.#readAgain) {
       // The last read failed a moment ago, but pods run with the known password. Continue with that password, so that a
       // failover does not wait for another read.
-      if (steadyNow() - this.#failedAt < DENIED_MS && this.#serves(pods)) return true;
+      if (steadyNow() - this.#failedAt < SECRETS.deniedMs && this.#serves(pods)) return true;
       this.#failedAt = steadyNow();
       if (!(await this.#read(pods, settings, key))) return false;
       this.#failedAt = 0;

@@ -8,6 +8,7 @@ import { ENV, SECRET_KEY, systemSecretName } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
+import { SECRETS } from "../../model/timing.ts";
 import { USER } from "../../model/users.ts";
 import { messageOf } from "../act/context.ts";
 import type { UserCredential } from "../observe/redis-client.ts";
@@ -17,8 +18,6 @@ import type { GroupNotifier } from "./notifier.ts";
 import { secretPeriodMs } from "./schedule.ts";
 import type { GroupOptions } from "./source.ts";
 
-/** When servers refuse the password, the Secret is read again at most this often. */
-const DENIED_MS = 5000;
 /** The most logins to keep. A tenant can replace the Secret any number of times. */
 const MOST_LOGINS = 16;
 
@@ -65,7 +64,10 @@ export class SystemSecret {
       return true;
     }
     if (this.#logins.length === 0) return await this.#read(separate);
-    if (!this.#reading.isRunning && steadyNow() - this.#readAt > (denied ? DENIED_MS : secretPeriodMs(this.#options.schedule))) {
+    if (
+      !this.#reading.isRunning &&
+      steadyNow() - this.#readAt > (denied ? SECRETS.deniedMs : secretPeriodMs(this.#options.schedule))
+    ) {
       const { log, group } = this.#options;
       this.#reading.track(this.#read(separate), (error) =>
         log.debug({ reason: REASON.ActFailed, ...group, err: messageOf(error) }, "the Secret could not be read"),

@@ -15,7 +15,7 @@ import type { PodFact } from "../../model/facts.ts";
 import { masterNames } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { CERTIFICATES } from "../../model/timing.ts";
+import { CERTIFICATES, SECRETS } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
 import type { Identity } from "../tls/messages.ts";
 import type { TlsClient } from "../tls/namespace-tls.ts";
@@ -25,9 +25,6 @@ import { secretPeriodMs } from "./schedule.ts";
 import { ShownCertificates } from "./shown-certificates.ts";
 import type { GroupOptions } from "./source.ts";
 
-/** How often to read the Secret: UNKNOWN_MS while it is not known, DENIED_MS while a login to a server fails. */
-const UNKNOWN_MS = 2000;
-const DENIED_MS = 5000;
 /** How long to keep a Secret that no pod names any more, in ms. The server of a deleted pod may still run. */
 const UNUSED_MS = 300_000;
 
@@ -133,7 +130,8 @@ export class GroupTls {
       const entry = this.#entries.get(name) ?? newEntry();
       this.#entries.set(name, entry);
       entry.namedAt = now;
-      const every = entry.known === undefined ? UNKNOWN_MS : denied ? DENIED_MS : secretPeriodMs(this.#options.schedule);
+      const every =
+        entry.known === undefined ? SECRETS.unknownTlsMs : denied ? SECRETS.deniedMs : secretPeriodMs(this.#options.schedule);
       if (entry.reading.isRunning || now - entry.readAt < every) continue;
       entry.readAt = now;
       const read = (): Promise<void> => this.#read(name, entry);

@@ -16,7 +16,7 @@ import {
 import { TLS_REPLICATION } from "../../model/names.ts";
 import type { Action } from "../../model/plan.ts";
 import { minReplicasFor } from "../../model/settings.ts";
-import { SENTINELS } from "../../model/timing.ts";
+import { ROLL_OUT, SENTINELS } from "../../model/timing.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { stuckReplicas } from "./stuck-replicas.ts";
 
@@ -64,9 +64,6 @@ function mayFollowNewerMaster(facts: GroupFacts, { redis }: RedisMember): boolea
   if (redis.linkUp || followed === undefined) return redis.linkUp;
   return followed.state === "up" ? followed.role === "master" : followed.state !== "refused";
 }
-
-/** If a deleted pod has no replacement after this time, redis-ha expects none. */
-const REPLACED_MS = 60_000;
 
 const MIN_REPLICAS = "min-replicas-to-write";
 
@@ -120,9 +117,9 @@ const follows = (redis: RedisUp, master: RedisMember): boolean =>
   redis.role === "replica" && sameAddress(redis.master, addressOf(master.member)) && !redis.loading;
 
 /**
- * The next value of min-replicas-to-write (ADR 0070). It rises only when `wanted` replicas are in sync. For REPLACED_MS
- * after the group shrank, it does not drop below the number of remaining replicas; then it drops to `wanted`. It never
- * drops while a failover may be under way, because pods behind a partition may look deleted.
+ * The next value of min-replicas-to-write (ADR 0070). It rises only when `wanted` replicas are in sync. For
+ * ROLL_OUT.replacedMs after the group shrank, it does not drop below the number of remaining replicas; then it drops to
+ * `wanted`. It never drops while a failover may be under way, because pods behind a partition may look deleted.
  */
 function nextMinReplicas(
   facts: GroupFacts,
@@ -134,7 +131,7 @@ function nextMinReplicas(
   const inSync = redisUp(facts).filter(({ redis }) => follows(redis, master) && redis.linkUp);
   if (wanted > present) return inSync.length >= wanted ? wanted : present;
   if (wanted === present || mayBeReplaced(facts)) return present;
-  if (facts.at - (smallerSince ?? facts.at) >= REPLACED_MS) return wanted;
+  if (facts.at - (smallerSince ?? facts.at) >= ROLL_OUT.replacedMs) return wanted;
   const staying = redisMembers(facts).filter((member) => staysReplica(member, master));
   return Math.max(wanted, Math.min(present, staying.length));
 }

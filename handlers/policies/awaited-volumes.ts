@@ -4,14 +4,14 @@
  */
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
-
-/** How long a recovery waits for the next pod of a volume, in ms. */
-const NEXT_POD_MS = 5000;
+import { RECOVERY } from "../../model/timing.ts";
 
 /** Returns the volumes that a recovery has waited for, and whose pod has just ended or been removed. */
 export function volumesBetweenPods({ at, members }: GroupFacts, { awaitedVolumes }: Memory): string[] {
   const hasPod = (volume: string): boolean => members.some(({ pod }) => pod.volume === volume && !pod.orphan && !pod.ended);
-  return awaitedVolumes.filter(({ volume, seenAt }) => at - seenAt < NEXT_POD_MS && !hasPod(volume)).map(({ volume }) => volume);
+  return awaitedVolumes
+    .filter(({ volume, seenAt }) => at - seenAt < RECOVERY.volumeWithoutPodMs && !hasPod(volume))
+    .map(({ volume }) => volume);
 }
 
 /** Returns the memory for a round in which a recovery waits for these members. */

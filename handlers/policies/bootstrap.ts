@@ -11,15 +11,11 @@ import {
 } from "../../model/members.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
+import { BOOTSTRAP } from "../../model/timing.ts";
 import { CHECKS_OUTSIDERS } from "./adopt.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { isLateWithKeys, missesItsFiles, missingFiles, rankForRecovery } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./recover.ts";
-
-/** How long to wait for the preferred first master before another pod is chosen. */
-const PREFERRED_WAIT_MS = 8000;
-/** A StatefulSet that starts its pods one by one creates the next pod well within this time after the previous one. */
-const NEXT_POD_MS = 15_000;
 
 /**
  * Begins when the Service has no master record and no sentinel names a master. The first step records the chosen pod
@@ -50,7 +46,7 @@ export const bootstrap: Policy = (context): Step => {
   if (claimed !== undefined && !isClaimedEmpty) return promoteFirst(context, claimed);
   const stillThere =
     claim !== undefined && facts.members.some(({ pod }) => pod.uid === claim.uid && !pod.terminating && !pod.ended);
-  if (stillThere && !isClaimedEmpty && facts.wallTime - Date.parse(claim.since) < PREFERRED_WAIT_MS) {
+  if (stillThere && !isClaimedEmpty && facts.wallTime - Date.parse(claim.since) < BOOTSTRAP.preferredMs) {
     return waiting(`the chosen first master ${claim.pod} does not answer yet`);
   }
 
@@ -69,7 +65,7 @@ export const bootstrap: Policy = (context): Step => {
 /**
  * Chooses the pod with the best data, whatever its role. If no pod has data, prefers role master to role auto, then the
  * older pod, then the lower name. An empty pod with role replica is never chosen. Returns undefined while it waits: up
- * to `recovery-wait` for pods that may have newer data, and PREFERRED_WAIT_MS for the preferred empty pod.
+ * to `recovery-wait` for pods that may have newer data, and BOOTSTRAP.preferredMs for the preferred empty pod.
  */
 function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: number): RedisMember | undefined {
   const members = redisMembers(facts);
@@ -88,7 +84,7 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
   const ready = wanted.flatMap((member) => up.filter((one) => one.member === member));
   const first = ready[0];
   if (first === undefined) return undefined;
-  const waitsForPreferred = waitedMs < PREFERRED_WAIT_MS && first.member !== wanted[0];
+  const waitsForPreferred = waitedMs < BOOTSTRAP.preferredMs && first.member !== wanted[0];
   return waitsForPreferred ? undefined : first;
 }
 
@@ -98,7 +94,7 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
  */
 function nextMayCome({ facts }: Context, up: readonly RedisMember[]): boolean {
   if (!up.some(({ redis, member }) => redis.keys > 0 && member.pod.volume !== undefined)) return false;
-  return redisMembers(facts).some(({ pod }) => facts.wallTime - pod.createdAt < NEXT_POD_MS);
+  return redisMembers(facts).some(({ pod }) => facts.wallTime - pod.createdAt < BOOTSTRAP.nextPodMs);
 }
 
 function promoteFirst({ facts }: Context, chosen: RedisMember): Step {

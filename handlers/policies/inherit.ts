@@ -11,10 +11,8 @@ import {
   sentinelElecting,
 } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
+import { LEADERSHIP } from "../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
-
-/** After this time a change of master needs no more work: the old clients were disconnected, or have reconnected. */
-const LATELY_MS = 60_000;
 
 /** Runs once each time this process becomes the leader, as soon as a master is confirmed. */
 export const inherit: Policy = (context): Step => {
@@ -37,12 +35,14 @@ export const inherit: Policy = (context): Step => {
   return { actions, memory: { inheritedFor: memory.leadingSince } };
 };
 
-/** Returns the action that disconnects the former master's clients, if the master changed within LATELY_MS. */
+/**
+ * Returns the action that disconnects the former master's clients, if the master changed within LEADERSHIP.inheritMs.
+ */
 function formerMaster({ facts, found }: Context): Action | undefined {
   const record = facts.masterService?.record;
   const before = facts.masterService?.history[0];
   if (found.kind !== "confirmed" || record === undefined || before === undefined) return undefined;
-  if (record.uid !== found.member.pod.uid || facts.wallTime - Date.parse(record.since) > LATELY_MS) return undefined;
+  if (record.uid !== found.member.pod.uid || facts.wallTime - Date.parse(record.since) > LEADERSHIP.inheritMs) return undefined;
   const former = redisUp(facts).find(({ member }) => member.pod.uid === before.uid);
   if (former === undefined || former.redis.role !== "replica") return undefined;
   const previous = { ip: former.member.pod.ip ?? "", port: former.member.pod.port };

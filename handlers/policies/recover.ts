@@ -26,6 +26,7 @@ import type { Action } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
+import { RECOVERY } from "../../model/timing.ts";
 import { CHECKS_OUTSIDERS, mayBeOutside } from "./adopt.ts";
 import { awaitVolumes, volumesBetweenPods } from "./awaited-volumes.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
@@ -45,15 +46,6 @@ import {
 } from "./rank-for-recovery.ts";
 import { watchAll } from "./sentinels.ts";
 import { fitForFailover, hasMastersData } from "./successor.ts";
-
-/** A silent last master is reported after this time: a restarted node is not reachable at once. */
-const REPORT_AFTER_MS = 5000;
-
-/**
- * How long to wait for a pod that has no volume and whose Redis is not up, in ms. The longer `recovery-wait` applies if
- * that Redis times out, or if the pod may hold data files that the group needs, such as in an emptyDir (see `choose`).
- */
-const PENDING_WAIT_MS = 5000;
 
 /**
  * Whether the server of a missing pod ran before. Its files may still exist: an emptyDir lasts as long as the pod. The
@@ -146,7 +138,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
     // Wait for a missing pod's files if the best server is empty, or if servers save their data. But do not wait if the
     // best server has keys and is terminating: its pod may end during the wait, and its data would be lost.
     const filesMatter = best.redis.keys === 0 || (best.redis.saves && !best.member.pod.terminating);
-    const pending = missing.filter((one) => waitedMs < PENDING_WAIT_MS || (filesMatter && mayHaveFiles(one)));
+    const pending = missing.filter((one) => waitedMs < RECOVERY.pendingMs || (filesMatter && mayHaveFiles(one)));
     if (pending.length > 0) return waitFor(`not up yet: ${listed(pending.map(({ pod }) => pod.name))}`);
   }
   if (lacking !== undefined) {
@@ -258,7 +250,7 @@ function silentMaster({ facts, found }: Context, record: MasterRecord): MemberFa
  */
 function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFact): Step {
   if (!majorityAnswers(facts) || (found.kind === "named" && votingSentinels(facts, found.address).length > 0)) return NOTHING;
-  if (lostForMs(facts, memory.lostAt) < REPORT_AFTER_MS) return NOTHING;
+  if (lostForMs(facts, memory.lostAt) < RECOVERY.reportMs) return NOTHING;
   const { name } = silent.pod;
   const message =
     `the last master ${nameOf(silent)} does not answer, but may still accept writes, so redis-ha promotes no other pod. ` +

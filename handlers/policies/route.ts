@@ -14,6 +14,7 @@ import { LABEL } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
+import { ROUTING } from "../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
@@ -21,10 +22,6 @@ import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
  * selector (ADR 0041).
  */
 const AT_ONCE = 3;
-/** After AT_ONCE repairs: the shortest time between two repairs, in ms. */
-const EVERY_MS = 1000;
-/** The count of repairs starts again after this time without a repair. */
-const QUIET_MS = 10_000;
 
 /**
  * Counts one more change of the selector to this master. Returns the new `Memory.moved`; undefined: the change must
@@ -37,11 +34,13 @@ function nextMove({ facts, found, memory }: Context): Memory["moved"] {
   const version = facts.masterService?.resourceVersion ?? "";
   const before = memory.moved;
   const last =
-    before !== undefined && before.uid === uid && before.epoch === epoch && facts.at - before.at < QUIET_MS ? before : undefined;
+    before !== undefined && before.uid === uid && before.epoch === epoch && facts.at - before.at < ROUTING.repairQuietMs
+      ? before
+      : undefined;
   if (last === undefined) return { uid, epoch, version, count: 1, at: facts.at };
   // The watch does not show our own patch yet.
   if (last.version === version) return last;
-  if (last.count >= AT_ONCE && facts.at - last.at < EVERY_MS) return undefined;
+  if (last.count >= AT_ONCE && facts.at - last.at < ROUTING.repairEveryMs) return undefined;
   return { uid, epoch, version, count: last.count + 1, at: facts.at };
 }
 

@@ -7,13 +7,8 @@ import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { listed } from "../../model/short.ts";
+import { ROLL_OUT } from "../../model/timing.ts";
 import { NOTHING, type Policy } from "./policy.ts";
-
-/**
- * Different settings are reported only this long after the newest pod was created. During a roll-out, old and new pods
- * are expected to differ.
- */
-const SETTLED_MS = 120_000;
 
 /** The most pods whose errors a notice lists. Each round builds the text, and one pod can have kilobytes of errors. */
 const MOST_LISTED = 20;
@@ -88,7 +83,7 @@ function renamed({ members }: GroupFacts): Notice | undefined {
 function different({ members, settings: group, wallTime }: GroupFacts): Notice | undefined {
   const redis = members.filter(({ pod }) => living(pod) && pod.hasRedis);
   const newest = Math.max(...redis.map(({ pod }) => pod.createdAt));
-  if (redis.some(({ pod }) => pod.terminating) || wallTime - newest < SETTLED_MS) return undefined;
+  if (redis.some(({ pod }) => pod.terminating) || wallTime - newest < ROLL_OUT.settledMs) return undefined;
   const keys = [...new Set(redis.flatMap(({ pod }) => differences(pod.settings, group)))].sort();
   if (keys.length === 0) return undefined;
   const who = redis.filter(({ pod }) => differences(pod.settings, group).length > 0).map(({ pod }) => pod.name);

@@ -11,7 +11,7 @@ import { waitUntil } from "./lib/wait.ts";
 const THREE = { replicas: 2, sentinels: 3 };
 const KEYS = 1000;
 
-/** If /data/slow exists, the container's start takes longer than PENDING_WAIT_MS in handlers/policies/recover.ts. */
+/** If /data/slow exists, the container's start takes longer than `RECOVERY.pendingMs` (model/timing.ts). */
 const MANIFEST = `
 apiVersion: apps/v1
 kind: Deployment

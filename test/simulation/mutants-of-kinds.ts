@@ -9,19 +9,19 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "the guard pauses too late",
     law: "a master that is cut off stops before another one is promoted",
     needs: "guard",
-    changes: [change("model/guard-timing.ts", "isolatedMs: 500,", "isolatedMs: 3000,")],
+    changes: [change("model/timing/guard.ts", "isolatedMs: 500,", "isolatedMs: 3000,")],
   },
   {
     name: "the guard does not extend down-after",
     law: "a busy master is not replaced",
     needs: "guard",
-    changes: [change("model/guard-timing.ts", "busy: 30_001", "busy: 5001")],
+    changes: [change("model/timing/guard.ts", "busy: 30_001", "busy: 5001")],
   },
   {
     name: "the guard does not renew its pause in time",
     law: "a master that is cut off stays paused",
     needs: "guard",
-    changes: [change("model/guard-timing.ts", "pauseMs: 1000,", "pauseMs: 50,")],
+    changes: [change("model/timing/guard.ts", "pauseMs: 1000,", "pauseMs: 50,")],
   },
   {
     name: "an additional label is kept",

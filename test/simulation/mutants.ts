@@ -57,7 +57,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: "a pause is never lifted",
     law: "no master stays paused",
     changes: [
-      change("model/timing.ts", "pauseMs: 10_000,", "pauseMs: 600_000,"),
+      change("model/timing/transfer.ts", "pauseMs: 10_000,", "pauseMs: 600_000,"),
       change("handlers/policies/inherit.ts", 'paused.map(({ member }) => ({ kind: "unpause", member }))', "[]"),
       change("handlers/act/resume.ts", 'state === "stays" && (await unpause(old.link))', 'state === "stays"'),
     ],
@@ -165,7 +165,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "rounds start only after events",
     law: "law 2: a missed event costs a bounded time",
-    changes: [change("model/timing.ts", "roundMs: 1000,", "roundMs: 10_000_000,")],
+    changes: [change("model/timing/rounds.ts", "roundMs: 1000,", "roundMs: 10_000_000,")],
   },
   {
     name: "it goes on taking writes",

@@ -12,7 +12,7 @@ import { crash, release, shell, signalAll, untilConfigured } from "./lib/faults.
 import { expectChosenBy, expectKept, expectStale, KEYS, save, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, startStore, untilWhole } from "./lib/store.ts";
 
-/** A time in seconds that is longer than PENDING_WAIT_MS in handlers/policies/recover.ts. */
+/** A time in seconds that is longer than `RECOVERY.pendingMs` (model/timing.ts). */
 const PENDING_WAIT_S = 9;
 
 test("the recorded master's append-only file loses if Sentinel replaced that master", async ({ k8s, space }) => {

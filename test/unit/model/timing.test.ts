@@ -1,7 +1,7 @@
 /** Checks that the time limits of model/timing.ts agree with each other and with the limits in the boot scripts. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { DOWN_AFTER_DEFAULT_MS, DOWN_AFTER_FLOOR_MS } from "../../../model/annotation-table.ts";
+import { DOWN_AFTER_DEFAULT_MS, DOWN_AFTER_FLOOR_MS, RECOVERY_WAIT_DEFAULT_MS } from "../../../model/annotation-table.ts";
 import {
   CERTIFICATES,
   CONNECTION,
@@ -9,7 +9,10 @@ import {
   GUARD,
   LEADERSHIP,
   PROXIES,
+  RECOVERY,
+  ROUTINE,
   ROUTING,
+  SECRETS,
   SENTINELS,
   TRANSFER,
 } from "../../../model/timing.ts";
@@ -17,6 +20,16 @@ import { DEFAULT_GRACE_S } from "../../../webhook/inject/env.ts";
 
 const sum = (times: readonly number[]): number => times.reduce((total, ms) => total + ms, 0);
 const LONGEST_SYNC_MS = PROXIES.minSyncMs + Math.max(...PROXIES.syncMs);
+
+test("handlers/policies declares no time limit", () => {
+  const folder = new URL("../../../handlers/policies/", import.meta.url);
+  // Finds a constant with a unit of time, and a duration that is set to or compared with a number other than 0.
+  const limit = /const \w+_(?:MS|S|SECONDS)\b.*|\w+Ms(?::| =| [<>]=?) [1-9].*/g;
+  const found = readdirSync(folder).flatMap((file) =>
+    [...readFileSync(new URL(file, folder), "utf8").matchAll(limit)].map(([text]) => `${file}: ${text}`),
+  );
+  expect(found).toEqual([]);
+});
 
 describe("GUARD", () => {
   const { tickMs, lateMs, isolatedMs, lostMs, closeMs, workingMs, busyMs, pauseMs, repeatMs } = GUARD;
@@ -47,6 +60,10 @@ describe("LEADERSHIP", () => {
     expect(renewMs + renewMs + pauseMs).toBeLessThan(leaseMs - marginMs);
   });
 
+  test("a new leader still completes a change of master after the slowest patch", () => {
+    expect(ROUTING.patchMs + ROUTING.waitMs + leaseMs).toBeLessThan(LEADERSHIP.inheritMs);
+  });
+
   test("the Lease lasts whole seconds", () => expect(leaseMs % 1000).toBe(0));
 });
 
@@ -71,6 +88,10 @@ describe("TRANSFER", () => {
     expect(equalMs + FAILOVER.voteMs).toBeLessThan(promoteWithinMs);
   });
 
+  test("the pause of a fence lasts while the offsets are read and the server is demoted", () => {
+    expect(TRANSFER.fenceOffsetsMs + demoteMs.fence + answerMs).toBeLessThan(pauseMs);
+  });
+
   test("the demotion is repeated for as long as the Service may take to move", () => {
     expect(demoteMs.handover + demoteMs.late).toBeGreaterThanOrEqual(ROUTING.patchMs);
   });
@@ -84,6 +105,10 @@ describe("FAILOVER", () => {
     expect(CONNECTION.besideMs + CONNECTION.besideOpenMs).toBeLessThan(silentReplicaMs);
   });
 
+  test("a sentinel may take its full time to answer a hello before the wait for a majority ends", () => {
+    expect(SENTINELS.helloAnswerMs).toBeLessThan(FAILOVER.agreeMs);
+  });
+
   test("a master is reported as silent after an attempt to connect", () => {
     expect(reportMs).toBeGreaterThanOrEqual(CONNECTION.handshakeMs);
   });
@@ -91,6 +116,24 @@ describe("FAILOVER", () => {
   test("Sentinel has the time to promote before a hint is dropped and before the next try", () => {
     expect(Math.min(hintMs, nextTryMs.sentinel)).toBeGreaterThan(TRANSFER.bySentinelMs.promotion);
   });
+});
+
+describe("RECOVERY", () => {
+  test("the short waits end before the default of recovery-wait", () => {
+    expect(Math.max(RECOVERY.pendingMs, RECOVERY.volumeWithoutPodMs)).toBeLessThan(RECOVERY_WAIT_DEFAULT_MS);
+  });
+
+  test("a volume without a pod is still awaited in the next round", () => {
+    expect(ROUTINE.roundMs).toBeLessThan(RECOVERY.volumeWithoutPodMs);
+  });
+});
+
+test("a Secret is read sooner than usual while it is unknown or a login fails", () => {
+  expect(Math.max(SECRETS.unknownTlsMs, SECRETS.deniedMs)).toBeLessThan(ROUTINE.secretMs.least);
+});
+
+test("the wait for a plain replica lasts longer than a handshake", () => {
+  expect(CONNECTION.handshakeMs).toBeLessThan(CONNECTION.plainReplicaMs);
 });
 
 describe("PROXIES and ROUTING", () => {
@@ -106,6 +149,14 @@ describe("PROXIES and ROUTING", () => {
 
   test("clients of a master that came back are disconnected for a minute", () => {
     expect(sum(ROUTING.disconnectReturnedMs)).toBeGreaterThan(60_000);
+  });
+
+  test("a patch on a dead connection is tried again within the total time limit", () => {
+    expect(ROUTING.tryMs + ROUTING.readAfterTryMs + ROUTING.maxRetryAfterMs).toBeLessThan(ROUTING.patchMs);
+  });
+
+  test("the pause between two repairs of the selector does not reset their count", () => {
+    expect(ROUTING.repairEveryMs + ROUTINE.roundMs).toBeLessThan(ROUTING.repairQuietMs);
   });
 
   test("a patch waits for the slowest admission webhook that Kubernetes allows", () => {

@@ -1,0 +1,78 @@
+/** The upkeep of a group: its sentinels, the links of its replicas, and the replacement of its pods. */
+
+/** The sentinels of a group (handlers/policies/sentinels.ts). */
+export const SENTINELS = {
+  /**
+   * How often the sentinels ping. Sentinel's default is 1000; SENTINEL DEBUG changes it until a restart. down-after
+   * starts at the first unanswered ping, so a shorter period detects a failure sooner. Below about 250 ms, Sentinel
+   * would treat the replicas' INFO as outdated in an election (ADR 0007).
+   */
+  pingMs: 500,
+  /**
+   * How often the sentinels ask for INFO. Sentinel's default is 10 s, and 1 s during a failover. From INFO, a sentinel
+   * learns the replicas again after a reset, and learns that a replica follows the wrong master (ADR 0014).
+   */
+  infoMs: 1000,
+  /** How long the sentinels may take to tell each other of a new master. They send a hello about every 2 s. */
+  helloSpreadMs: 10_000,
+  /** If a sentinel's PING has had no answer for this long, the sentinel is cut off from the master (ADR 0099). */
+  unansweredMs: 1000,
+  /**
+   * If a sentinel goes silent or loses contact with the master, the master may be cut off. Once that has lasted this
+   * long, redis-ha no longer takes it as a sign of a partition (`mayBeCutOff` in handlers/policies/attach.ts, ADR
+   * 0099).
+   */
+  cutOffMs: 60_000,
+  /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
+  startMs: 15_000,
+  /**
+   * In a roll-out, a new pod waits this long for the slot (the sentinel identity) of the pod that it replaces. If that
+   * slot is not free by then, the handlers assign a new slot. The pod's sentinel does not wait as long: after 15 s, it
+   * starts with an identity derived from the pod's UID (ADR 0003).
+   */
+  slotMs: 30_000,
+  /** The watch shows a written slot within this time. If it does not, the write counts as failed and is repeated. */
+  slotSeenMs: 3000,
+  /**
+   * A sentinel's peer without a living pod is removed after this time. The delay is needed because the sentinels may
+   * know a new pod before the watch shows it.
+   */
+  deadPeerMs: 5000,
+  /**
+   * The time between the resets of two sentinels. By then the first sentinel has found its replicas (by INFO) and its
+   * peers (by hello) again.
+   */
+  resetMs: 3000,
+  /**
+   * How long a sentinel may take to come back after a restart for a new slot. The kubelet updates the slot in the pod's
+   * downward API volume only at its next sync.
+   */
+  restartMs: 20_000,
+  /** How long a sentinel may take to answer a hello from redis-ha. Short, because a promotion waits for it. */
+  helloAnswerMs: 500,
+  /** How long a sentinel may take to answer a command such as MONITOR, SET or RESET. It first rewrites its file. */
+  commandMs: 1000,
+} as const;
+
+/** The link between a replica and its master. */
+export const REPLICATION = {
+  /**
+   * A replica counts as stuck if it has tried to connect for this long and the master still does not list it. A healthy
+   * handshake takes about five round trips.
+   */
+  handshakeMs: 10_000,
+} as const;
+
+/** How long a group may look incomplete or inconsistent while its pods are replaced. */
+export const ROLL_OUT = {
+  /**
+   * If a deleted pod has no replacement after this time, redis-ha expects none. min-replicas-to-write then drops to the
+   * value for the smaller group (ADR 0070).
+   */
+  replacedMs: 60_000,
+  /**
+   * Different settings are reported only this long after the newest pod was created. During a roll-out, old and new
+   * pods are expected to differ.
+   */
+  settledMs: 120_000,
+} as const;
