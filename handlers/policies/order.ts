@@ -1,4 +1,7 @@
-/** All policies, in two lists. Only the order of the first list matters. docs/architecture.md has the same tables. */
+/**
+ * All policies, in two lists. Only the order of the first list matters. After a change, run `npm run docs:policies`,
+ * which writes the tables in docs/architecture.md.
+ */
 import { adopt, release } from "./adopt.ts";
 import { attach, configure } from "./attach.ts";
 import { bootstrap } from "./bootstrap.ts";

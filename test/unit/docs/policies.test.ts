@@ -1,25 +1,16 @@
 /** docs/architecture.md lists the policies as handlers/policies/order.ts does: the same rows, in the same order. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { MASTER_POLICIES, UPKEEP_POLICIES } from "../../../handlers/policies/order.ts";
+import { PAGE, withPolicyTables } from "../../../scripts/site/policy-tables.ts";
 
-// Collapse runs of spaces, because the formatter pads the cells of tables.
-const page = readFileSync(new URL("../../../docs/architecture.md", import.meta.url), "utf8").replaceAll(/ +/g, " ");
+const page = readFileSync(PAGE, "utf8");
 
-const rowsBelow = (heading: string): string[] => {
-  const [, below = ""] = page.split(`${heading}\n`);
-  const [table = ""] = below.split("\n\n");
-  return table.split("\n").slice(1);
-};
-
-test("the policies that decide who is master", () => {
-  const wanted = MASTER_POLICIES.map(({ policy, does, why }) => `| \`${policy.name}\` | ${does} | ${why} |`);
-  expect(rowsBelow("| policy | what it does | why it has this place |")).toEqual(wanted);
+test("the tables of policies are current", () => {
+  expect(page, "run `npm run docs:policies`").toBe(withPolicyTables(page));
 });
 
-test("the upkeep", () => {
-  const wanted = UPKEEP_POLICIES.map(
-    ({ policy, does, everyRound }) => `| \`${policy.name}\` | ${does} | ${everyRound ? "runs" : "does not run"} |`,
-  );
-  expect(rowsBelow("| policy | what it does | after a stop |")).toEqual(wanted);
+test("the script restores a missing row in each table", () => {
+  const outdated = page.replaceAll(/^\| `(route|slots)` .*\n/gm, "");
+  expect(outdated).not.toBe(page);
+  expect(withPolicyTables(outdated)).toBe(withPolicyTables(page));
 });

@@ -1,0 +1,39 @@
+/** Writes the two tables of policies in docs/architecture.md from handlers/policies/order.ts. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { MASTER_POLICIES, UPKEEP_POLICIES } from "../../handlers/policies/order.ts";
+
+export const PAGE = new URL("../../docs/architecture.md", import.meta.url);
+
+type Row = readonly string[];
+
+const TABLES: Readonly<Record<string, readonly [Row, ...Row[]]>> = {
+  MASTER_POLICIES: [
+    ["policy", "what it does", "why it has this place"],
+    ...MASTER_POLICIES.map(({ policy, does, why }) => [`\`${policy.name}\``, does, why]),
+  ],
+  UPKEEP_POLICIES: [
+    ["policy", "what it does", "after a stop"],
+    ...UPKEEP_POLICIES.map(({ policy, does, everyRound }) => [`\`${policy.name}\``, does, everyRound ? "runs" : "does not run"]),
+  ],
+};
+
+/** Pads the cells as the formatter does. */
+function tableOf(head: Row, rows: readonly Row[]): string {
+  const widths = head.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)));
+  const line = (row: Row): string => `| ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join(" | ")} |`;
+  return [head, widths.map((width) => "-".repeat(width)), ...rows].map(line).join("\n");
+}
+
+/** Returns the page with the current table below each marker. */
+export function withPolicyTables(page: string): string {
+  const blocks = page.split("\n\n");
+  for (const [name, [head, ...rows]] of Object.entries(TABLES)) {
+    const marker = `<!-- Made by \`npm run docs:policies\` from ${name}. -->`;
+    const at = blocks.indexOf(marker);
+    if (at < 0 || !blocks[at + 1]?.startsWith("|")) throw new Error(`docs/architecture.md has no table below ${marker}`);
+    blocks[at + 1] = tableOf(head, rows);
+  }
+  return blocks.join("\n\n");
+}
+
+if (import.meta.main) writeFileSync(PAGE, withPolicyTables(readFileSync(PAGE, "utf8")));
