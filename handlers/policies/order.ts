@@ -3,6 +3,7 @@
  * which writes the tables in docs/architecture.md.
  */
 import { adopt, release } from "./adopt.ts";
+import { annotationProblems } from "./annotation-problems.ts";
 import { attach, configure } from "./attach.ts";
 import { bootstrap } from "./bootstrap.ts";
 import { copySettings } from "./copy-settings.ts";
@@ -16,13 +17,12 @@ import { invalidReplies } from "./invalid-replies.ts";
 import { marks } from "./marks.ts";
 import type { Policy } from "./policy.ts";
 import { promoteOnRequest } from "./promote-on-request.ts";
+import { quorumAndHalt } from "./quorum-and-halt.ts";
 import { record } from "./record.ts";
 import { recover } from "./recover.ts";
-import { report } from "./report.ts";
 import { route } from "./route.ts";
 import { forget, identity, sentinels, slots } from "./sentinels.ts";
 import { serverErrors } from "./server-errors.ts";
-import { settings } from "./settings.ts";
 
 interface Entry {
   readonly policy: Policy;
@@ -145,11 +145,11 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
     everyRound: true,
   },
   {
-    policy: report,
+    policy: quorumAndHalt,
     does: "reports a lost quorum, and removes the mark of a halt that is over",
     everyRound: true,
   },
-  { policy: settings, does: "reports invalid annotations, and pods with different settings", everyRound: true },
+  { policy: annotationProblems, does: "reports invalid annotations, and pods with different settings", everyRound: true },
   { policy: invalidReplies, does: "reports servers that send invalid replies", everyRound: true },
   {
     policy: failedCopies,

@@ -6,7 +6,7 @@ import { isClaim, REASON } from "../../model/reasons.ts";
 import { SENTINELS } from "../../model/timing.ts";
 import type { Policy, Step } from "./policy.ts";
 
-export const report: Policy = ({ facts, found, memory }): Step => {
+export const quorumAndHalt: Policy = ({ facts, found, memory }): Step => {
   const service = facts.masterService;
   const haltIsOver = found.kind === "confirmed" && facts.leading && service?.halted !== undefined;
   const sentinelCount = sentinelMembers(facts).length;

@@ -24,7 +24,7 @@ const OF_POD: ReadonlySet<string> = new Set<keyof GroupSettings>([
   "injectedResources",
 ]);
 
-export const settings: Policy = ({ facts }) => {
+export const annotationProblems: Policy = ({ facts }) => {
   const notices = [invalid(facts), mixed(facts) ?? renamed(facts) ?? different(facts)].flatMap((notice) => notice ?? []);
   return notices.length === 0 ? NOTHING : { actions: [], notices };
 };
