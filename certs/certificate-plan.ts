@@ -1,12 +1,6 @@
 /**
- * Plans the next step for the certificates. Pure.
- *
- * A CA is replaced in steps, so that the API server always trusts the certificate of every process:
- *   1. the new CA becomes the first CA in the Secret; the serving certificate from the old CA stays in use
- *   2. both CAs are published in the caBundle
- *   3. when all API servers know the new CA, it issues a new serving certificate
- *   4. the old CA is removed from the caBundle when it has expired. If its remaining lifetime is longer than the
- *      whole lifetime of a new CA (`caLifeMs`), it is removed earlier: see SWITCH_MS
+ * Plans the next step for the certificates. A CA is replaced in steps, so that the API server always trusts the
+ * certificate of every process. Pure.
  */
 
 import { REASON, type Reason } from "../model/reasons.ts";
@@ -58,7 +52,11 @@ const SWITCH_MS = 15 * 60_000;
 /** When to renew a certificate: after two thirds of its validity. */
 export const dueAt = ({ from, to }: Life): number => from + ((to - from) * 2) / 3;
 
-/** What to do with the Secret. `secret` is undefined if it does not exist. */
+/**
+ * What to do with the Secret (undefined: it does not exist). A new CA is first added to the Secret and published beside
+ * the old CA. It issues a serving certificate once all API servers know it. The old CA is removed when it expires, or
+ * after SWITCH_MS if it would outlive a new CA.
+ */
 export function planSecret(secret: Inspection | undefined, published: Published, config: CertConfig, nowMs: number): SecretPlan {
   // The first start: no API server trusts a CA of redis-ha yet.
   if (!secret && published.authorities.length === 0) {

@@ -1,7 +1,5 @@
-# Builds two images, from the root of the repository after `npm run release`:
-# docker build -f docker/Dockerfile --target redis-ha -t redis-ha .              # the program
-# docker build -f docker/Dockerfile --target redis-ha-boot -t redis-ha-boot .    # the init container
-# docs/images.md: how to verify them, and how to renew what is pinned here.
+# Builds two images after `npm run release`: the targets redis-ha (the program) and redis-ha-boot (the init container).
+# docs/images.md: how to build and verify them, and how to renew what is pinned here.
 # scripts/release/images.ts makes the same images without a container engine. `npm run test:release` compares them.
 
 FROM docker.io/library/node:24.21.0-bookworm-slim@sha256:0e0ff40c39bc087845bfb27465a0df4ea419520094bc35842ff83dd8cbe6f9b6 AS base

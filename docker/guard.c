@@ -1,11 +1,6 @@
 /*
  * The guard runs beside each Redis server, and tells a lost server from a busy server (docs/guard.md, ADR 0093).
- *
- *   guard SERVER_PID POD_IP PORT SCRIPT
- *
- * Each pair of guards has one TCP connection, and both guards send one byte in each tick. The peer's kernel
- * acknowledges the byte, so a peer that waits for the CPU does not look lost. SCRIPT (boot/guard-task) sends all
- * commands to Redis and Sentinel. Most limits mirror model/timing/guard.ts, which has their reasons.
+ * Usage: guard SERVER_PID POD_IP PORT SCRIPT. SCRIPT (boot/guard-task) sends all commands to Redis and Sentinel.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -24,7 +19,7 @@
 #include "guard-tasks.h"
 
 enum { TICK_MS = 100 };
-/* Time limits, all in ticks. */
+/* Time limits, all in ticks. Most mirror model/timing/guard.ts, which has their reasons. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
 enum { REFRESH_LEAST = 10, REFRESH_MOST = 300 };
 /*
@@ -40,6 +35,10 @@ enum { IS_ARMED = 1, IS_STOPPED = 2, IS_BUSY = 4, PORT_BITS = 0xf8 };
 enum { MOST_PEERS = 16 };
 _Static_assert((MOST_PEERS + 1) * (INET6_ADDRSTRLEN + sizeof "=stopped ") < TEXT, "the longest report must fit");
 
+/*
+ * Each pair of guards has one TCP connection, and both guards send one byte in each tick. The peer's kernel
+ * acknowledges the byte, so a peer that waits for the CPU does not look lost.
+ */
 struct peer {
   char ip[INET6_ADDRSTRLEN];
   int socket;        /* -1: none */

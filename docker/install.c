@@ -1,10 +1,7 @@
 /*
  * The init container redis-ha-boot: copies the boot scripts into the volume that the pod's containers share.
  * One static program, so that the image holds nothing else: no shell, no libraries.
- *
- *   install [TO [FROM]]     copies FROM (default /boot) to TO/bin (default TO: /redis-ha)
- *
- * Each file is written under another name and then renamed, so that a running script does not change.
+ * `install [TO [FROM]]` copies FROM (default /boot) to TO/bin (default TO: /redis-ha).
  */
 #include <dirent.h>
 #include <errno.h>
@@ -34,6 +31,7 @@ static void make_folder(const char *path, mode_t mode) {
   if (chmod(path, mode) != 0 && errno != EPERM) fail("cannot set the mode of", path);
 }
 
+/* Writes the file under another name and then renames it, so that a running script does not change. */
 static void copy_file(const char *from, const char *to) {
   char draft[PATH_MAX];
   char bytes[16384];

@@ -16,7 +16,9 @@ const HOW_TO_CONTINUE =
   "this replica cannot lead while other handlers can manage the same groups. " +
   "If their pods do not end, delete their Deployment or scale it to 0";
 
-/** The only namespace that this pod or Deployment of the handlers manages; undefined: it is shared by all namespaces. */
+/**
+ * The only namespace that this pod or Deployment of the handlers manages; undefined: it is shared by all namespaces.
+ */
 export const managedNamespaceOf = ({ metadata }: KubeObject): string | undefined => metadata?.labels?.[HANDLERS_FOR];
 
 /**

@@ -11,7 +11,8 @@ export const READ_BYTES = { atOnce: 32 * 1024 * 1024, perSecond: 4 * 1024 * 1024
 
 /**
  * Some shapes of JSON take hundreds of ms for a megabyte, so the measured time of parsing counts too: each ms as
- * `bytesPerMs`. A text of at most `quick` characters is parsed at once, as the answer to the patch of a failover must be.
+ * `bytesPerMs`. A text of at most `quick` characters is parsed at once, as the answer to the patch of a failover must
+ * be.
  */
 const PARSING = { bytesPerMs: 20 * 1024, quick: 32 * 1024 } as const;
 /** The most time that counts for one answer. A longer time means that the whole process was stalled. */

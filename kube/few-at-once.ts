@@ -2,8 +2,8 @@
 import { KubeError } from "./error.ts";
 
 /**
- * Limits a task's wait in the queue. If the time passes or the signal aborts, the task rejects and never runs. Each wait
- * needs at least one of these limits, because a waiting task can keep a stopped group in memory.
+ * Limits a task's wait in the queue. If the time passes or the signal aborts, the task rejects and never runs. Each
+ * wait needs at least one of these limits, because a waiting task can keep a stopped group in memory.
  */
 export type Wait = {
   /** names the task in the error */

@@ -114,16 +114,14 @@ export interface RedisUp {
   readonly linkDownMs: number;
 }
 
-/**
- * A Redis without a usable answer.
- * refused: no process listens there (RST).
- * timeout: no answer to a command, or to the attempt to connect.
- * denied: wrong password, or a certificate that is not the group's.
- * invalid: it sent an invalid reply, and is not contacted for a while.
- * unknown: redis-ha is still connecting, or the answer was incomplete.
- */
+/** A Redis without a usable answer. */
 export interface RedisDown {
-  readonly state: "refused" | "timeout" | "denied" | "invalid" | "unknown";
+  readonly state:
+    | "refused" // no process listens there (RST)
+    | "timeout" // no answer to a command, or to the attempt to connect
+    | "denied" // wrong password, or a certificate that is not the group's
+    | "invalid" // it sent an invalid reply, and is not contacted for a while
+    | "unknown"; // redis-ha is still connecting, or the answer was incomplete
   /** how long it has been in this state */
   readonly forMs: number;
   /** how long every read has failed to get a usable answer, in any state; absent: the same as `forMs` */

@@ -68,7 +68,9 @@ function isLongKey(text: string, start: number, end: number): boolean {
   return COLON.test(text);
 }
 
-/** A quick check. A string longer than LONGEST_KEY covers a whole window of half that length, with only escaped quotes. */
+/**
+ * A quick check. A string longer than LONGEST_KEY covers a whole window of half that length, with only escaped quotes.
+ */
 function mayHaveLongString(text: string): boolean {
   const window = LONGEST_KEY / 2 - 2;
   for (let start = 0; start + window <= text.length; start += window) {

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154 # set by data.sh and server.sh
-# Handles damaged data files. A server exits if it cannot load its files. Its container then ends, so a user cannot repair
-# the files with `kubectl exec`. If the group has a master, this script moves the files aside, and the server copies the
-# master's data. No file is deleted.
+# Handles damaged data files. A server exits if it cannot load its files. Its container then ends, so a user cannot
+# repair the files with `kubectl exec`. If the group has a master, this script moves the files aside, and the server
+# copies the master's data. No file is deleted.
 
 # passes_check rdb|aof FILE: false if the file is damaged. When the server program is started under the name
 # redis-check-rdb or redis-check-aof, it checks the file and exits (server.c, main).

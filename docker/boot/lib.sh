@@ -146,9 +146,9 @@ sentinel_addresses() {
   timeout 1 getent ahosts "$REDIS_HA_SENTINEL_HOST" 2>/dev/null | awk -v own="$HA_POD_IP" 'NF && $1 != own && !seen[$1]++ { print $1 }'
 }
 
-# ask_sentinel ADDRESS: prints `EPOCH IP PORT OTHERS ADDRESS QUORUM DOWN_AFTER FAILOVER_TIMEOUT PARALLEL_SYNCS PING_AGE`,
-# or `none ADDRESS` if the sentinel does not monitor this group, or nothing if it does not answer. PING_AGE is the age in
-# ms of the sentinel's oldest PING that the master has not answered.
+# ask_sentinel ADDRESS: prints `EPOCH IP PORT OTHERS ADDRESS QUORUM DOWN_AFTER FAILOVER_TIMEOUT PARALLEL_SYNCS
+# PING_AGE`, or `none ADDRESS` if the sentinel does not monitor this group, or nothing if it does not answer. PING_AGE
+# is the age in ms of the sentinel's oldest PING that the master has not answered.
 ask_sentinel() {
   reply=$(cli 1 "$1" "$HA_SENTINEL_PORT" sentinel master "$HA_NAME")
   [ -n "$reply" ] || return 0

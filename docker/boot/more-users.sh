@@ -36,8 +36,8 @@ END
   log "applied $HA_USERS/users.acl"
 }
 
-# delete_former_users: deletes the users that an earlier pass has set, and that the file no longer has. Sets `problem` if
-# the server does not confirm a deletion.
+# delete_former_users: deletes the users that an earlier pass has set, and that the file no longer has. Sets `problem`
+# if the server does not confirm a deletion.
 delete_former_users() {
   set -f
   for name in ${former:-}; do

@@ -15,13 +15,12 @@ const TRY_AGAIN_MS = 50;
 
 /**
  * The result of a demotion.
- * - replica: it reports the role of a replica.
- * - ended: nothing listens at its address any more.
- * - master: it answered, and is still a master.
+ * - master: the server answered, and is still a master.
  * - silent: no answer. The command may have been lost, or may still arrive.
  */
 export type Demotion = Demoted | { readonly end: "master" | "silent"; readonly why: string };
 interface Demoted {
+  /** replica: the server reports the role of a replica; ended: nothing listens at its address any more */
   readonly end: "replica" | "ended";
 }
 

@@ -79,8 +79,8 @@ function otherPorts(groupPorts: readonly number[]): Port[] {
 }
 
 /**
- * The peers of a NetworkPolicy that select the handlers of the groups in `namespace`. They exclude the separate handlers
- * of other namespaces, which another tenant could lead to this pod's address (ADR 0105).
+ * The peers of a NetworkPolicy that select the handlers of the groups in `namespace`. They exclude the separate
+ * handlers of other namespaces, which another tenant could lead to this pod's address (ADR 0105).
  * @param system the namespace of redis-ha
  */
 export function handlersPeers(system: string, namespace: string): object[] {

@@ -76,7 +76,8 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
     if (up.length < members.length && waitedMs < facts.settings.recoveryWaitMs) return undefined;
     return rankForRecovery(withData, undefined)[0];
   }
-  if (up.some(({ redis }) => redis.keys > 0)) return undefined; // only a pod that is being deleted has data: no empty pod may replace it
+  // Only a pod that is being deleted has data: no empty pod may replace it.
+  if (up.some(({ redis }) => redis.keys > 0)) return undefined;
   const order = (member: MemberFact): number => (member.pod.role === "master" ? 0 : 1);
   const wanted = members
     .filter(({ pod }) => pod.role !== "replica" && !pod.terminating && !pod.orphan)

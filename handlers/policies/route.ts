@@ -1,11 +1,7 @@
 /**
- * Moves the master Service to a confirmed master before anything else happens (law 4 in docs/principles.md). From
- * Sentinel's event `+switch-master` to the new selector:
- *
- * 1. Each event of a sentinel starts a round (`onEvent` in handlers/group.ts). The address in the event is not used.
- * 2. The round asks all servers again. `findMaster` confirms the server that the sentinels name, if its role is master.
- * 3. The policy `route` below plans an action if the Service selects another pod.
- * 4. `writeRoute` (act/route-service.ts) writes the selector and the master record in one patch.
+ * Moves the master Service first (law 4 in docs/principles.md). Sentinel's `+switch-master` only starts a round
+ * (`onEvent` in handlers/group.ts). `findMaster` then confirms the master from new answers, `route` below plans the
+ * action, and `writeRoute` (act/route-service.ts) writes the selector and the master record in one patch.
  */
 import { whyNotRouted } from "../../model/master-selector.ts";
 import { memberAt, nameOf, sameAddress } from "../../model/members.ts";

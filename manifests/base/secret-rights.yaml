@@ -1,5 +1,5 @@
-# The right to read passwords and certificates. The installation does not bind it. The handlers bind it in each namespace
-# with a group (ADR 0090). With `--only-named-secrets` the role has no rules (ADR 0095).
+# The right to read passwords and certificates. The installation does not bind it. The handlers bind it in each
+# namespace with a group (ADR 0090). With `--only-named-secrets` the role has no rules (ADR 0095).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -37,7 +37,8 @@ spec:
       expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
     - name: oldAnnotations
       expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
-    # The time of a CEL loop grows with the square of its length. So the policy refuses an object with thousands of keys.
+    # The time of a CEL loop grows with the square of its length. So the policy refuses an object with thousands of
+    # keys.
     - name: changedLabels
       expression: >-
         variables.labels.size() + variables.oldLabels.size() > 4000 ? ['(over 2000 labels)'] :
@@ -84,8 +85,8 @@ spec:
         object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
       reason: Forbidden
       message: The ServiceAccounts of redis-ha cannot change owners or finalizers.
-    # The handlers can create only a Lease that their Role names. Otherwise they could take the Lease of another program,
-    # or fill etcd with Leases.
+    # The handlers can create only a Lease that their Role names. Otherwise they could take the Lease of another
+    # program, or fill etcd with Leases.
     - expression: >-
         request.resource.resource != 'leases' || request.operation == 'UPDATE' ||
         authorizer.group('coordination.k8s.io').resource('leases').namespace(request.namespace).name(object.metadata.name)

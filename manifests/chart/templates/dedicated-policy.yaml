@@ -39,7 +39,8 @@ spec:
       expression: object.spec.containers + object.spec.?initContainers.orValue([])
     - name: volumes
       expression: object.spec.?volumes.orValue([])
-    # The time of a CEL loop grows with the square of its length. So each expression with a loop checks this variable first.
+    # The time of a CEL loop grows with the square of its length. So each expression with a loop checks this variable
+    # first.
     - name: isTooLarge
       expression: >-
         [object.spec.containers.size(), object.spec.?initContainers.orValue([]).size(), variables.volumes.size(),

@@ -74,7 +74,8 @@ spec:
       expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
     - name: oldAnnotations
       expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
-    # The time of a CEL loop grows with the square of its length. So the policy refuses an object with thousands of keys.
+    # The time of a CEL loop grows with the square of its length. So the policy refuses an object with thousands of
+    # keys.
     - name: changedLabels
       expression: >-
         variables.labels.size() + variables.oldLabels.size() > 4000 ? ['(over 2000 labels)'] :
@@ -108,8 +109,8 @@ spec:
         ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted',
         'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready',
         'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []
-    # GKE adds cloud.google.com/neg to new Services. With this value it has no effect without an Ingress. A Service can become
-    # ClusterIP only without the annotation for source ranges.
+    # GKE adds cloud.google.com/neg to new Services. With this value it has no effect without an Ingress. A Service can
+    # become ClusterIP only without the annotation for source ranges.
     - name: foreignKeys
       expression: >-
         (variables.changedLabels.filter(key, !(key in variables.ownLabels)) +

@@ -2,10 +2,6 @@
 # The API server evaluates the matchConditions itself. So objects without a label or annotation of redis-ha are admitted
 # even while redis-ha is down. Annotated objects are refused while redis-ha is down (failurePolicy Fail), so that no pod
 # joins a group without the boot script.
-#
-# Each loop over a map follows a check of its size. The time of a CEL loop grows with the square of its length, and a pod
-# with 87,000 annotations would take 20 s. Each search in a text also follows a check of its size, because the API
-# server evaluates these conditions before it validates the object.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
@@ -29,6 +25,9 @@ webhooks:
         resources: [pods]
         operations: [CREATE]
         scope: Namespaced
+    # Each loop over a map follows a check of its size. The time of a CEL loop grows with the square of its length, and
+    # a pod with 87,000 annotations would take 20 s. Each search in a text also follows a check of its size, because the
+    # API server evaluates these conditions before it validates the object.
     matchConditions:
       # Matches any annotation with the prefix of redis-ha, so that the webhook can also point out mistyped keys.
       - name: asks-for-redis-ha

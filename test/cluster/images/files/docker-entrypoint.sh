@@ -1,6 +1,6 @@
 #!/bin/sh
-# Does what the entry point of the official image does: an option or a file name as the first word belongs to the server, and a
-# server that is started as root gives its data folder and itself to its own user first.
+# Does what the entry point of the official image does: an option or a file name as the first word belongs to the
+# server, and a server that is started as root gives its data folder and itself to its own user first.
 set -e
 
 if [ "${1#-}" != "$1" ] || [ "${1%.conf}" != "$1" ]; then

@@ -1,10 +1,7 @@
 /**
  * Stops a pod's Node process when a failover or a hand-over reaches a step. Runs in the pod's network namespace
- * (nsenter).
- *   node attach.ts KIND STEP    prints "armed", then "reached"; the input line "resume" lets the process continue.
- * KIND is failover or handover. STEP is a name that the handlers pass to `Stopwatch.mark`, such as promoted.
- * The shipped program needs no change: stop-at.ts has opened its inspector with SIGUSR1, and a conditional breakpoint
- * stops the process.
+ * (nsenter). The shipped program needs no change: stop-at.ts has opened its inspector with SIGUSR1, and a conditional
+ * breakpoint stops the process.
  */
 import { stdin, stdout } from "node:process";
 import { createInterface } from "node:readline";
@@ -25,6 +22,8 @@ interface Message {
   readonly error?: { readonly message: string };
 }
 
+// `node attach.ts KIND STEP` prints "armed", then "reached". The input line "resume" lets the process continue.
+// KIND is failover or handover. STEP is a name that the handlers pass to `Stopwatch.mark`, such as promoted.
 const [kind, step] = process.argv.slice(2);
 const socket = new WebSocket(await debuggerUrl());
 const waiting = new Map<number, { resolve: (result: Message["result"]) => void; reject: (error: Error) => void }>();
