@@ -210,7 +210,7 @@ function checkTogether(settings: GroupSettings, given: ReadonlyMap<string, strin
   }
   if (settings.auth.kind === "none" && settings.users !== undefined) {
     errors.push(
-      `${ANNOTATION.users}: "separate" does not go with ${ANNOTATION.auth}: none: without a password everybody can log in; use generated, or secret:NAME/KEY`,
+      `${ANNOTATION.users}: "separate" does not go with ${ANNOTATION.auth}: none: without a password any client can log in; use generated, or secret:NAME/KEY`,
     );
   }
   if (settings.auth.kind === "none" && settings.masterName !== undefined) {
@@ -248,7 +248,7 @@ function exposeErrors({ expose, auth, masterService, networkPolicy }: GroupSetti
     );
   if (auth.kind === "none")
     errors.push(
-      `${what} does not go with ${ANNOTATION.auth}: none: everybody who reaches a node would have the data; use generated, or secret:NAME/KEY`,
+      `${what} does not go with ${ANNOTATION.auth}: none: any client that reaches a node would have the data; use generated, or secret:NAME/KEY`,
     );
   if (networkPolicy !== "none")
     errors.push(

@@ -114,7 +114,7 @@ check_replies() {
   hash="SHA256 is the output of: kubectl -n ${HA_GROUP%%.*} get secret ${REDIS_HA_CLUSTER:-${HA_GROUP#*.}}-redis-ha -o jsonpath='{.data.password}' | base64 -d | sha256sum (if the annotation redis-ha.io/auth names another Secret and key, use those)"
   case ${REDIS_HA_PASSWORD:+password}:$anonymous in
   password:*OK*)
-    die "refused: $where leaves the user 'default' without a password, so this server would be open to everybody. Add or change this line: $advice -- $hash"
+    die "refused: $where leaves the user 'default' without a password, so this server would be open to any client. Add or change this line: $advice -- $hash"
     ;;
   :*OK*) ;;
   :*)

@@ -92,7 +92,7 @@ describe("combinations that are denied", () => {
     parseSettings({ "redis-ha.io/cluster": "cache", "redis-ha.io/expose": "NodePort", ...more }).errors;
   test.each([
     [{ "redis-ha.io/master-service": "redis" }, /that Service is yours/],
-    [{ "redis-ha.io/auth": "none" }, /everybody who reaches a node/],
+    [{ "redis-ha.io/auth": "none" }, /any client that reaches a node/],
     [{ "redis-ha.io/network-policy": "labelled" }, /blocks clients outside of the cluster/],
   ])("%j", (more, text) => {
     expect(errors(more)).toEqual([expect.stringMatching(text)]);

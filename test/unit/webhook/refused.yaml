@@ -140,4 +140,4 @@
     metadata: { annotations: { redis-ha.io/cluster: cache, redis-ha.io/auth: none, redis-ha.io/users: separate } }
     spec: { containers: [{ name: redis, image: redis }] }
   errors:
-    - 'redis-ha.io/users: "separate" does not go with redis-ha.io/auth: none: without a password everybody can log in; use generated, or secret:NAME/KEY'
+    - 'redis-ha.io/users: "separate" does not go with redis-ha.io/auth: none: without a password any client can log in; use generated, or secret:NAME/KEY'
