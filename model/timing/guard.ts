@@ -19,6 +19,11 @@ export const GUARD = {
   lostMs: 800,
   /** After this silence, the guard closes the connection. By then the default down-after has passed. */
   closeMs: 5000,
+  /**
+   * For groups whose down-after is longer than `closeMs`. After `closeMs`, the short down-after stays while the
+   * sentinel's PING has had no answer for this long. The sentinel sends that PING up to 1 s after the silence began.
+   */
+  stillLostMs: 3500,
   /** A server that a signal has stopped for this long is replaced. */
   stoppedMs: 1000,
   /**

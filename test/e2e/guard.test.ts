@@ -52,7 +52,7 @@ async function withoutPackets(group: Group, match: string, during: () => Promise
 }
 
 async function untilReplaced(group: Group, name: string): Promise<void> {
-  await waitUntil("another master", 30_000, async () => expect((await group.master()).name).not.toBe(name));
+  await waitUntil("another master", WHOLE_MS, async () => expect((await group.master()).name).not.toBe(name));
 }
 
 async function untilPaused(group: Group, name: string): Promise<void> {
@@ -74,6 +74,32 @@ test("a master that is cut off or stopped is replaced before down-after", { time
     await signal(k8s, space.namespace, name, "redis", "SIGSTOP");
     await untilReplaced(group, name).finally(() => signal(k8s, space.namespace, name, "redis", "SIGCONT"));
   });
+  await untilDownAfter(group, NEVER_MS);
+});
+
+test("a master that is cut off is replaced before down-after, also after a late election", { timeout: TEST_MS }, async ({
+  k8s,
+  space,
+}) => {
+  const group = await guardedGroup(space, NEVER_MS);
+  await space.client.startWriters(await group.throughService());
+  // The other guards learn only from the next heartbeat that the master's guard is armed.
+  await space.client.calm();
+  const { name, ip } = await group.master();
+  const pods = await group.pods();
+  const nodes = [...new Set(pods.map(({ spec }) => spec?.nodeName ?? ""))];
+  const cutOff = [`ip saddr ${ip} drop`, `ip daddr ${ip} drop`];
+  try {
+    await Promise.all(nodes.map((node) => filter(k8s, node, [...cutOff, `tcp dport ${SENTINEL_PORT} drop`])));
+    await waitUntil("the other guards to close their connections to the master", WHOLE_MS, async () => {
+      for (const replica of pods.map(({ metadata }) => metadata?.name ?? "").filter((pod) => pod !== name))
+        expect((await guardLines(group, replica)).join("\n")).toMatch(/is lost.*the guard (keeps|sets) down-after/s);
+    });
+    await Promise.all(nodes.map((node) => filter(k8s, node, cutOff)));
+    await untilReplaced(group, name);
+  } finally {
+    await Promise.all(nodes.map((node) => unfilter(k8s, node)));
+  }
   await untilDownAfter(group, NEVER_MS);
 });
 

@@ -46,6 +46,7 @@ export async function pause(pod: Pod, server: RedisServer): Promise<void> {
 /**
  * Looks up the master's IP address in `states`, and sets down-after on this pod's sentinel to match that state.
  * Returns false if the sentinel does not answer or refuses.
+ * `is_still_lost` has no model, because each simulated group with a guard has the default down-after.
  */
 export async function report(pod: Pod, states: ReadonlyMap<string, State>): Promise<boolean> {
   const [word] = await askSentinels(pod, [pod.ip]);

@@ -233,6 +233,8 @@ describe("the boot scripts", () => {
 
   test("the scripts have the limits of the guard", () => {
     expect(read("guard-task", /^PAUSE_MS=(\d+)/)).toBe(GUARD.pauseMs);
+    expect(read("guard-task", /^CLOSE_MS=(\d+)/)).toBe(GUARD.closeMs);
+    expect(read("guard-task", /^STILL_LOST_MS=(\d+)/)).toBe(GUARD.stillLostMs);
     expect(read("lib.sh", /^HA_LOST_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.lost);
     expect(read("lib.sh", /^HA_BUSY_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.busy);
   });
