@@ -4,13 +4,13 @@
  * result, even a flood of large AdmissionReviews needs little extra memory.
  */
 
-import { isUtf8 } from "node:buffer";
 import type { Server } from "node:https";
 import type { Socket } from "node:net";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { pino } from "pino";
 import { mayHaveMoreValues, withoutLongKeys, withoutLongValues } from "../model/long-values.ts";
 import { bodyBuffers } from "./body-buffers.ts";
+import { textOf } from "./body-text.ts";
 import { connectionLimit } from "./connections.ts";
 import { namespaceOf } from "./namespace.ts";
 import { Pauses } from "./pauses.ts";
@@ -128,9 +128,7 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
       // `charge` measures the CPU time of this callback, and pauses the namespace if that time is long. done() runs
       // the route's handler synchronously, so the measurement covers the whole review.
       pauses.charge(request.ip, namespaces.get(request) ?? "", () => {
-        // Treat invalid UTF-8 as an empty text, which is refused. Decoding would turn each invalid byte into U+FFFD,
-        // which takes three bytes if the answer quotes it.
-        const text = isUtf8(body.subarray(0, filled)) ? body.toString("utf8", 0, filled) : "";
+        const text = textOf(body.subarray(0, filled));
         free();
         const review = parseBody(text);
         if (review === undefined) done(refusal(400, "the body is not JSON, has too many values, or has an overlong key"));
@@ -158,7 +156,7 @@ const lengthOf = ({ headers }: FastifyRequest): number => Number(headers["conten
 const refusal = (statusCode: number, message: string): Error => Object.assign(new Error(message), { statusCode });
 
 /**
- * Frees the memory of a large review after its answer. Bodies and long strings are outside V8's heap, so V8 would
+ * Frees the memory of a large review after its answer. The bytes of a body are outside V8's heap, so V8 would
  * collect them only after a dozen large reviews. The collection takes about 1 ms, while the review takes 10 ms. `gc`
  * exists because the manifest starts Node with --expose-gc.
  */
