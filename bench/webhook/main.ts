@@ -133,10 +133,11 @@ async function compare(servers: readonly Server[], { name, body }: Review): Prom
       part.floods.push(await drive(part.target, body, { connections: FLOOD_CONNECTIONS, forMs: FLOOD_MS }));
       part.cpuUs += (part.server.cpuMs() - before) * 1000;
     }
+    // Both servers get the same rate, which must need at most 70 % of a core. Otherwise the latency would mostly be
+    // waiting time in the queue.
+    const slowestUs = Math.max(...parts.map(({ cpuUs, floods }) => cpuUs / countOf(floods)));
+    const rate = [RATE, RATE / 10].find((perSecond) => slowestUs * perSecond <= 700_000) ?? RATE / 50;
     for (const part of parts) {
-      // If RATE needs more than 70 % of a core, use a tenth of RATE. Otherwise the latency would mostly be waiting time
-      // in the queue.
-      const rate = (part.cpuUs / countOf(part.floods)) * RATE > 700_000 ? RATE / 10 : RATE;
       part.steadies.push(await drive(part.target, body, { connections: STEADY_CONNECTIONS, forMs: STEADY_MS, rate }));
     }
   }
