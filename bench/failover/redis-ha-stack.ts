@@ -8,7 +8,6 @@ import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import { ANNOTATION, masterName, REQUEST, SENTINEL_PORT } from "../../model/names.ts";
 import type { ClientPod, Where } from "../../test/e2e/lib/client-pod.ts";
 import { Group } from "../../test/e2e/lib/group.ts";
-import { timelines } from "../../test/e2e/lib/handlers-view.ts";
 import { EXAMPLES, type K8s } from "../../test/e2e/lib/k8s.ts";
 import { waitUntil } from "../../test/e2e/lib/wait.ts";
 import type { ClientPath, MasterSeen, Stack } from "./stack.ts";
@@ -123,7 +122,8 @@ export class RedisHaStack implements Stack {
    */
   async steps(since: string): Promise<Timeline | undefined> {
     return await waitUntil("the timeline", STEPS_MS, async () => {
-      const all = await timelines(this.k8s, this.namespace, this.group.cluster);
+      // Read the Service, because each version stores its timelines there. A timeout would give one version more rest.
+      const all = await this.group.timelines();
       const found = all.find(({ startedAt }) => startedAt >= since);
       if (found === undefined) throw new Error("the handlers have not stored it yet");
       return found;
