@@ -9,9 +9,9 @@ import { fullName } from "../../test/cluster/images/catalog.ts";
 import { DEFAULT_KUBERNETES } from "../../test/cluster/versions.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
 import { messageOf, say } from "../../test/e2e/lib/wait.ts";
-import { FAULTS } from "./faults.ts";
+import { FAULTS, type Fault } from "./faults.ts";
 import { force, forcedText } from "./forced.ts";
-import { continued, readResults, samplesOf, summarize, writeResults } from "./results.ts";
+import { continued, type Results, readResults, samplesOf, summarize, writeResults } from "./results.ts";
 import { type Sample, sample, untilWhole } from "./run.ts";
 import { Site } from "./site.ts";
 import type { Solution, Stack } from "./stack.ts";
@@ -33,7 +33,7 @@ const { values } = parseArgs({
     runs: { type: "string", default: "20" },
     /** limits `--runs` for the solutions `sentinel` and `haproxy` */
     "sentinel-runs": { type: "string", default: "5" },
-    /** measure this commit first, on the same cluster; its results are only printed */
+    /** also measure this commit, in a second cluster; its results are only printed */
     before: { type: "string" },
     json: { type: "string" },
     /** add the runs to those in --json */
@@ -89,37 +89,30 @@ process.on("SIGINT", stop);
 process.on("SIGTERM", stop);
 
 const image = fullName(values.image);
-await up({
-  name: values.cluster,
-  nodes: NODES,
-  images: [image, "docker.io/library/haproxy:2.6"],
-  restartBackoffMaxS: 1,
-});
-const { before } = values;
-let site = await Site.open(
-  values.cluster,
-  image,
-  before === undefined ? undefined : (k8s, name) => installCommit(k8s, name, before),
-);
+
+/** A version of redis-ha in its own cluster. */
+interface Version {
+  readonly commit: string;
+  readonly cluster: string;
+  readonly site: Site;
+  readonly results: Results;
+}
+type Measured = Version & { readonly stack: Stack };
+
+const versions: Version[] = [];
 const startedAt = performance.now();
 try {
-  if (before !== undefined) {
-    const stack = await site.redisHaStack();
-    await untilWhole(stack, "at the start");
-    say(`== version ${before}`);
-    await measure(stack, names, runs);
-    say(await memoryText(site.k8s, values.cluster).catch(messageOf));
-    results.samples.length = results.failures.length = 0;
-    await site.close();
-    site.k8s.close();
-    site = await Site.open(values.cluster, image);
-    say(`== version ${about.commit}`);
-  }
+  const present = await open(values.cluster);
+  const { site } = present;
   if (solutions.includes("redis-ha")) {
     const stack = await site.redisHaStack();
-    await untilWhole(stack, "at the start");
-    await measure(stack, names, runs);
-    say(await memoryText(site.k8s, values.cluster).catch(messageOf));
+    const compared: Measured[] = [{ ...present, stack }];
+    if (values.before !== undefined) {
+      const earlier = await open(`${values.cluster}-old`, values.before);
+      compared.push({ ...earlier, stack: await earlier.site.redisHaStack() });
+    }
+    await measure(compared, runs);
+    for (const one of compared) say(await memoryText(one.site.k8s, one.cluster).catch(messageOf));
     if (names.includes(FORCED)) {
       results.forced = await force(
         stack,
@@ -132,46 +125,69 @@ try {
   }
   const others = solutions.filter((solution) => solution !== "redis-ha");
   if (others.length > 0 && names.some((name) => name !== FORCED) && !stopping) {
-    const stack = await site.sentinelStack();
-    await untilWhole(stack, "at the start");
-    await measure(stack, names, sentinelRuns);
+    await measure([{ ...present, stack: await site.sentinelStack() }], sentinelRuns);
   }
 } finally {
-  // Stop the writers also after a failed run: they write at full speed.
-  await site.close();
-  site.k8s.close();
   writeResults(values.json, results);
-  if (!values.keep) await down({ name: values.cluster });
+  for (const { site, cluster } of versions) {
+    // Stop the writers also after a failed run: they write at full speed.
+    await site.close();
+    site.k8s.close();
+    if (!values.keep) await down({ name: cluster });
+  }
 }
-for (const name of new Set([...standard, ...names])) for (const solution of SOLUTIONS) print(name, solution);
+for (const name of new Set([...standard, ...names])) print(name);
 if (results.forced !== undefined) say(forcedText(results.forced));
-if (results.failures.length > 0) say(`${results.failures.length} runs failed: ${JSON.stringify(results.failures)}`);
+for (const {
+  commit,
+  results: { failures },
+} of versions)
+  if (failures.length > 0) say(`${failures.length} runs of ${commit} failed: ${JSON.stringify(failures)}`);
 
-async function measure(stack: Stack, faults: readonly string[], count: number): Promise<void> {
-  const who = stack.paths.map(({ solution }) => solution).join("+");
-  for (const name of faults) {
+/** Starts a cluster, and installs this checkout or the commit `before`. */
+async function open(cluster: string, before?: string): Promise<Version> {
+  await up({ name: cluster, nodes: NODES, images: [image, "docker.io/library/haproxy:2.6"], restartBackoffMaxS: 1 });
+  const site = await Site.open(cluster, image, before === undefined ? undefined : (k8s) => installCommit(k8s, cluster, before));
+  const version = {
+    commit: before ?? about.commit,
+    cluster,
+    site,
+    results: before === undefined ? results : continued(undefined, about),
+  };
+  versions.push(version);
+  return version;
+}
+
+/** Causes each fault `count` times. The versions take turns, because the speed of a machine changes within minutes. */
+async function measure(compared: readonly Measured[], count: number): Promise<void> {
+  for (const { stack } of compared) await untilWhole(stack, "at the start");
+  for (const name of names) {
     const fault = FAULTS[name];
     if (fault === undefined) continue;
     for (let run = 0; run < count && !stopping; run += 1) {
-      try {
-        const samples = await sample(stack, name, fault, Math.floor(Number(values.writers) / stack.paths.length));
-        results.samples.push(...samples);
-        for (const one of samples) say(`${clock()} ${name} ${run + 1}/${count} ${text(one)}`);
-      } catch (error) {
-        results.failures.push({ stack: who, fault: name, error: messageOf(error) });
-        say(`${clock()} ${name} ${run + 1}/${count} ${who}: FAILED: ${messageOf(error)}`);
-        await site.explain();
-        if (
-          await untilWhole(stack, "after a failed run").then(
-            () => false,
-            () => true,
-          )
-        )
-          return;
-      }
+      for (const one of compared) if (!(await runOnce(one, name, fault, `${run + 1}/${count}`))) return;
       writeResults(values.json, results);
     }
-    for (const { solution } of stack.paths) print(name, solution);
+    print(name);
+  }
+}
+
+/** Causes the fault once, and records the result. Returns whether the group is whole afterwards. */
+async function runOnce({ stack, site, results, commit }: Measured, name: string, fault: Fault, run: string): Promise<boolean> {
+  try {
+    const samples = await sample(stack, name, fault, Math.floor(Number(values.writers) / stack.paths.length));
+    results.samples.push(...samples);
+    for (const one of samples) say(`${clock()} ${commit} ${name} ${run} ${text(one)}`);
+    return true;
+  } catch (error) {
+    const who = stack.paths.map(({ solution }) => solution).join("+");
+    results.failures.push({ stack: who, fault: name, error: messageOf(error) });
+    say(`${clock()} ${commit} ${name} ${run} ${who}: FAILED: ${messageOf(error)}`);
+    await site.explain();
+    return await untilWhole(stack, "after a failed run").then(
+      () => true,
+      () => false,
+    );
   }
 }
 
@@ -184,13 +200,17 @@ function text({ solution, gapMs, lost, acked, wholeMs, steps, errors, stallMs, g
   );
 }
 
-function print(fault: string, solution: Solution): void {
+function print(fault: string): void {
+  for (const solution of SOLUTIONS) for (const version of versions) printSummary(version, fault, solution);
+}
+
+function printSummary({ commit, results }: Version, fault: string, solution: Solution): void {
   const summary = summarize(samplesOf(results, fault, solution));
   if (summary === undefined) return;
   const { n, p50, p99, worst, lost, lostRuns, acked, wholeP50 } = summary;
   const [a, b, c] = [p50, p99, worst].map((ms) => String(Math.round(ms)).padStart(6));
   say(
-    `== ${fault.padEnd(10)} ${solution.padEnd(8)} n ${n}  gap p50 ${a} p99 ${b} worst ${c} ms  lost ${lost} of ${acked} in ${lostRuns} runs  whole ${wholeP50} ms`,
+    `== ${commit} ${fault.padEnd(10)} ${solution.padEnd(8)} n ${n}  gap p50 ${a} p99 ${b} worst ${c} ms  lost ${lost} of ${acked} in ${lostRuns} runs  whole ${wholeP50} ms`,
   );
 }
 
