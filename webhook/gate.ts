@@ -13,6 +13,11 @@ import { Server as TlsServer } from "node:tls";
  */
 const PIECES = { free: 64, bytes: 1024 } as const;
 const END_OF_HEAD = "\n\r\n";
+/**
+ * The most unsent answers when a request begins. A client with more does not read its answers. The limit is not 0,
+ * because Node can report an answer as sent after the client has received it.
+ */
+const MOST_UNSENT = 1;
 
 /**
  * Lets each connection send one request at a time, with a body of an announced length. Closes a connection that sends
@@ -22,7 +27,7 @@ const END_OF_HEAD = "\n\r\n";
 export function gateRequests(server: Server, { bodies }: { readonly bodies: boolean }): void {
   const gates = new WeakMap<Socket, Gate>();
   server.on(server instanceof TlsServer ? "secureConnection" : "connection", (socket: Socket) => {
-    gates.set(socket, new Gate(socket, bodies, server.maxRequestsPerSocket || Number.POSITIVE_INFINITY));
+    gates.set(socket, new Gate(socket, bodies, server.maxRequestsPerSocket || Number.MAX_SAFE_INTEGER));
   });
   server.prependListener("request", (request, response) => gates.get(request.socket)?.begin(request, response));
 }
@@ -34,6 +39,7 @@ class Gate {
   #requestsLeft: number;
   #piecesLeft: number = PIECES.free;
   #bodyLeft = 0;
+  #unsent = 0;
   /**
    * the last two characters of an incomplete head (request line and headers), because END_OF_HEAD can span two pieces
    */
@@ -69,8 +75,10 @@ class Gate {
     this.#piecesLeft = PIECES.free;
     this.#bodyLeft = Number(headers["content-length"] ?? 0);
     this.#response = response;
-    // An idle connection must not keep its last request in memory.
+    this.#unsent += 1;
     response.once("close", () => {
+      this.#unsent -= 1;
+      // An idle connection must not keep its last request in memory.
       if (this.#response === response) this.#response = undefined;
     });
     if (headers["transfer-encoding"] !== undefined) this.#refuse("411 Length Required");
@@ -86,7 +94,7 @@ class Gate {
         return;
       }
       if (this.#bodyLeft > 0) rest = rest.subarray(this.#passBody(rest));
-      else if (this.#requestsLeft <= 0) socket.destroy();
+      else if (this.#requestsLeft <= 0 || this.#unsent > MOST_UNSENT) socket.destroy();
       else if (this.#response?.writableEnded === false) {
         // The client sent another request before it got its answer (pipelining). Drop that request, and close the
         // connection after the pending answer.

@@ -67,9 +67,6 @@ const IDLE_MS = 100_000;
 /** Time limit in ms for the body of a request. The API server waits at most 5 s for an answer (timeoutSeconds). */
 const REQUEST_MS = 10_000;
 
-/** The most requests on one connection. This limits the memory for answers that a client does not read. */
-const MOST_REQUESTS = 200;
-
 /** How many bytes of a waiting body each stream reads ahead. A usual review fits, so its stream is never paused. */
 const READ_AHEAD = 16 * 1024;
 
@@ -85,7 +82,6 @@ export function createWebhook(options: WebhookOptions): Webhook {
     logger: false,
     keepAliveTimeout: IDLE_MS,
     requestTimeout: IDLE_MS,
-    maxRequestsPerSocket: MOST_REQUESTS,
     // Answer requests on open connections while closing, so that a roll-out of redis-ha fails no admission.
     return503OnClosing: false,
     forceCloseConnections: "idle",

@@ -1,8 +1,10 @@
 /** Which bytes reach the HTTP parser of the webhook. */
 import { once } from "node:events";
+import type { ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { connect, type TLSSocket } from "node:tls";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { FIRST_BYTES } from "../../../webhook/namespace.ts";
 import { review } from "./review.ts";
 import { type Served, startServed } from "./served.ts";
@@ -67,7 +69,29 @@ test("a request that Node refuses itself ends the connection", async () => {
   expect(answers.match(/HTTP\/1.1/g)).toHaveLength(1);
 });
 
+test("a caller that never reads its answers loses its connection", async () => {
+  const { server } = served.webhook.app;
+  const { address, port } = server.address() as AddressInfo;
+  const caller = connect({ host: address, port, servername: "localhost", ca: served.authority.ca }).pause();
+  caller.on("error", () => undefined);
+  const [accepted] = (await once(server, "secureConnection")) as [TLSSocket];
+  const responses: ServerResponse[] = [];
+  server.on("request", (_, response) => responses.push(response));
+  const isStopped = (): boolean => accepted.destroyed;
+  // The kernel accepts the first few hundred answers.
+  for (let sent = 0; !isStopped(); sent += 1) {
+    caller.write(`${POST.replace("close", "keep-alive")}content-length: ${BODY.length}\r\n\r\n${BODY}`);
+    while (responses[sent]?.writableEnded !== true && !isStopped()) await nextTurn();
+    expect(responses.filter(({ writableFinished }) => !writableFinished).length).toBeLessThanOrEqual(2);
+  }
+  expect(responses.length).toBeGreaterThan(5);
+  caller.destroy();
+});
+
 test("of more than 600 connections that wait with a long body, one is refused", async () => {
+  // On a busy machine, the first request would reach its time limit before the last connection is open.
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
   const waiting = Array.from({ length: 601 }, () => send([`${POST}content-length: 100000\r\n\r\n`, " ".repeat(FIRST_BYTES)]));
   expect(await Promise.race(waiting)).toMatch(/^HTTP\/1.1 429/);
   served.webhook.app.server.closeAllConnections();
