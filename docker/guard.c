@@ -21,7 +21,7 @@
 enum { TICK_MS = 100 };
 /* Time limits, all in ticks. Most mirror model/timing/guard.ts, which has their reasons. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
-enum { REFRESH_LEAST = 10, REFRESH_MOST = 300 };
+enum { REFRESH_LEAST = 10, REFRESH_MOST = 300, FAILOVER = 5 };
 /*
  * How many times in a row the task `peers` must fail before the guard disarms. The task also fails if Redis is busy,
  * which must not disarm the guard. Three tries span two seconds, enough for check_server to detect a busy server.
@@ -54,7 +54,7 @@ static struct peer peers[MOST_PEERS];
 static int peer_count;
 /* How many peers a master must reach to take writes. 0: the guard never pauses. */
 static int needed;
-static long changed_at;
+static long changed_at, closed_at;
 static char *own_ip, *port;
 
 /* Returns a socket that listens at this address, or that connects to it. -1: failed. */
@@ -80,7 +80,7 @@ static int port_bits(int fd) {
 }
 
 static void replace_socket(struct peer *peer, int fd) {
-  if (peer->is_connected) changed_at = tick;
+  if (peer->is_connected) changed_at = closed_at = tick;
   if (peer->socket >= 0) close(peer->socket);
   peer->socket = fd;
   peer->is_connected = false;
@@ -112,7 +112,8 @@ static void refresh_peers(int own_state, bool is_armed) {
   }
   char *text = finish(task);
   long interval = is_armed && tick - changed_at > CLOSE ? REFRESH_MOST : REFRESH_LEAST + (tick - changed_at) / 8;
-  start(task, interval < REFRESH_MOST ? interval : REFRESH_MOST, NULL);
+  /* The peer of a closed connection may have been the master. Leave the CPU to the failover. */
+  if (tick - closed_at >= FAILOVER) start(task, interval < REFRESH_MOST ? interval : REFRESH_MOST, NULL);
   if (text == NULL) return;
   struct peer listed[MOST_PEERS];
   int count = 0;

@@ -43,6 +43,8 @@ export const GUARD = {
   restoreMs: 10_000,
   /** How often the guard renews a pause, and checks whether the sentinel names another master. */
   repeatMs: 200,
+  /** After a connection has closed, the guard waits this long to read its peers, which would slow a failover down. */
+  failoverMs: 500,
   /** The length of one CLIENT PAUSE. */
   pauseMs: 1000,
   /** down-after for a lost or stopped master, and for a busy master. The final digit 1 shows that the guard set it. */

@@ -44,6 +44,7 @@ export class Guard {
   #promised = { needed: 0, until: 0 };
   #reported = { text: "", hasSucceeded: false };
   #now = 0;
+  #closedAt = 0;
   #changedAt = 0;
   #refreshedAt = 0;
   #failures = 0;
@@ -83,6 +84,7 @@ export class Guard {
   }
 
   #refreshPeers(): void {
+    if (this.#now - this.#closedAt < GUARD.failoverMs) return;
     const calmMs = this.#now - this.#changedAt;
     const intervalMs = this.#heartbeat.isArmed && calmMs > GUARD.closeMs ? REFRESH_MS.most : REFRESH_MS.least + calmMs / 8;
     if (this.#now - this.#refreshedAt < Math.min(REFRESH_MS.most, intervalMs)) return;
@@ -121,7 +123,7 @@ export class Guard {
     if (connection.quietMs === 0 && accepts) connection.heartbeat = to.#heartbeat;
     else if (connection.quietMs === 0 || connection.quietMs >= GUARD.closeMs) {
       this.#connections.delete(ip);
-      this.#changedAt = this.#now;
+      this.#changedAt = this.#closedAt = this.#now;
     }
   }
 

@@ -219,7 +219,7 @@ describe("the boot scripts", () => {
     });
   });
 
-  test.each(["late", "isolated", "lost", "close", "stopped", "working", "busy", "repeat"] as const)(
+  test.each(["late", "isolated", "lost", "close", "stopped", "working", "busy", "repeat", "failover"] as const)(
     "guard.c has the limit %s",
     (name) => {
       const ticks = read("../guard.c", new RegExp(` ${name.toUpperCase()} = (\\d+)`));
