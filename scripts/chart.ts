@@ -193,7 +193,7 @@ function separateHandlers(): Template {
     ...changesOfDeployment("--no-webhook"),
     ["- --no-webhook\n", "- --no-webhook\n            - --handlers-for={{ $namespace }}\n"],
   ]);
-  // The file ends with the budget of the handlers, and that budget ends with the rule that excludes separate handlers.
+  // Keep only the last YAML document, the handlers' budget. Remove its last rule, which excludes separate handlers.
   const budget = changed("pod-disruption-budget.yaml", [])
     .replace(/^.*---\n/s, "")
     .replace(/ *# Separate handlers.*/s, "");

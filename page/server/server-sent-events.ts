@@ -76,7 +76,7 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
 
   const reportedErrors = new Set<string>();
   let overview = "";
-  /** When to compute the overview again. LOOK_MS is subtracted, because the next look() can come that much later. */
+  /** When to compute the overview again. Set LOOK_MS early, because look() checks this time only every LOOK_MS. */
   let overviewDueAt = Number.NEGATIVE_INFINITY;
 
   const newsAfter = (seq: number): string => message(MESSAGE.news, JSON.stringify(source.news.after(seq)));

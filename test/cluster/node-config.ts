@@ -24,7 +24,7 @@ disabled_plugins = [
     sandbox = ${text(PAUSE_IMAGE)}
 
 [plugins.'io.containerd.cri.v1.runtime']
-  # Without the right to lower an OOM score, runc could not even start.
+  # Give no container a lower OOM score than containerd has. The host may forbid that, and runc would then fail.
   restrict_oom_score_adj = true
   [plugins.'io.containerd.cri.v1.runtime'.cni]
     bin_dirs = [${text(binaries.cni)}]

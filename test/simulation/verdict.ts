@@ -106,9 +106,9 @@ export class Ledger {
   }
 
   /**
-   * Whether `promotion` chose the last master again, after that server restarted from its append-only file later than
-   * time `at`. The file may lack the newest writes (docs/promise.md, "all pods with volumes are killed at once").
-   * Another pod that was promoted but took no write does not count as the last master.
+   * Whether the promoted server is the previous master, restarted from its append-only file after the write at `at`.
+   * The file may lack the newest writes (docs/promise.md, "all pods with volumes are killed at once").
+   * Another pod that was promoted but took no write does not count as the previous master.
    */
   #lastMastersDisk(promotion: RecordedPromotion, at: number): boolean {
     const earlier = this.#promotions.slice(0, this.#promotions.indexOf(promotion));
@@ -206,9 +206,9 @@ export class Ledger {
   }
 
   /**
-   * Returns the time at which `promotion` replaced `server`. For an abandoned promotion, that is the time of the
-   * promoted server's first write. A promotion was abandoned if `server` was promoted later, or if the same replica was
-   * promoted again before its first write.
+   * Returns when `promotion` replaced `server`: usually the time of the promotion. If the promotion was abandoned, but
+   * its replica took a write later, returns the time of the first such write. Abandoned means that `server` was
+   * promoted afterwards, or that the replica was promoted again before that write.
    */
   #replacedAt(server: RedisServer, promotion: RecordedPromotion): number {
     const firstWriteAt = this.#firstWrite(promotion)?.at;
