@@ -80,7 +80,8 @@ static int port_bits(int fd) {
 }
 
 static void replace_socket(struct peer *peer, int fd) {
-  if (peer->is_connected) changed_at = closed_at = tick;
+  if (peer->is_connected) changed_at = tick;
+  if (peer->is_connected && tick - closed_at > REFRESH_LEAST) closed_at = tick;
   if (peer->socket >= 0) close(peer->socket);
   peer->socket = fd;
   peer->is_connected = false;

@@ -123,7 +123,8 @@ export class Guard {
     if (connection.quietMs === 0 && accepts) connection.heartbeat = to.#heartbeat;
     else if (connection.quietMs === 0 || connection.quietMs >= GUARD.closeMs) {
       this.#connections.delete(ip);
-      this.#changedAt = this.#closedAt = this.#now;
+      this.#changedAt = this.#now;
+      if (this.#now - this.#closedAt > REFRESH_MS.least) this.#closedAt = this.#now;
     }
   }
 
