@@ -55,6 +55,9 @@ if (unknown.length > 0)
   throw new Error(`--only ${unknown.join(",")}: unknown fault; use ${Object.keys(FAULTS).join(", ")}, ${FORCED}`);
 if (values.before !== undefined && values.append) throw new Error("--before does not go with --append");
 const solutions = values.solutions.split(",");
+// The second cluster would slow down the other measurements.
+if (values.before !== undefined && (values.solutions !== "redis-ha" || names.includes(FORCED)))
+  throw new Error(`--before needs --solutions redis-ha, and does not go with --only ${FORCED}`);
 if (!solutions.every((name) => SOLUTIONS.some((known) => known === name)))
   throw new Error(`--solutions ${values.solutions}: unknown solution; use ${SOLUTIONS.join(", ")}`);
 const runs = Number(values.runs);
