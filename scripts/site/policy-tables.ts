@@ -1,5 +1,6 @@
 /** Writes the two tables of policies in docs/architecture.md from handlers/policies/order.ts. */
 import { readFileSync, writeFileSync } from "node:fs";
+import { table } from "../../bench/markdown.ts";
 import { MASTER_POLICIES, UPKEEP_POLICIES } from "../../handlers/policies/order.ts";
 
 export const PAGE = new URL("../../docs/architecture.md", import.meta.url);
@@ -17,13 +18,6 @@ const TABLES: Readonly<Record<string, readonly [Row, ...Row[]]>> = {
   ],
 };
 
-/** Pads the cells as the formatter does. */
-function tableOf(head: Row, rows: readonly Row[]): string {
-  const widths = head.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)));
-  const line = (row: Row): string => `| ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join(" | ")} |`;
-  return [head, widths.map((width) => "-".repeat(width)), ...rows].map(line).join("\n");
-}
-
 /** Returns the page with the current table below each marker. */
 export function withPolicyTables(page: string): string {
   const blocks = page.split("\n\n");
@@ -31,7 +25,7 @@ export function withPolicyTables(page: string): string {
     const marker = `<!-- Made by \`npm run docs:policies\` from ${name}. -->`;
     const at = blocks.indexOf(marker);
     if (at < 0 || !blocks[at + 1]?.startsWith("|")) throw new Error(`docs/architecture.md has no table below ${marker}`);
-    blocks[at + 1] = tableOf(head, rows);
+    blocks[at + 1] = table(head, rows);
   }
   return blocks.join("\n\n");
 }
