@@ -14,6 +14,7 @@ import { type Handlers, startHandlers } from "../handlers/manager.ts";
 import { withSecretRights } from "../handlers/owned/secret-rights.ts";
 import { connectKube, type Kube } from "../kube/client.ts";
 import { createEventRecorder } from "../kube/events.ts";
+import { handlersAccount } from "../model/names.ts";
 import { createNews } from "../page/server/news.ts";
 import type { Replica } from "../page/wire.ts";
 import type { Logger } from "../report/log.ts";
@@ -92,7 +93,7 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
     const isEarlierProcess = isEarlierProcessOf(process.env.POD_NAME);
     const { forbidden } = injectConfig(VERSION, flags);
     const options = { kube, reporter, log, metrics, namespace, identity, isEarlierProcess, forbidden, watchSecrets, ...scope };
-    parts.handlers = await startHandlers({ ...options, kube: withSecretRights(options.kube, options.namespace) });
+    parts.handlers = await startHandlers({ ...options, kube: withSecretRights(kube, namespace, handlersAccount(handlersFor)) });
   };
   // In parallel: the handlers must not wait for the webhook's first certificate.
   await Promise.all([flags.webhook ? startWebhook() : undefined, flags.handlers ? startGroups() : undefined]);

@@ -79,10 +79,10 @@ interface Entry {
  *   the first lists did not fit in memory
  */
 export async function startHandlers(options: HandlersOptions, fairLimit?: number): Promise<Handlers> {
-  const { kube, log, metrics, reporter } = options;
+  const { kube, log, metrics, reporter, handlersFor } = options;
   const entries = new Map<string, Entry>();
   const schedule = new Schedule();
-  const inNamespace = options.handlersFor ?? options.watchNamespace;
+  const inNamespace = handlersFor ?? options.watchNamespace;
   let leadership: Leadership | undefined;
   const leading = (): boolean => leadership?.held ?? false;
   const term = (): number => leadership?.term ?? 0;
@@ -216,7 +216,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     const source = groupSource(watches, group);
     const shared = namespaceBudgets.forGroupIn(namespace);
     entries.set(key, {
-      group: new Group({ ...forGroups, group, source, ...shared, handlersNamespace: options.namespace }),
+      group: new Group({ ...forGroups, group, source, ...shared, handlersNamespace: options.namespace, handlersFor }),
       endpoints: source.endpoints,
     });
   }
@@ -233,7 +233,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     kube,
     log,
     namespace: options.namespace,
-    name: handlersName(options.handlersFor),
+    name: handlersName(handlersFor),
     ...LEADERSHIP,
     identity: options.identity,
     ...(options.isEarlierProcess === undefined ? {} : { isEarlierProcess: options.isEarlierProcess }),

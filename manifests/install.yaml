@@ -985,7 +985,7 @@ spec:
           - UPDATE
   matchConditions:
     - name: is-an-account-of-redis-ha
-      expression: request.userInfo.username in ['system:serviceaccount:redis-ha-system:redis-ha', 'system:serviceaccount:redis-ha-system:redis-ha-webhook']
+      expression: request.userInfo.username in ['system:serviceaccount:redis-ha-system:redis-ha', 'system:serviceaccount:redis-ha-system:redis-ha-webhook'] || request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
   variables:
     - name: labels
       expression: object.metadata.?labels.orValue({})
@@ -1094,7 +1094,7 @@ spec:
           - UPDATE
   matchConditions:
     - name: is-the-account-of-the-handlers
-      expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha'
+      expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha' || request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
   validations:
     - expression: "false"
       reason: Forbidden
@@ -1147,7 +1147,7 @@ spec:
           - UPDATE
   matchConditions:
     - name: is-the-account-of-the-handlers
-      expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha'
+      expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha' || request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
   variables:
     - name: labels
       expression: object.metadata.?labels.orValue({})
@@ -1214,9 +1214,9 @@ spec:
     - expression: request.resource.resource != 'rolebindings' || object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'redis-ha-secrets' && object.subjects.size() == 1 && object.subjects.all(one, one.kind == 'ServiceAccount' && request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
       reason: Forbidden
       message: The handlers of redis-ha can bind only the role redis-ha-secrets, and only to their own account.
-    - expression: request.resource.resource != 'rolebindings' || object.metadata.name == 'redis-ha-secrets.' + object.subjects[0].?namespace.orValue('')
+    - expression: request.resource.resource != 'rolebindings' || object.metadata.name == object.subjects[0].name + '-secrets.' + object.subjects[0].?namespace.orValue('')
       reason: Forbidden
-      message: The RoleBinding of the handlers must have the name redis-ha-secrets.NAMESPACE, with the namespace of redis-ha.
+      message: The RoleBinding of the handlers must have the name ACCOUNT-secrets.NAMESPACE, after their ServiceAccount.
     - expression: request.resource.resource != 'services' || oldObject != null || object.spec.type == 'ClusterIP' && 'redis-ha.io/cluster' in object.spec.?selector.orValue({})
       reason: Forbidden
       message: A new Service of redis-ha must have the type ClusterIP and select pods of a group.

@@ -133,6 +133,9 @@ export const HANDLERS_FOR = `${PREFIX}handlers-for`;
 /** The name of the Deployment and of the Lease of a namespace's separate handlers, or of the shared handlers. */
 export const handlersName = (namespace: string | undefined): string =>
   namespace === undefined ? LEASE : `${LEASE}-${namespace}`;
+/** The ServiceAccount of a namespace's separate handlers, or of the shared handlers. */
+export const handlersAccount = (namespace: string | undefined): string =>
+  namespace === undefined ? HANDLERS_ACCOUNT : handlersName(namespace);
 /** The ClusterRole with the handlers' rights in a namespace with groups. */
 export const GROUPS_ROLE = "redis-ha-groups";
 /** The MutatingWebhookConfiguration of redis-ha. */

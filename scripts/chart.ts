@@ -5,8 +5,10 @@
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { asYaml } from "../cli/install/manifests.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "../cli/install/namespace-rules.ts";
-import { HANDLERS_FOR, SYSTEM_NAMESPACE } from "../model/names.ts";
+import { separateAccount } from "../cli/install/separate-account.ts";
+import { HANDLERS_FOR, handlersAccount, SYSTEM_NAMESPACE } from "../model/names.ts";
 import { refusalYaml } from "./components.ts";
 import { baseFiles } from "./manifests.ts";
 
@@ -128,12 +130,6 @@ const CHANGES: Readonly<Record<string, readonly Change[]>> = {
       `          values: [disabled]\n        ${IF_POD_SECURITY}\n        - ${JSON.stringify(POD_SECURITY_RULE.label)}\n        {{- end }}\n`,
     ],
   ],
-  "role.yaml": [
-    [
-      "[redis-ha-handlers]",
-      "[redis-ha-handlers{{ if .Values.separateHandlers }}{{ range .Values.onlyNamespaces }}, redis-ha-handlers-{{ . }}{{ end }}{{ end }}]",
-    ],
-  ],
   "handlers.yaml": [
     ...changesOfDeployment("--no-webhook"),
     ["{{ .Values.replicas }}", "{{ if .Values.separateHandlers }}0{{ else }}{{ .Values.replicas }}{{ end }}"],
@@ -182,7 +178,7 @@ function withValues(name: string, text: string, changes: readonly Change[]): str
   return done;
 }
 
-/** A Deployment and a budget of the handlers for each of `onlyNamespaces`, as in cli/install/separate-handlers.ts. */
+/** An account, a Deployment and a budget for each of `onlyNamespaces`, as in cli/install/separate-handlers.ts. */
 function separateHandlers(): Template {
   const changed = (file: string, changes: readonly Change[]): string =>
     withValues(file, baseFiles().find(({ name }) => name === file)?.text ?? "", [
@@ -192,12 +188,14 @@ function separateHandlers(): Template {
   const deployment = changed("handlers.yaml", [
     ...changesOfDeployment("--no-webhook"),
     ["- --no-webhook\n", "- --no-webhook\n            - --handlers-for={{ $namespace }}\n"],
+    ["serviceAccountName: redis-ha\n", `serviceAccountName: ${handlersAccount("{{ $namespace }}")}\n`],
   ]);
+  const account = inRelease(asYaml(separateAccount("{{ $namespace }}")));
   // Keep only the last YAML document, the handlers' budget. Remove its last rule, which excludes separate handlers.
   const budget = changed("pod-disruption-budget.yaml", [])
     .replace(/^.*---\n/s, "")
     .replace(/ *# Separate handlers.*/s, "");
-  const objects = `---\n${deployment}---\n${budget}`.replaceAll(
+  const objects = `---\n${account}---\n${deployment}---\n${budget}`.replaceAll(
     /^( +)app.kubernetes.io\/component: handlers\n/gm,
     (line, indent) => `${line}${indent}${HANDLERS_FOR}: {{ $namespace | quote }}\n`,
   );

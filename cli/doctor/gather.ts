@@ -2,6 +2,8 @@
  * Reads everything that doctor checks. `unread` lists the reads that failed. A 404 answer does not count as a failure.
  * Errors of /readyz go to `readiness` instead.
  */
+
+import { managedNamespaceOf } from "../../handlers/other-handlers.ts";
 import { isNotFound, isUnavailable } from "../../kube/error.ts";
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -68,12 +70,14 @@ export async function gather(target: Target): Promise<Facts> {
   ).then((answer) => ({ text: answer?.metadata?.creationTimestamp, now: (before + Date.now()) / 2 }));
   const pods = try_("pods", listTrimmed<Pod>(kube, PATH.pods(namespace), {}, isConcerned));
   const systemPods = try_("pods of redis-ha", ownPods(target));
-  const [clock, all, own] = await Promise.all([review, pods, systemPods]);
+  const separate = try_("the Deployments of separate handlers", listSeparateHandlers(kube, system));
+  const [clock, all, own, separateHandlers = []] = await Promise.all([review, pods, systemPods, separate]);
   const concerned = all ?? [];
+  const withGroups = [...new Set(concerned.map(({ metadata }) => metadata?.namespace ?? ""))];
+  const withOwnHandlers = separateHandlers.flatMap((deployment) => managedNamespaceOf(deployment) ?? []);
   const [
     ofWebhook,
     ofHandlers,
-    separateHandlers,
     webhook,
     systemNamespace,
     policies,
@@ -91,7 +95,6 @@ export async function gather(target: Target): Promise<Facts> {
   ] = await Promise.all([
     found("the Deployment of the webhook", kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.webhook))),
     found("the Deployment of the handlers", kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.handlers))),
-    try_("the Deployments of separate handlers", listSeparateHandlers(kube, system)),
     found("the webhook configuration", kube.get<MutatingWebhookConfiguration>(PATH.webhookConfigurations(WEBHOOK_CONFIGURATION))),
     try_("the system namespace", kube.get<{ metadata?: { labels?: Labels } }>(`/api/v1/namespaces/${system}`)),
     items<NetworkPolicy>("NetworkPolicies", collection("networking.k8s.io/v1", namespace, "networkpolicies")),
@@ -101,7 +104,7 @@ export async function gather(target: Target): Promise<Facts> {
     items<Lease>("the nodes' leases", PATH.leases("kube-node-lease")),
     items<EndpointSlice>("the DNS Service", PATH.endpointSlices("kube-system"), { labelSelector: "k8s-app=kube-dns" }),
     try_("the groups", readStatus(target)),
-    try_("the rights of redis-ha", askRights(target, [...new Set(concerned.map(({ metadata }) => metadata?.namespace ?? ""))])),
+    try_("the rights of redis-ha", askRights(target, withGroups, withOwnHandlers)),
     readyz(target, own ?? []),
     readTlsSecrets(target, concerned, try_),
     try_("the network", readProxy(kube)),
@@ -118,7 +121,7 @@ export async function gather(target: Target): Promise<Facts> {
       spec?.renewTime === undefined ? [] : [{ node: metadata?.name ?? "?", renewTime: spec.renewTime }],
     ),
     deployments: { webhook: ofWebhook, handlers: ofHandlers },
-    separateHandlers: separateHandlers ?? [],
+    separateHandlers,
     ownPods: own ?? [],
     readiness,
     webhook,

@@ -1,6 +1,6 @@
 /** Asks the API server whether the ServiceAccount of the handlers has the rights that every group needs. */
 import { grantCommand } from "../../handlers/group/missing-rights.ts";
-import { HANDLERS_ACCOUNT } from "../../model/names.ts";
+import { HANDLERS_ACCOUNT, handlersAccount } from "../../model/names.ts";
 import { hasOnlyNamedSecrets } from "../install/named-secrets.ts";
 import type { Target } from "../target.ts";
 import type { RightSeen } from "./findings.ts";
@@ -27,8 +27,23 @@ const OF_GROUPS: readonly Right[] = [
   ["create", "policy", "poddisruptionbudgets"],
 ];
 
-/** @param groups the namespaces that have groups */
-export async function askRights(target: Target, groups: readonly string[]): Promise<RightSeen[]> {
+/**
+ * @param groups the namespaces that have groups
+ * @param separate the namespaces that have separate handlers, each with its own account
+ */
+export async function askRights(
+  target: Target,
+  groups: readonly string[],
+  separate: readonly string[] = [],
+): Promise<RightSeen[]> {
+  const ofSeparate = groups
+    .filter((namespace) => separate.includes(namespace))
+    .map((namespace) => ask(target, [...OF_CLUSTER, ...OF_GROUPS], namespace, handlersAccount(namespace)));
+  return (await Promise.all([askShared(target, groups), ...ofSeparate])).flat();
+}
+
+/** Asks for the shared account. With separate handlers, its rights still decide where the webhook is called. */
+async function askShared(target: Target, groups: readonly string[]): Promise<RightSeen[]> {
   const { namespace } = target;
   const [ofCluster, ofGroups] = await Promise.all([ask(target, OF_CLUSTER, namespace), ask(target, OF_GROUPS, namespace)]);
   if (ofGroups.every(({ allowed }) => allowed)) return [...ofCluster, ...ofGroups, ...(await wideRights(target))];
@@ -63,8 +78,13 @@ function withMend(seen: readonly RightSeen[], namespace: string, system: string)
   return seen.map((right) => ({ ...right, mend: grantCommand(namespace, system) }));
 }
 
-async function ask({ kube, system }: Target, rights: readonly Right[], namespace: string | undefined): Promise<RightSeen[]> {
-  const user = `system:serviceaccount:${system}:${HANDLERS_ACCOUNT}`;
+async function ask(
+  { kube, system }: Target,
+  rights: readonly Right[],
+  namespace: string | undefined,
+  account: string = HANDLERS_ACCOUNT,
+): Promise<RightSeen[]> {
+  const user = `system:serviceaccount:${system}:${account}`;
   const where = namespace === undefined ? "in all namespaces" : `in namespace ${namespace}`;
   return await Promise.all(
     rights.map(async ([verb, group, resource, subresource]) => {

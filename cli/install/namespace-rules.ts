@@ -4,7 +4,15 @@
  * and the chart from this file.
  */
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
-import { GROUPS_ROLE, HANDLERS_ACCOUNT, LABEL, OWN_LABELS, POD_SECURITY, SYSTEM_NAMESPACE } from "../../model/names.ts";
+import {
+  GROUPS_ROLE,
+  HANDLERS_ACCOUNT,
+  handlersAccount,
+  LABEL,
+  OWN_LABELS,
+  POD_SECURITY,
+  SYSTEM_NAMESPACE,
+} from "../../model/names.ts";
 
 type Webhook = NonNullable<MutatingWebhookConfiguration["webhooks"]>[number];
 
@@ -85,6 +93,7 @@ const LABELLING = {
 const SETS_WATCHED_LABEL = [
   "request.resource.resource in ['pods', 'services']",
   `request.userInfo.username != 'system:serviceaccount:${SYSTEM_NAMESPACE}:${HANDLERS_ACCOUNT}'`,
+  `!request.userInfo.username.startsWith('system:serviceaccount:${SYSTEM_NAMESPACE}:${handlersAccount("")}')`,
   `['${LABEL.instance}', '${LABEL.cluster}'].exists(key, object.metadata.?labels[?key].hasValue() && ` +
     "(oldObject == null || object.metadata.?labels[?key] != oldObject.metadata.?labels[?key]))",
 ].join(" && ");

@@ -9,41 +9,32 @@ import {
   HANDLERS_ACCOUNT,
   HANDLERS_FOR,
   HANDLERS_LABELS,
+  handlersAccount,
   handlersName,
-  LEASE,
   SYSTEM_NAMESPACE,
 } from "../../model/names.ts";
+import { separateAccount } from "./separate-account.ts";
 
 /** The kinds of objects that each namespace gets. */
 const KINDS = ["Deployment", "PodDisruptionBudget"];
-
-interface Role extends KubeObject {
-  readonly rules?: readonly { readonly resourceNames?: readonly string[] }[];
-}
 
 /**
  * Returns the objects that replace this object of the default installation. The shared Deployment stays with 0
  * replicas, so that `kubectl apply` stops its pods too. Pure.
  */
 export function withSeparateHandlers(object: KubeObject, namespaces: readonly string[]): KubeObject[] {
-  if (object.kind === "Role") return [withLeases(object, namespaces)];
   if (!KINDS.includes(object.kind ?? "") || object.metadata?.name !== DEPLOYMENT.handlers) return [object];
-  const shared = object.kind === "Deployment" ? { ...object, spec: { ...(object as Deployment).spec, replicas: 0 } } : object;
-  return [...namespaces.map((namespace) => copyFor(object, namespace)), shared];
-}
-
-function withLeases(role: Role, namespaces: readonly string[]): Role {
-  const resourceNames = [LEASE, ...namespaces.map(handlersName)];
-  return {
-    ...role,
-    rules: (role.rules ?? []).map((rule) => (rule.resourceNames?.includes(LEASE) ? { ...rule, resourceNames } : rule)),
-  };
+  const copies = namespaces.map((namespace) => copyFor(object, namespace));
+  if (object.kind !== "Deployment") return [...copies, object];
+  const shared = { ...object, spec: { ...(object as Deployment).spec, replicas: 0 } };
+  return [...namespaces.flatMap(separateAccount), ...copies, shared];
 }
 
 function copyFor(shared: KubeObject, namespace: string): KubeObject {
   const component = "app.kubernetes.io/component";
   const copy: KubeObject = JSON.parse(JSON.stringify(shared), (key, value) => {
     if (key === "args") return [...value, `--handlers-for=${namespace}`];
+    if (key === "serviceAccountName") return handlersAccount(namespace);
     // Drop the expression with which the shared budget excludes separate handlers.
     if (key === "matchExpressions" && shared.kind === "PodDisruptionBudget") return undefined;
     // Add the label to each set of labels and to each selector.
@@ -56,10 +47,11 @@ function copyFor(shared: KubeObject, namespace: string): KubeObject {
 export const listSeparateHandlers = async (kube: Kube, system: string): Promise<Deployment[]> =>
   (await kube.list<Deployment>(PATH.deployments(system), { query: { labelSelector: HANDLERS_FOR } })).items;
 
-/** References to this Deployment of separate handlers, and to its PodDisruptionBudget. */
+/** References to this Deployment of separate handlers, to its PodDisruptionBudget, and to its account and rights. */
 export const objectsOfSeparate = ({ metadata = {} }: Deployment): KubeObject[] => [
   { apiVersion: "apps/v1", kind: "Deployment", metadata },
   { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata },
+  ...separateAccount(metadata.labels?.[HANDLERS_FOR] ?? ""),
 ];
 
 interface Binding extends KubeObject {

@@ -47,7 +47,7 @@ export function uninstallCommand(): Command {
 }
 
 const BINDINGS_STAY =
-  "The RoleBindings redis-ha and redis-ha-secrets.* in other namespaces stay, and apply again after a new installation.";
+  "The RoleBindings redis-ha and redis-ha*-secrets.* in other namespaces stay, and apply again after a new installation.";
 
 /** What the user reads before anything is removed. Pure. */
 export function consequences(groups: readonly PrintedGroup[]): string[] {

@@ -1,12 +1,22 @@
 /** Says which right redis-ha lacks in a group's namespace, and the command that grants it. */
 import type { Kube, RequestOptions } from "../../kube/client.ts";
 import { lacksRight } from "../../kube/error.ts";
-import { GROUPS_ROLE, HANDLERS_ACCOUNT, passwordKeyName, secretName, systemSecretName } from "../../model/names.ts";
+import {
+  GROUPS_ROLE,
+  HANDLERS_ACCOUNT,
+  handlersAccount,
+  passwordKeyName,
+  secretName,
+  systemSecretName,
+} from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
+
+/** The bindings of separate handlers belong to the installation. */
+const INSTALL_AGAIN = "redis-ha install, or helm upgrade";
 
 /**
  * Returns the notice about a missing right; undefined: the error has another cause. redis-ha may have rights in chosen
@@ -18,9 +28,10 @@ export function missingRight(error: unknown, options: GroupOptions): Notice | un
   if (secret !== undefined) return missingSecretRight(secret, options);
   const { namespace } = options.group;
   const [, verb = "", resource = ""] = / cannot (\w+) resource "([\w/]+)"/.exec(error.message) ?? [];
+  const command = options.handlersFor === undefined ? grantCommand(namespace, options.handlersNamespace) : INSTALL_AGAIN;
   return {
     reason: REASON.RightsMissing,
-    message: `redis-ha has no right to ${verb} ${resource} in namespace ${namespace}. An administrator can grant it: ${grantCommand(namespace, options.handlersNamespace)}`,
+    message: `redis-ha has no right to ${verb} ${resource} in namespace ${namespace}. An administrator can grant it: ${command}`,
   };
 }
 
@@ -41,20 +52,21 @@ export const refusedSecret = (error: unknown): string | undefined =>
  * Returns the notice about a Secret that redis-ha may not read. Its command grants access to all Secrets of the group
  * (ADR 0095). The new Role is named after the refused Secret, so its name differs from that of an earlier Role.
  */
-function missingSecretRight(refused: string, { group, source, handlersNamespace }: GroupOptions): Notice {
+function missingSecretRight(refused: string, { group, source, handlersNamespace, handlersFor }: GroupOptions): Notice {
   const { namespace, cluster } = group;
   const { auth, tlsSecret } = source.settings();
   const generated = [secretName(cluster), passwordKeyName(cluster), systemSecretName(cluster)];
   const ofUser = [auth.kind === "secret" ? auth.name : undefined, tlsSecret];
   const names = new Set([...generated, ...ofUser.filter((name) => name !== undefined), refused]);
-  const [create, role] = [shell`kubectl -n ${namespace} create`, `redis-ha.${refused}`];
+  const account = handlersAccount(handlersFor);
+  const [create, role] = [shell`kubectl -n ${namespace} create`, `${account}.${refused}`];
   const command = [
     create,
     shell`role ${role} --verb=get --resource=secrets`,
     ...[...names].map((name) => shell`--resource-name=${name}`),
     "&&",
     create,
-    shell`rolebinding ${role} --role=${role} --serviceaccount=${handlersNamespace}:${HANDLERS_ACCOUNT}`,
+    shell`rolebinding ${role} --role=${role} --serviceaccount=${handlersNamespace}:${account}`,
   ].join(" ");
   return {
     reason: REASON.RightsMissing,

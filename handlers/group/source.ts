@@ -78,6 +78,8 @@ export interface GroupOptions {
   readonly log: Logger;
   /** the namespace of redis-ha */
   readonly handlersNamespace: string;
+  /** the namespace, if this process runs as its separate handlers */
+  readonly handlersFor?: string | undefined;
   /** limits the CPU time that the group's namespace may use; default: the group shares no budget with other groups */
   readonly cpu?: CpuBudget;
   /** limits the background writes and the reports of the group's namespace; default: no limit */

@@ -15,25 +15,25 @@ const AGAIN_MS = 2000;
  * The RoleBinding that lets the handlers read Secrets.
  * @param system the namespace of redis-ha
  */
-export const secretsBinding = (system: string) => ({
+export const secretsBinding = (system: string, account: string = HANDLERS_ACCOUNT) => ({
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "RoleBinding",
-  metadata: { name: `${ROLE}.${system}`, labels: { [LABEL.managedBy]: MANAGED_BY } },
+  metadata: { name: `${account}-secrets.${system}`, labels: { [LABEL.managedBy]: MANAGED_BY } },
   roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: ROLE },
-  subjects: [{ kind: "ServiceAccount", name: HANDLERS_ACCOUNT, namespace: system }],
+  subjects: [{ kind: "ServiceAccount", name: account, namespace: system }],
 });
 
 /**
  * Returns a client that creates the RoleBinding when the API server forbids reading a Secret, and then reads again. If
  * the RoleBinding cannot be created, `get` rejects with that error.
  */
-export function withSecretRights(kube: Kube, system: string): Kube {
+export function withSecretRights(kube: Kube, system: string, account: string): Kube {
   /** the latest request for each namespace, which its groups share */
   const requests = new Map<string, Promise<unknown>>();
   const bind = (namespace: string): Promise<unknown> => {
     const known = requests.get(namespace);
     if (known !== undefined) return known;
-    const request = kube.create(PATH.roleBindings(namespace), secretsBinding(system)).catch((error: unknown) => {
+    const request = kube.create(PATH.roleBindings(namespace), secretsBinding(system, account)).catch((error: unknown) => {
       if (!isConflict(error)) throw error;
     });
     requests.set(namespace, request);

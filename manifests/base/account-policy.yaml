@@ -26,7 +26,8 @@ spec:
     - name: is-an-account-of-redis-ha
       expression: >-
         request.userInfo.username in
-        ['system:serviceaccount:redis-ha-system:redis-ha', 'system:serviceaccount:redis-ha-system:redis-ha-webhook']
+        ['system:serviceaccount:redis-ha-system:redis-ha', 'system:serviceaccount:redis-ha-system:redis-ha-webhook'] ||
+        request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
   variables:
     - name: labels
       expression: object.metadata.?labels.orValue({})

@@ -5,7 +5,7 @@ import { askHandlers, handlerPods } from "../../cli/handlers.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Lease } from "../../kube/types.ts";
-import { DEPLOYMENT, handlersName } from "../../model/names.ts";
+import { DEPLOYMENT, handlersAccount, handlersName, secretName } from "../../model/names.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
@@ -13,8 +13,9 @@ import { WHOLE_MS } from "./lib/group.ts";
 import { groupStatuses } from "./lib/handlers-view.ts";
 import { EXAMPLES, type K8s, SYSTEM, signal } from "./lib/k8s.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
+import { askedBy } from "./lib/rights.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
+import { messageOf, waitUntil } from "./lib/wait.ts";
 import { untilInjected } from "./lib/webhook-reach.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
@@ -32,6 +33,27 @@ const untilLed = (k8s: K8s, namespace: string | undefined): Promise<void> =>
 
 const scale = (k8s: K8s, name: string, replicas: number): Promise<unknown> =>
   k8s.kubectl(["-n", SYSTEM, "scale", "deployment", name, `--replicas=${replicas}`]);
+
+/** Acts as a person who has the token of the handlers of `own`. */
+async function expectConfined(k8s: K8s, own: string, other: string): Promise<void> {
+  const as = (namespace: string, command: string): Promise<string> =>
+    k8s
+      .kubectl([`--as=system:serviceaccount:${SYSTEM}:${handlersAccount(own)}`, "-n", namespace, ...command.split(" ")])
+      .then(() => "allowed", messageOf);
+  for (const command of [
+    `get secret ${secretName("cache")}`,
+    "get pods",
+    "auth can-i patch services",
+    "auth can-i create events",
+  ]) {
+    expect(await as(own, command), command).toBe("allowed");
+    expect(await as(other, command), command).not.toBe("allowed");
+  }
+  expect(await as(SYSTEM, `get lease ${handlersName(other)}`)).toContain("forbidden");
+  // The admission policies also limit this account.
+  expect(await as(own, "create secret generic foreign")).toContain("only the Secrets of groups");
+  expect(await as(own, "create secret generic a-redis-ha --type=other")).toContain("only Secrets of the types");
+}
 
 test("a group fails over while the handlers of another namespace are down", { timeout: 360_000 }, async ({ k8s, space }) => {
   const cli = commandLine(ownCluster());
@@ -75,6 +97,11 @@ test("a group fails over while the handlers of another namespace are down", { ti
         async (master) => await signal(k8s, space.namespace, master, "redis", "SIGKILL"),
       );
       expect((await verdict(group)).missing).toBeLessThanOrEqual(KILL_LOST);
+      await expectConfined(k8s, space.namespace, other);
+      const { used, denied } = await askedBy(SYSTEM, [ownCluster()], { name: handlersAccount(space.namespace) });
+      expect(used.size).toBeGreaterThan(0);
+      // The handlers bind the role for Secrets after their first read is denied.
+      expect([...denied].filter(([right]) => right !== "get /secrets")).toEqual([]);
 
       await scale(k8s, DEPLOYMENT.handlers, 1);
       await waitUntil("the shared handlers to wait for the separate handlers", 60_000, async () => {
@@ -92,4 +119,6 @@ test("a group fails over while the handlers of another namespace are down", { ti
   await untilLed(k8s, undefined);
   const { stdout } = await k8s.kubectl(["-n", SYSTEM, "get", "deployments,pdb", "-o", "jsonpath={.items[*].metadata.name}"]);
   expect(new Set(stdout.split(" "))).toEqual(new Set(Object.values(DEPLOYMENT)));
+  const left = await k8s.kubectl(["-n", SYSTEM, "get", "serviceaccounts,roles,clusterroles,clusterrolebindings", "-o", "name"]);
+  expect(left.stdout).not.toContain(handlersAccount(""));
 });

@@ -27,7 +27,8 @@ spec:
     - name: is-an-account-of-redis-ha
       expression: >-
         request.userInfo.username in
-        ['system:serviceaccount:{{ .Release.Namespace }}:redis-ha', 'system:serviceaccount:{{ .Release.Namespace }}:redis-ha-webhook']
+        ['system:serviceaccount:{{ .Release.Namespace }}:redis-ha', 'system:serviceaccount:{{ .Release.Namespace }}:redis-ha-webhook'] ||
+        request.userInfo.username.startsWith('system:serviceaccount:{{ .Release.Namespace }}:redis-ha-handlers-')
   variables:
     - name: labels
       expression: object.metadata.?labels.orValue({})

@@ -26,7 +26,9 @@ spec:
         operations: [CREATE, UPDATE]
   matchConditions:
     - name: is-the-account-of-the-handlers
-      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:redis-ha'
+      expression: >-
+        request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:redis-ha' ||
+        request.userInfo.username.startsWith('system:serviceaccount:{{ .Release.Namespace }}:redis-ha-handlers-')
   validations:
     - expression: "false"
       reason: Forbidden
@@ -64,7 +66,9 @@ spec:
         operations: [CREATE, UPDATE]
   matchConditions:
     - name: is-the-account-of-the-handlers
-      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:redis-ha'
+      expression: >-
+        request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:redis-ha' ||
+        request.userInfo.username.startsWith('system:serviceaccount:{{ .Release.Namespace }}:redis-ha-handlers-')
   variables:
     - name: labels
       expression: object.metadata.?labels.orValue({})
@@ -212,9 +216,9 @@ spec:
     # Kubernetes does not limit the name of a RoleBinding, and an overlong name breaks each list of RoleBindings.
     - expression: >-
         request.resource.resource != 'rolebindings' ||
-        object.metadata.name == 'redis-ha-secrets.' + object.subjects[0].?namespace.orValue('')
+        object.metadata.name == object.subjects[0].name + '-secrets.' + object.subjects[0].?namespace.orValue('')
       reason: Forbidden
-      message: The RoleBinding of the handlers must have the name redis-ha-secrets.NAMESPACE, with the namespace of redis-ha.
+      message: The RoleBinding of the handlers must have the name ACCOUNT-secrets.NAMESPACE, after their ServiceAccount.
     # A new Service always has the type ClusterIP. If a group has redis-ha.io/expose, the handlers change the type
     # later.
     - expression: >-

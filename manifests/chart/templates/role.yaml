@@ -14,5 +14,5 @@ rules:
     verbs: [create]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
-    resourceNames: [redis-ha-handlers{{ if .Values.separateHandlers }}{{ range .Values.onlyNamespaces }}, redis-ha-handlers-{{ . }}{{ end }}{{ end }}]
+    resourceNames: [redis-ha-handlers]
     verbs: [get, list, watch, update]

@@ -4,6 +4,124 @@
 {{- range $namespace := .Values.onlyNamespaces }}
 {{- with $ }}
 ---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: redis-ha-handlers-{{ $namespace }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: redis-ha-handlers-{{ $namespace }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+rules:
+  - apiGroups:
+      - coordination.k8s.io
+    resources:
+      - leases
+    verbs:
+      - create
+  - apiGroups:
+      - coordination.k8s.io
+    resources:
+      - leases
+    verbs:
+      - get
+      - list
+      - watch
+      - update
+    resourceNames:
+      - redis-ha-handlers-{{ $namespace }}
+  - apiGroups:
+      - ""
+    resources:
+      - pods
+    verbs:
+      - list
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: redis-ha-handlers-{{ $namespace }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: redis-ha-handlers-{{ $namespace }}
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha-handlers-{{ $namespace }}
+    namespace: {{ .Release.Namespace }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: redis-ha-handlers-{{ $namespace }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+rules:
+  - apiGroups:
+      - ""
+    resources:
+      - nodes
+    verbs:
+      - list
+      - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: redis-ha-handlers-{{ $namespace }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: redis-ha-handlers-{{ $namespace }}
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha-handlers-{{ $namespace }}
+    namespace: {{ .Release.Namespace }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: redis-ha-handlers-{{ $namespace }}-watch
+  namespace: "{{ $namespace }}"
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: redis-ha
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha-handlers-{{ $namespace }}
+    namespace: {{ .Release.Namespace }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: redis-ha-handlers-{{ $namespace }}-groups
+  namespace: "{{ $namespace }}"
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: redis-ha-groups
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha-handlers-{{ $namespace }}
+    namespace: {{ .Release.Namespace }}
+---
 # Manages the groups. One replica holds the Lease and acts. The other replica watches the groups, ready to take over.
 apiVersion: apps/v1
 kind: Deployment
@@ -38,7 +156,7 @@ spec:
         prometheus.io/port: "8080"
         kubectl.kubernetes.io/default-container: redis-ha
     spec:
-      serviceAccountName: redis-ha
+      serviceAccountName: redis-ha-handlers-{{ $namespace }}
       priorityClassName: redis-ha
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:

@@ -3,7 +3,7 @@ import { createReadStream, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { parseAllDocuments } from "yaml";
-import { HANDLERS_ACCOUNT, LEASE } from "../../../model/names.ts";
+import { HANDLERS_ACCOUNT } from "../../../model/names.ts";
 import { auditLogPaths } from "../../cluster/cluster.ts";
 import { PROJECT } from "./k8s.ts";
 
@@ -77,8 +77,6 @@ export async function askedBy(
     const [pod = ""] = event.user.extra?.[POD_NAME] ?? [];
     if (pods?.includes(pod) === false) continue;
     if (event.responseStatus?.code === TOO_MANY_REQUESTS) continue;
-    // When separate handlers are removed, the Role loses their Lease some seconds before their pods end.
-    if (event.objectRef.resource === "leases" && event.objectRef.name?.startsWith(`${LEASE}-`)) continue;
     const { resource, subresource, apiGroup = "" } = event.objectRef;
     const right = `${event.verb} ${apiGroup}/${subresource === undefined ? resource : `${resource}/${subresource}`}`;
     // The log has two entries for a watch, for its start and its end. Count them once.

@@ -4,16 +4,17 @@ import type { Target } from "../../../cli/target.ts";
 
 interface Asked {
   readonly spec: {
+    readonly user: string;
     readonly resourceAttributes: { readonly verb: string; readonly resource: string; readonly namespace?: string };
   };
 }
 
 /** An API server that answers SubjectAccessReviews. */
-const target = (allows: (asked: Asked["spec"]["resourceAttributes"]) => boolean): Target =>
+const target = (allows: (asked: Asked["spec"]["resourceAttributes"], user: string) => boolean): Target =>
   ({
     system: "redis-ha-system",
     kube: {
-      create: async (_path: string, { spec }: Asked) => ({ status: { allowed: allows(spec.resourceAttributes) } }),
+      create: async (_path: string, { spec }: Asked) => ({ status: { allowed: allows(spec.resourceAttributes, spec.user) } }),
     },
   }) as unknown as Target;
 
@@ -45,4 +46,10 @@ test("a role that lacks one right: doctor prints no RoleBinding, because only a 
     ["shop"],
   );
   expect(seen.filter(({ allowed }) => !allowed)).toEqual([{ what: "create secrets in namespace shop", allowed: false }]);
+});
+
+test("a missing right of separate handlers is found, although the shared account has it", async () => {
+  const lacking = target(({ resource }, user) => resource !== "events" || !user.endsWith(":redis-ha-handlers-shop"));
+  const seen = await askRights(lacking, ["shop", "blog"], ["shop", "blog"]);
+  expect(seen.filter(({ allowed }) => !allowed)).toEqual([{ what: "create events in namespace shop", allowed: false }]);
 });

@@ -34,9 +34,11 @@ test("the pods of each namespace have their own budget, which the shared budget 
   expect(selectorOf("redis-ha-handlers")).toMatchObject({ matchExpressions: [{ key: HANDLERS_FOR, operator: "DoesNotExist" }] });
 });
 
-test("the Role names the Lease of each namespace", () => {
-  const role = objects.find(({ kind, metadata }) => kind === "Role" && metadata?.name === "redis-ha");
-  expect(JSON.stringify(role)).toContain('["redis-ha-handlers","redis-ha-handlers-shop","redis-ha-handlers-blog"]');
+test("the handlers of each namespace have their own account, which is bound in no other tenant's namespace", () => {
+  const account = "redis-ha-handlers-shop";
+  expect(deployment(account).spec?.template.spec?.serviceAccountName).toBe(account);
+  const bindings = objects.filter((object) => "subjects" in object && JSON.stringify(object.subjects).includes(account));
+  expect(bindings.map(({ metadata }) => metadata?.namespace)).toEqual(["redis-ha-system", undefined, "shop", "shop"]);
 });
 
 test("commands ask only the handlers that manage their namespace", async () => {
