@@ -11,6 +11,7 @@ import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, with
 import { colorsFor, print, progress } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { wholeNumber } from "../whole-number.ts";
+import { keepForbidden } from "./keep-forbidden.ts";
 import { asYaml, CLUSTER_WIDE_BINDING, type InstallOptions, manifests, objectsOf, pathOf } from "./manifests.ts";
 import { hasOnlyNamedSecrets } from "./named-secrets.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "./namespace-rules.ts";
@@ -127,7 +128,8 @@ async function install(target: Target, flags: Flags): Promise<void> {
   const separate = await listSeparateHandlers(target.kube, SYSTEM_NAMESPACE);
   const options = await optionsOf(target, flags, separate.length > 0);
   const { onlyNamespaces, requirePodSecurity, onlyNamedSecrets, separateHandlers } = options;
-  const objects = manifests(options);
+  const installed = await target.kube.list<Deployment>(PATH.deployments(SYSTEM_NAMESPACE));
+  const objects = manifests(options).map((object) => keepForbidden(object, installed.items));
   for (const object of objects) {
     await target.kube.request({
       method: "PATCH",
