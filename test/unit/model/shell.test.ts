@@ -31,3 +31,11 @@ test.each([
   const script = `set -- ${words}; echo $#; case "$2" in -*) echo option;; esac`;
   expect(spawnSync("sh", ["-c", script], { encoding: "utf8" }).stdout).toBe("4\n");
 });
+
+test.each([..."&|<>^%!() ;$`"])("a value with %j is left out, because cmd.exe ignores single quotes", (character) => {
+  expect(shell`kubectl get ${`c${character}calc`}`).toBe("kubectl get INVALID");
+});
+
+test.each(['{"a":["b",1]}', "{.data.a\\.b}", "@args"])("%j is quoted", (value) => {
+  expect(shell`${value}`).toBe(`'${value}'`);
+});
