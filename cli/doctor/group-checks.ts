@@ -91,7 +91,10 @@ export const injection: Check = ({ pods }) =>
  */
 const OFTEN = 3;
 
-export const selectors: Check = ({ events, now }) => {
+export const selectors: Check = ({ events, groups, services, now }) => {
+  // A tenant can write an Event about any name.
+  const existing = new Set(services.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`));
+  const ofGroups = new Set(groups.map(({ namespace, service }) => `${namespace}/${service}`));
   const count = new Map<string, number>();
   for (const event of events) {
     // Count only the Event on the Service, because the workload gets a copy.
@@ -101,7 +104,7 @@ export const selectors: Check = ({ events, now }) => {
     count.set(key, Math.max(count.get(key) ?? 0, event.count ?? 1));
   }
   return [...count]
-    .filter(([, times]) => times >= OFTEN)
+    .filter(([service, times]) => times >= OFTEN && existing.has(service) && ofGroups.has(service))
     .map(([service, times]) =>
       finding(
         "warning",

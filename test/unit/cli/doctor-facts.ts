@@ -129,3 +129,9 @@ export const DENY_ALL: NetworkPolicy = {
   metadata: { name: "deny", namespace: "shop" },
   spec: { podSelector: {}, policyTypes: ["Ingress"] },
 };
+
+/** The group with the Service that `event` names. */
+export const WITH_SERVICE = {
+  groups: [group("ok", { service: "cache-master" })],
+  services: [service("cache-master", undefined)],
+};

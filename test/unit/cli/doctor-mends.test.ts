@@ -8,7 +8,7 @@ import { ANNOTATION, MARK } from "../../../model/names.ts";
 import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
 import { apply, contextAt } from "../webhook/support.ts";
-import { budget, DENY_ALL, event, group, healthy, redis, service } from "./doctor-facts.ts";
+import { budget, DENY_ALL, event, group, healthy, redis, service, WITH_SERVICE } from "./doctor-facts.ts";
 
 const quoted = (command: string): unknown => JSON.parse(/'(.*)'/.exec(command)?.[1] ?? "");
 const networkFindings = (policies: readonly NetworkPolicy[], facts: Facts = healthy()): Finding[] =>
@@ -121,6 +121,15 @@ test("no unsafe text of a tenant's objects is in a fix", () => {
   };
   const findings = withEachString(ofTenant, "$(id)").flatMap((part) => examine({ ...healthy(), ...(part as Partial<Facts>) }));
   const mends = new Set(findings.map(({ mend }) => mend));
-  expect([...mends].filter((mend) => mend.includes("INVALID")).length).toBeGreaterThan(10);
+  expect([...mends].filter((mend) => mend.includes("INVALID")).length).toBeGreaterThan(8);
   expect([...mends].filter((mend) => mend.includes("$(id)"))).toEqual([]);
+});
+
+test("doctor ignores a SelectorRepaired Event unless its Service exists and belongs to a group", () => {
+  const found = (more: Partial<Facts>): Finding[] =>
+    examine({ ...healthy(), events: [event(5, 0)], ...more }).filter(({ check }) => check === "selector");
+  expect(found({ groups: [group("ok", { service: "cache-master" })] })).toEqual([]);
+  expect(found({ services: [service("cache-master", undefined)] })).toEqual([]);
+  expect(found({ ...WITH_SERVICE, events: [{ ...event(5, 0), metadata: { namespace: "blog" } }] })).toEqual([]);
+  expect(found(WITH_SERVICE)).toHaveLength(1);
 });

@@ -4,7 +4,20 @@ import { type Facts, type Finding, MISSING } from "../../../cli/doctor/findings.
 import { EXIT } from "../../../cli/exit.ts";
 import { PLAIN } from "../../../cli/terminal.ts";
 import type { Pod } from "../../../kube/types.ts";
-import { budget, bundles, DENY_ALL, DEPLOYMENT, event, group, healthy, NOW, redis, service, webhook } from "./doctor-facts.ts";
+import {
+  budget,
+  bundles,
+  DENY_ALL,
+  DEPLOYMENT,
+  event,
+  group,
+  healthy,
+  NOW,
+  redis,
+  service,
+  WITH_SERVICE,
+  webhook,
+} from "./doctor-facts.ts";
 
 test("a healthy installation with a healthy group has no findings, and doctor says so", () => {
   const findings = examine(healthy());
@@ -181,7 +194,7 @@ const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string
   ],
   [
     "a selector that another program writes",
-    () => ({ events: [event(4, 60_000)] }),
+    () => ({ ...WITH_SERVICE, events: [event(4, 60_000)] }),
     "warning",
     "selector",
     /repaired 4 times/,
@@ -314,7 +327,7 @@ describe("each finding with the command that fixes it", () => {
   });
 
   test("a selector that was repaired once, or long ago, is no finding", () => {
-    expect(examine({ ...healthy(), events: [event(1, 60_000), event(9, 7_200_000)] })).toEqual([]);
+    expect(examine({ ...healthy(), ...WITH_SERVICE, events: [event(1, 60_000), event(9, 7_200_000)] })).toEqual([]);
   });
 
   test("only the Event about the Service counts, not the same Event about the Deployment", () => {
