@@ -10,12 +10,13 @@ import type { Pod } from "../kube/types.ts";
 import { ADMIN_PORT, HANDLERS_LABELS, OWN_LABELS } from "../model/names.ts";
 import { type GroupStatus, STATUS_VERSION, type StatusAnswer } from "../model/status.ts";
 import { mergeTimelines } from "../model/timeline.ts";
+import { isWellFormed } from "./status/well-formed.ts";
 import type { Target } from "./target.ts";
 import { VERSION } from "./version.ts";
 
 /**
- * The status of the groups, or the reason why the handlers could not be asked. If `mayLackGroups` is true, namespaces
- * have separate handlers, and those of some namespaces may not have answered.
+ * The status of the groups, or the reason why the handlers could not be asked. If `mayLackGroups` is true, a group
+ * was malformed, or the separate handlers of some namespaces may not have answered.
  */
 export type Answer =
   | { readonly ok: true; readonly groups: readonly GroupStatus[]; readonly mayLackGroups?: boolean }
@@ -49,7 +50,8 @@ export async function askHandlers(target: Target): Promise<Answer> {
     const answers = asked.filter((one) => one.ok);
     const failed = asked.find((one) => !one.ok);
     if (answers.length === 0 && failed !== undefined) return failed;
-    const mayLackGroups = target.namespace === undefined && pods.some((pod) => managedNamespaceOf(pod) !== undefined);
+    const areSeparate = target.namespace === undefined && pods.some((pod) => managedNamespaceOf(pod) !== undefined);
+    const mayLackGroups = areSeparate || answers.some((one) => one.mayLackGroups);
     return { ok: true, groups: merge(answers.flatMap(({ groups }) => groups)), mayLackGroups };
   } catch (error) {
     return { ok: false, why: reasonOf(error) };
@@ -60,7 +62,9 @@ export async function askHandlers(target: Target): Promise<Answer> {
 async function askPod({ kube, system }: Target, pod: Pod): Promise<Answer> {
   try {
     const answer = readAnswer(await kube.get<unknown>(proxyPath(system, pod.metadata?.name ?? "", "groups")));
-    return answer.ok ? { ok: true, groups: answer.groups.filter(({ namespace }) => manages(pod, namespace)) } : answer;
+    if (!answer.ok) return answer;
+    const groups = answer.groups.filter((group) => isWellFormed(group) && manages(pod, group.namespace));
+    return { ok: true, groups, mayLackGroups: groups.length < answer.groups.length };
   } catch (error) {
     return { ok: false, why: reasonOf(error) };
   }
@@ -77,7 +81,8 @@ const VERSION_FORM = /^[\w.+-]{1,64}$/;
  */
 export function readAnswer(answer: unknown): Answer {
   const { version = 0, program = "", groups = [] } = (Array.isArray(answer) ? {} : answer) as Partial<StatusAnswer>;
-  if (version === STATUS_VERSION) return { ok: true, groups };
+  if (version === STATUS_VERSION)
+    return Array.isArray(groups) ? { ok: true, groups } : { ok: false, why: "their answer is malformed" };
   const other = `the redis-ha in the cluster${VERSION_FORM.test(program) ? ` (${program})` : ""}`;
   return {
     ok: false,

@@ -20,9 +20,9 @@ export async function readStatus(target: Target): Promise<PrintedGroup[]> {
   const objects = isComplete ? { pods: [], services: [] } : await groupObjects(target, target.namespace);
   const reported = groups.map((status) => printedGroup(status, objects, Date.now()));
   if (answer.mayLackGroups !== true) return reported;
-  const answered = new Set(groups.map(({ namespace }) => namespace));
+  const answered = new Set(groups.map(({ namespace, cluster }) => `${namespace}/${cluster}`));
   const others = groupsIn(objects)
-    .filter(({ namespace }) => !answered.has(namespace))
+    .filter(({ namespace, cluster }) => !answered.has(`${namespace}/${cluster}`))
     .map((group) => fromKubernetes(objects, group, "no status from the handlers of this namespace", Date.now()));
   return [...reported, ...others].sort((a, b) => (`${a.namespace}/${a.cluster}` < `${b.namespace}/${b.cluster}` ? -1 : 1));
 }

@@ -3,6 +3,7 @@ import { installed } from "../../../cli/doctor/install-check.ts";
 import { networks } from "../../../cli/doctor/network-check.ts";
 import { askHandlers, handlerPods, proxyPath } from "../../../cli/handlers.ts";
 import { manifests } from "../../../cli/install/manifests.ts";
+import { groupStatus } from "../../../handlers/status/group-status.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Deployment } from "../../../kube/types.ts";
 import { HANDLERS_FOR, HANDLERS_LABELS } from "../../../model/names.ts";
@@ -56,7 +57,9 @@ test("commands ask only the handlers that manage their namespace", async () => {
 
 test("the handlers of one namespace cannot report a group of another namespace", async () => {
   const api = await startFakeApi();
-  const groups = ["shop", "blog"].map((namespace) => ({ namespace, cluster: "cache", changes: [] }));
+  const groups = ["shop", "blog"].map((namespace) =>
+    groupStatus({ group: { namespace, cluster: "cache" }, facts: undefined, plan: undefined, halted: undefined, timelines: [] }),
+  );
   api.put(PATH.pods("sys", "one"), {
     metadata: { name: "one", labels: { [HANDLERS_FOR]: "shop" } },
     status: { phase: "Running" },

@@ -1,0 +1,42 @@
+/** Checks the fields of a status that commands read for all groups. A compromised pod can send any JSON. */
+import { Compile } from "typebox/schema";
+import type { GroupStatus } from "../../model/status.ts";
+
+const text = { type: "string" };
+/** Limited, because the longest cell of a table widens each row. */
+const name = { ...text, maxLength: 253 };
+/** JSON has null for a number that is not finite. */
+const number = { type: ["number", "null"] };
+const list = (items: object): object => ({ type: "array", items });
+const object = (required: object, optional: object = {}): object => ({
+  type: "object",
+  required: Object.keys(required),
+  properties: { ...required, ...optional },
+});
+
+const server = object(
+  { state: name },
+  { since: number, role: name, linkDownMs: number, offset: number, keys: number, lagBytes: number, names: text },
+);
+const steps = list(object({ step: text, ms: number }));
+const GROUP = Compile(
+  object(
+    {
+      namespace: name,
+      cluster: name,
+      state: name,
+      leading: { type: "boolean" },
+      redis: object({ all: number, attached: number }),
+      sentinels: object({ up: number, all: number, needed: number }),
+      notes: list(object({ reason: text, message: text })),
+      service: object({ name }, { leadsTo: name, outside: text }),
+      requests: { type: "object", additionalProperties: text },
+      members: list(object({ pod: name, restarts: number }, { node: name, otherGroup: text, redis: server, sentinel: server })),
+      changes: list(object({ kind: name, cause: text, startedAt: text, from: text, to: text, outcome: text, steps })),
+      candidates: list(object({ pod: name })),
+    },
+    { readAt: number, master: name, since: text, halted: text, record: object({ pod: text, since: text, reason: name }) },
+  ),
+);
+
+export const isWellFormed = (group: GroupStatus): boolean => GROUP.Check(group);

@@ -1,0 +1,60 @@
+/** A compromised pod of the handlers can send any answer. */
+import { expect, test } from "vitest";
+import { states } from "../../../cli/doctor/group-checks.ts";
+import { consequences } from "../../../cli/install/uninstall-command.ts";
+import { readStatus } from "../../../cli/status/read.ts";
+import { renderGroup, renderList } from "../../../cli/status/render.ts";
+import { PLAIN } from "../../../cli/terminal.ts";
+import { groupStatus } from "../../../handlers/status/group-status.ts";
+import type { Kube } from "../../../kube/client.ts";
+import { PATH } from "../../../kube/paths.ts";
+import { LABEL } from "../../../model/names.ts";
+import { STATUS_VERSION } from "../../../model/status.ts";
+import { expand } from "../../scenarios/expand.ts";
+import { healthy } from "./doctor-facts.ts";
+
+const GOOD = groupStatus({
+  group: { namespace: "shop", cluster: "good" },
+  facts: expand({
+    at: "60s",
+    redis: { a: "master 1000", b: "replica a 900" },
+    sentinels: { a: "a 7", b: "a 7" },
+    service: { selects: "a", record: "a epoch 7 since=-60s" },
+  }),
+  plan: undefined,
+  halted: { reason: "HaltedSecretMissing", message: "no Secret" },
+  timelines: [{ kind: "handover", cause: "", startedAt: "", from: "b", to: "a", outcome: "", steps: [{ step: "s", ms: 1 }] }],
+});
+
+/** Formats the answer as the commands do, and returns the source of each group. */
+async function sources(answered: unknown): Promise<string[]> {
+  const pods = ["good", "x"].map((name) => ({ metadata: { namespace: "shop", name, labels: { [LABEL.cluster]: name } } }));
+  const kube = {
+    list: async (path: string) => ({ items: path === PATH.pods("sys") ? [{ status: { phase: "Running" } }] : pods }),
+    get: async () => JSON.parse(JSON.stringify({ version: STATUS_VERSION, groups: answered })),
+  } as unknown as Kube;
+  const groups = await readStatus({ kube, system: "sys", namespace: undefined });
+  renderList(groups, PLAIN, 0);
+  for (const group of groups) renderGroup(group, PLAIN, 0);
+  consequences(groups);
+  states({ ...healthy(), groups });
+  return groups.map(({ cluster, source }) => `${cluster} ${source}`);
+}
+
+test.each([null, { namespace: "shop", cluster: "x", readAt: 1, changes: [] }])("Kubernetes' data replaces %j", async (bad) => {
+  expect(await sources([bad, GOOD])).toEqual(["good handlers", "x kubernetes"]);
+  expect(await sources(bad)).toEqual(["good kubernetes", "x kubernetes"]);
+});
+
+/** Copies of a value. In each copy, one part is missing or has another type. */
+function damaged(value: unknown): unknown[] {
+  const parts = typeof value === "object" && value !== null ? Object.entries(value) : [];
+  const copies = parts.flatMap(([key, part]) =>
+    damaged(part).map((bad) => Object.assign(Array.isArray(value) ? [] : {}, value, { [key]: bad })),
+  );
+  return [undefined, null, 1, "x", { toString: 1 }, ...copies];
+}
+
+test("no damaged field stops a command or hides another group", async () => {
+  for (const bad of damaged({ ...GOOD, cluster: "x" })) expect(await sources([bad, GOOD])).toContain("good handlers");
+});
