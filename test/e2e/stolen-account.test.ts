@@ -249,17 +249,22 @@ test("the handlers can write only their own labels and annotations, on each kind
   const service = { apiVersion: "v1", kind: "Service", spec: serviceSpecs("probe", 6379).master.spec };
   const policy = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", spec: { podSelector: selector } };
   const budget = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", spec: { selector } };
+  const binding = secretsBinding(SYSTEM);
+  const names = new Map<object, string>([
+    [service, "probe-master"],
+    [binding, binding.metadata.name],
+  ]);
   const create = (object: object, more: object = {}): Promise<string> =>
     as(
       ACCOUNT,
       k8s,
       ["-n", namespace, "create", "-f", "-"],
-      JSON.stringify({ ...object, metadata: { name: object === service ? "probe-master" : name, labels: OWN, ...more } }),
+      JSON.stringify({ ...object, metadata: { name: names.get(object) ?? name, labels: OWN, ...more } }),
     );
   await k8s.kubectl(["-n", namespace, "create", "-f", "-"], { input: OTHER_POD.replace("priorityClassName: redis-ha, ", "") });
   await k8s.kubectl(["-n", namespace, "label", "pod", "other", `${LABEL.instance}=i`, "team=a"]);
 
-  for (const object of [{ apiVersion: "v1", kind: "Secret" }, service, policy, budget, secretsBinding(SYSTEM)]) {
+  for (const object of [{ apiVersion: "v1", kind: "Secret" }, service, policy, budget, binding]) {
     await waitUntil(`a ${object.kind} to be allowed`, 30_000, async () =>
       expect(await create(object)).toContain("created (server"),
     );
