@@ -14,6 +14,9 @@ import { isWellFormed } from "./status/well-formed.ts";
 import type { Target } from "./target.ts";
 import { VERSION } from "./version.ts";
 
+/** A compromised pod can send an endless answer. This limit leaves over 30 KiB for each of 1,000 groups. */
+export const POD_ANSWER = { most: 32 * 1024 * 1024 } as const;
+
 /**
  * The status of the groups, or the reason why the handlers could not be asked. If `mayLackGroups` is true, a group
  * was malformed, or the separate handlers of some namespaces may not have answered.
@@ -61,7 +64,7 @@ export async function askHandlers(target: Target): Promise<Answer> {
 /** The answer of one pod. Separate handlers can report only the groups of their own namespace. */
 async function askPod({ kube, system }: Target, pod: Pod): Promise<Answer> {
   try {
-    const answer = readAnswer(await kube.get<unknown>(proxyPath(system, pod.metadata?.name ?? "", "groups")));
+    const answer = readAnswer(await kube.get<unknown>(proxyPath(system, pod.metadata?.name ?? "", "groups"), POD_ANSWER));
     if (!answer.ok) return answer;
     const groups = answer.groups.filter((group) => isWellFormed(group) && manages(pod, group.namespace));
     return { ok: true, groups, mayLackGroups: groups.length < answer.groups.length };

@@ -15,7 +15,8 @@ const REASON_OF_KIND: Readonly<Record<string, Reason>> = {
  * selector of the Service. In that case the kind of the change, if known, gives a more exact reason.
  */
 export function reasonOfChange(recorded: string, kind: string | undefined): string {
-  return recorded === REASON.MasterRouted && kind !== undefined ? (REASON_OF_KIND[kind] ?? recorded) : recorded;
+  const isKnown = kind !== undefined && Object.hasOwn(REASON_OF_KIND, kind);
+  return recorded === REASON.MasterRouted && isKnown ? (REASON_OF_KIND[kind] ?? recorded) : recorded;
 }
 
 /**

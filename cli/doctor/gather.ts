@@ -22,7 +22,7 @@ import type {
 import { ANNOTATION, DEPLOYMENT, LABEL, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { Problem } from "../exit.ts";
-import { ownPods, proxyPath } from "../handlers.ts";
+import { ownPods, POD_ANSWER, proxyPath } from "../handlers.ts";
 import { listSeparateHandlers } from "../install/separate-handlers.ts";
 import { readStatus } from "../status/read.ts";
 import type { Target } from "../target.ts";
@@ -177,7 +177,7 @@ async function readyz({ kube, system }: Target, pods: readonly Pod[]): Promise<R
       const name = metadata?.name ?? "";
       // kube.get() parses only a successful answer as JSON, and /readyz answers with plain text. So a SyntaxError means
       // that the pod is ready.
-      const says = await kube.get(proxyPath(system, name, "readyz")).then(
+      const says = await kube.get(proxyPath(system, name, "readyz"), POD_ANSWER).then(
         () => "ok",
         (error: unknown) => (error instanceof SyntaxError ? "ok" : (error as Error).message),
       );

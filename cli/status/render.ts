@@ -1,4 +1,6 @@
 /** A status as lines of text. Pure. */
+
+import { listed } from "../../model/short.ts";
 import type { Timeline } from "../../model/timeline.ts";
 import { bytes, type Colors, duration, milliseconds, table } from "../terminal.ts";
 import { nextStep } from "./next-step.ts";
@@ -20,7 +22,10 @@ export function renderList(groups: readonly PrintedGroup[], colors: Colors, now:
     group.masterReason ?? NONE,
   ]);
   const head = ["NAMESPACE", "GROUP", "STATE", "MASTER", "REPLICAS", "SENTINELS", "SINCE", "BECAUSE"].map(colors.dim);
-  return [...table([head, ...rows]), ...sourceLines(groups[0], colors)];
+  const notLive = groups.filter(({ source }) => source === "kubernetes");
+  const names = listed(notLive.map(({ namespace, cluster }) => `${namespace}/${cluster}`));
+  const which = notLive.length > 0 && notLive.length < groups.length ? [`  This applies only to ${names}`] : [];
+  return [...table([head, ...rows]), ...sourceLines(notLive[0] ?? groups[0], colors), ...which];
 }
 
 /** Everything about one group. */

@@ -34,7 +34,8 @@ async function sources(answered: unknown): Promise<string[]> {
     get: async () => JSON.parse(JSON.stringify({ version: STATUS_VERSION, groups: answered })),
   } as unknown as Kube;
   const groups = await readStatus({ kube, system: "sys", namespace: undefined });
-  renderList(groups, PLAIN, 0);
+  const isMixed = new Set(groups.map(({ source }) => source)).size > 1;
+  expect(renderList(groups, PLAIN, 0).includes("  This applies only to shop/x")).toBe(isMixed);
   for (const group of groups) renderGroup(group, PLAIN, 0);
   consequences(groups);
   states({ ...healthy(), groups });
@@ -57,4 +58,11 @@ function damaged(value: unknown): unknown[] {
 
 test("no damaged field stops a command or hides another group", async () => {
   for (const bad of damaged({ ...GOOD, cluster: "x" })) expect(await sources([bad, GOOD])).toContain("good handlers");
+});
+
+test("a change whose kind is the name of an inherited property stops no command", async () => {
+  const since = "2026-01-01T00:00:00Z";
+  const changes = [{ ...GOOD.changes[0], kind: "constructor", startedAt: since }];
+  const bad = { ...GOOD, cluster: "x", record: { ...GOOD.record, since, reason: "MasterRouted" }, changes };
+  expect(await sources([bad, GOOD])).toEqual(["good handlers", "x handlers"]);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { installed } from "../../../cli/doctor/install-check.ts";
 import { networks } from "../../../cli/doctor/network-check.ts";
-import { askHandlers, handlerPods, proxyPath } from "../../../cli/handlers.ts";
+import { askHandlers, handlerPods, POD_ANSWER, proxyPath } from "../../../cli/handlers.ts";
 import { manifests } from "../../../cli/install/manifests.ts";
 import { groupStatus } from "../../../handlers/status/group-status.ts";
 import { PATH } from "../../../kube/paths.ts";
@@ -69,6 +69,16 @@ test("the handlers of one namespace cannot report a group of another namespace",
     response.end(JSON.stringify({ version: STATUS_VERSION, groups })) !== undefined;
   const answer = await askHandlers({ kube: api.kube, system: "sys", namespace: undefined });
   expect(answer).toMatchObject({ groups: [{ namespace: "shop" }], mayLackGroups: true });
+  await api.close();
+});
+
+test("a command does not read an oversized answer of the handlers", async () => {
+  const api = await startFakeApi();
+  api.put(PATH.pods("sys", "one"), { metadata: { name: "one" }, status: { phase: "Running" } } as object);
+  api.fault = (request, response) =>
+    request.url === proxyPath("sys", "one", "groups") &&
+    response.end(JSON.stringify({ version: STATUS_VERSION, groups: [] }).padEnd(POD_ANSWER.most + 1)) !== undefined;
+  expect(await askHandlers({ kube: api.kube, system: "sys", namespace: undefined })).toMatchObject({ ok: false });
   await api.close();
 });
 
