@@ -85,7 +85,8 @@ test("with --client-ca only the API server gets an answer", async ({ k8s }) => {
 }, 240_000);
 
 test("the webhook refuses a request through the API server's proxy for pods", async ({ k8s }) => {
-  const [pod] = await webhookPods(k8s);
+  // The ending pods of the previous test still require a client certificate.
+  const pod = (await webhookPods(k8s)).find(({ metadata }) => metadata?.deletionTimestamp === undefined);
   const path = `${PATH.pods(SYSTEM)}/https:${pod?.metadata?.name}:8443/proxy/mutate/pods`;
   await expect(k8s.kube.create(path, {})).rejects.toThrow("the webhook answers no request through a proxy");
 });
