@@ -1,7 +1,7 @@
 import { defineConfig } from "vitest/config";
 import { AloneLast } from "./test/e2e/lib/file-order.ts";
 
-/** Simulates thousands of groups on all processors, so it is a separate stage. */
+/** Tests that simulate thousands of groups. They use all CPUs, so they run as a separate project. */
 const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 
 /** Tests that start the real server or the guard as a process, and take minutes. */

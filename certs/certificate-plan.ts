@@ -1,6 +1,6 @@
 /**
- * Plans the next step for the certificates. A CA is replaced in steps, so that the API server always trusts the
- * certificate of every process. Pure.
+ * Plans the next step for the webhook's certificates. A CA is rotated in steps, so that the API server always trusts
+ * the certificate of every webhook pod. Pure.
  */
 
 import { REASON, type Reason } from "../model/reasons.ts";
@@ -11,7 +11,7 @@ export interface CertConfig {
   leafLifeMs: number;
   /** How long it can take until all API servers trust a new CA. */
   propagationMs: number;
-  /** false: a user publishes the CA, so redis-ha keeps it until it expires (ADR 0012). */
+  /** Whether to renew the CA before it expires. False if a user maintains the caBundle by hand (ADR 0012). */
   renewsCa: boolean;
 }
 
@@ -27,8 +27,9 @@ export const DEFAULT_CERT_CONFIG: CertConfig = {
 export interface Published {
   authorities: Authority[];
   /**
-   * For how many ms this process has seen the CA in the caBundle. 0: the CA is not published. Infinity: the CA was
-   * already there at the first read, there is no webhook configuration, or a person writes the caBundle.
+   * How long this process has seen the CA in the caBundle, in ms. 0 means that the CA is not published.
+   * Infinity means that there is no need to wait for the API servers. This applies if the CA was there at the first
+   * read, if there is no webhook configuration, or if a user maintains the caBundle.
    */
   ageMs: (authority: Authority) => number;
 }
@@ -43,9 +44,9 @@ export type SecretPlan =
   | { kind: "write"; authority: "new" | "keep"; leaf: "new" | "keep"; trusted: Authority[]; reason: Reason; why: string };
 
 /**
- * How long a former CA with a long lifetime, such as cert-manager's, stays trusted, in ms. The time counts from the
- * serving certificate's `notBefore`, which is 5 minutes before its creation (authority.ts). That leaves 10 minutes for
- * a roll-out to replace the webhook pods that still serve a former certificate.
+ * The grace period before a long-lived former CA, such as cert-manager's, is removed, in ms. It gives a roll-out 10
+ * minutes to replace the webhook pods that still use that CA. The other 5 minutes are needed because the period starts
+ * at the serving certificate's `notBefore`, which is backdated (authority.ts).
  */
 const SWITCH_MS = 15 * 60_000;
 
@@ -53,9 +54,10 @@ const SWITCH_MS = 15 * 60_000;
 export const dueAt = ({ from, to }: Life): number => from + ((to - from) * 2) / 3;
 
 /**
- * What to do with the Secret (undefined: it does not exist). A new CA is first added to the Secret and published beside
- * the old CA. It issues a serving certificate once all API servers know it. The old CA is removed when it expires, or
- * after SWITCH_MS if it would outlive a new CA.
+ * Decides what to do with the Secret. A CA is rotated in three steps. First, the new CA is published beside the old CA.
+ * Second, when all API servers trust the new CA, it issues a serving certificate. Third, the old CA is removed when it
+ * expires. A long-lived old CA is removed earlier (SWITCH_MS).
+ * @param secret undefined if the Secret does not exist
  */
 export function planSecret(secret: Inspection | undefined, published: Published, config: CertConfig, nowMs: number): SecretPlan {
   // The first start: no API server trusts a CA of redis-ha yet.
@@ -100,8 +102,8 @@ export function planSecret(secret: Inspection | undefined, published: Published,
     return { ...write, authority: "keep", leaf: "new", reason: REASON.CertificateRenewed, why };
   }
   const atMs = Math.min(caDueAt, dueAt(leaf.value));
-  // Stop trusting a former CA that would expire later than a CA created now. A compromised webhook pod could have
-  // published such a CA, and the API server would trust it for years.
+  // Stop trusting a former CA whose remaining lifetime exceeds `caLifeMs`. Otherwise a compromised webhook pod could
+  // publish its own long-lived CA, and the API server would trust that CA for years.
   const trusted = authorities.filter(({ pem, to }) => pem === signer.value.pem || to <= nowMs + config.caLifeMs);
   if (trusted.length === authorities.length) return { kind: "keep", atMs };
   const removeAt = Math.max(leaf.value.from + SWITCH_MS, nowMs + config.propagationMs - published.ageMs(signer.value));
@@ -110,7 +112,7 @@ export function planSecret(secret: Inspection | undefined, published: Published,
   return { kind: "write", authority: "keep", leaf: "keep", trusted, reason: REASON.CertificateRepaired, why };
 }
 
-/** The caBundle that should be published: the CAs of the Secret, in its order. undefined: it is published already. */
+/** Returns the caBundle to publish: the Secret's CAs, in order. Returns undefined if the caBundle is up to date. */
 export function planBundle(secret: Inspection, published: Published): string | undefined {
   const wanted = secret.authorities.map(({ pem }) => pem);
   const present = published.authorities.map(({ pem }) => pem);
@@ -119,8 +121,8 @@ export function planBundle(secret: Inspection, published: Published): string | u
 }
 
 /**
- * Returns the certificate to serve. The certificate in the Secret replaces the current one when all API servers trust
- * its CA, or at once if the current certificate is missing, expired or no longer trusted.
+ * Returns the certificate to serve. Switches to the Secret's certificate (`found`) when all API servers trust its CA.
+ * Switches at once if the current certificate (`serving`) is missing, expired or no longer trusted.
  */
 export function planServing(
   found: Leaf | undefined,

@@ -24,9 +24,8 @@ export const MOST_KIB = 32;
 export const MOST_BASE64 = Math.floor((MOST_KIB * 1024 * 4) / 3);
 
 /**
- * Factors that estimate OpenSSL's memory for a parsed certificate, in bytes. `memoryOf` counts the bytes of DER and the
- * ASN.1 values. `memoryOfPem` counts the characters of PEM. `perCharacter` was measured with a certificate whose name
- * has 950 parts.
+ * The estimated bytes of memory that OpenSSL needs for a parsed certificate: per byte of DER, per ASN.1 value, and per
+ * character of PEM. `perCharacter` was measured with a certificate whose distinguished name has 950 components.
  */
 const MEMORY = { perByte: 4, perValue: 200, perCharacter: 30 } as const;
 
@@ -50,8 +49,8 @@ interface Parts {
 export const isDerCertificate = (der: Buffer): boolean => partsOf(der) !== undefined;
 
 /**
- * Why OpenSSL must not read these certificates of one file or chain; undefined: they are within the limits. The text
- * continues a sentence such as "the chain has".
+ * Checks the certificates of one file or chain against the limits. Returns the first violation, or undefined if there
+ * is none. The caller appends the returned text to a prefix such as "the chain has".
  */
 export function whyCostly(all: readonly Buffer[]): string | undefined {
   if (all.some(hasExplicitCurve)) return `a certificate with explicit curve parameters; use ${ALLOWED_KEYS}`;
@@ -77,8 +76,8 @@ export const memoryOf = (all: readonly Buffer[]): number =>
 export const memoryOfPem = (characters: number): number => MEMORY.perCharacter * characters;
 
 /**
- * Whether each CRL distribution point has a full name. Relative names (RFC 5280, 4.2.1.13) are refused, because OpenSSL
- * keeps a copy of the issuer's name for each of them.
+ * Whether each CRL distribution point has a full name. Relative names (RFC 5280, 4.2.1.13) are refused to limit memory
+ * use: OpenSSL keeps a copy of the issuer's name for each relative name.
  */
 function hasOnlyFullNames(extension: Buffer): boolean {
   const inside = (value: Value | undefined): Value[] | undefined => value && valuesOf(value.content);

@@ -7,11 +7,12 @@ export interface Value {
 
 const TAG = { context: 0x80, constructed: 0x20, octetString: 0x04, long: 0x1f } as const;
 /**
- * OpenSSL also accepts these BER tags: a SEQUENCE or SET that is marked as primitive, and an OCTET STRING in pieces.
+ * Tags that this parser rejects because they are not valid DER, although OpenSSL accepts them: a primitive SEQUENCE, a
+ * primitive SET, and a constructed OCTET STRING.
  */
 const NOT_DER: readonly number[] = [0x10, 0x11, 0x24];
 
-/** The values that follow each other in these bytes, without their inner values; undefined: the bytes are not DER. */
+/** Splits the bytes into their top-level ASN.1 values. Returns undefined if the bytes are not DER. */
 export function valuesOf(bytes: Buffer): Value[] | undefined {
   const values: Value[] = [];
   for (let rest = bytes; rest.length > 0; ) {
@@ -24,9 +25,9 @@ export function valuesOf(bytes: Buffer): Value[] | undefined {
 }
 
 /**
- * Returns an upper estimate of the number of ASN.1 values in these bytes, including those in extensions. Stops counting
- * when the number exceeds `most`. Bytes that are not DER count as one value for every two bytes, because a value has at
- * least two bytes.
+ * Returns an upper estimate of the number of ASN.1 values in these bytes, including those in extensions. For bytes that
+ * are not DER, assumes the worst case: every value has the minimum size of two bytes.
+ * @param most counting stops above this limit
  */
 export function countValues(der: Buffer, most: number): number {
   let count = 0;
@@ -47,8 +48,9 @@ export function countValues(der: Buffer, most: number): number {
 }
 
 /**
- * Whether OpenSSL might parse this primitive value as a list of values. OpenSSL can do so under a context tag, even if
- * the tag says "primitive". Printable text, such as a DNS name, is never such a list.
+ * Whether this primitive value may hide nested values that must be counted. If the tag is context-specific, OpenSSL may
+ * ignore the "primitive" flag and parse the content as a list. Printable text, such as a DNS name, is never parsed as a
+ * list.
  */
 const mayHideList = ({ tag, content }: Value): boolean =>
   (tag & TAG.context) !== 0 && content.some((byte) => byte < 0x20 || byte > 0x7e);

@@ -18,14 +18,14 @@ export interface DirectoryOptions {
   onPair: (pair: ServingPair) => void;
   metrics: Metrics;
   log: Logger;
-  /** How often to check without an event. Default 10 s. Until there is a first pair: at least every 0.5 s. */
+  /** The polling interval; default 10 s. It is capped at 0.5 s until the first certificate is loaded. */
   pollMs?: number;
 }
 
-/** The time to wait for all events of one replacement, so that the files are read once. */
+/** The debounce delay. One update of the directory causes several fs.watch events, but needs only one read. */
 const SETTLE_MS = 50;
 
-/** Starts at once. An empty or incomplete directory is read again later. */
+/** Starts to watch the directory. Keeps retrying while the directory is empty or incomplete. */
 export function watchCertificates(options: DirectoryOptions): CertificateKeeper {
   const { directory, log } = options;
   const pollMs = options.pollMs ?? 10_000;
@@ -67,7 +67,7 @@ export function watchCertificates(options: DirectoryOptions): CertificateKeeper 
   }
 
   try {
-    // Watch the directory: its files are replaced, not written.
+    // Watch the directory instead of the files, because an update replaces the files with new ones.
     watch(directory, { signal: stopping.signal, persistent: false }, () => wake.resolve()).on("error", () => undefined);
   } catch {
     // The directory does not exist yet, or this file system has no events: the regular checks are enough.

@@ -1,11 +1,14 @@
-/** Starts the garbage collector when needed, because V8 does not know how much memory parsed certificates hold. */
+/**
+ * Forces a garbage collection after many certificates were parsed. V8 does not know how much memory a parsed
+ * certificate holds, so V8 would collect too late.
+ */
 
 /** How many bytes of unused certificates may wait for the garbage collector. */
 const MOST_GARBAGE = 8 * 1024 * 1024;
 
 let garbage = 0;
 
-/** Call this whenever certificates are parsed, with their memory in bytes (costs.ts). */
+/** Call this after parsing certificates. `bytes` is the estimated memory of these certificates (costs.ts). */
 export function collectParsed(bytes: number): void {
   garbage += bytes;
   if (garbage < MOST_GARBAGE) return;

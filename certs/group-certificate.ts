@@ -27,16 +27,16 @@ export interface InspectedCertificate {
   /** undefined: there is a problem, and connections with this certificate would fail */
   readonly usable: GroupCertificate | undefined;
   /**
-   * The CAs to trust, as PEM. If `usable` is defined, this equals `usable.authority`. Otherwise it has the unexpired
-   * CAs of ca.crt, plus the server's certificate if ca.crt contains that certificate.
+   * The certificates to trust, as PEM. Equals `usable.authority` if the Secret is usable. Otherwise these are the
+   * unexpired CAs in ca.crt, plus the server's own certificate if it is in ca.crt.
    * undefined: there is no certificate to trust, or the CAs were not checked.
    */
   readonly authority: string | undefined;
-  /** each completes a sentence that begins with the Secret's name, such as `has no key tls.key`; empty: no problem */
+  /** what is wrong, such as `has no key tls.key`; callers put the Secret's name before each text; empty: no problem */
   readonly problems: readonly string[];
 }
 
-/** How many characters of the names in a certificate a message quotes. */
+/** Error messages truncate a certificate's subjectAltName to this many characters. */
 const LONGEST_NAMES = 768;
 /** The most certificates in one file. A file of MOST_KIB has room for about 50 usual certificates. */
 const MOST_BLOCKS = 64;
@@ -84,8 +84,8 @@ export function inspectGroupCertificate(
     return refused(`${TLS_FILES.key} would take too long to use; create ${ALLOWED_KEYS}`);
   if (text(TLS_FILES.certificate).match(/-BEGIN (\w+ )?CERTIFICATE-/g)?.length !== chain.length)
     return refused(`${TLS_FILES.certificate} has a certificate that is damaged or has an unusual form`);
-  // Pass on only the checked key and certificates. In the original files OpenSSL would also read unchecked parts, such
-  // as TRUSTED CERTIFICATE blocks.
+  // Rebuild the PEM texts from the checked key and certificates. The original files can contain unchecked parts that
+  // OpenSSL would read, such as TRUSTED CERTIFICATE blocks.
   const key = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
   const [certificate, authority] = [chain.join(""), trusted.join("")];
   const pair = problemOfPair({ certificate, key, authority }, chain, nowMs);
@@ -111,7 +111,7 @@ function leadsTo(
 ): boolean {
   const issuers = [...authorities, ...intermediates.filter(({ ca }) => ca)];
   let checks = 0;
-  // The loop also visits the certificates that it adds.
+  // Breadth-first search from the leaf: the loop also visits the issuers that are added to the Set.
   const reached = new Set([leaf]);
   for (const certificate of reached)
     for (const issuer of issuers) {
@@ -158,7 +158,8 @@ function problemOfPair(material: Material, chain: readonly X509Certificate[], no
   if (life.value.from > nowMs + SKEW_MS)
     return `the serving certificate is valid only from ${new Date(life.value.from).toISOString()} on`;
   try {
-    // Node creates such a context for each connection. OpenSSL has further checks, for example of the key length.
+    // Test that Node can create the TLS context that each connection needs. This runs OpenSSL's own checks, for
+    // example of the key length.
     createSecureContext({ cert: certificate, key, ca: authority });
     return undefined;
   } catch (error) {

@@ -24,8 +24,8 @@ const MESSAGE = {
 } as const;
 const MOST = {
   /**
-   * The size of a record, a ClientHello or a Certificate message. A group's chain fits: the limit for its PEM file
-   * (MOST_KIB in costs.ts) corresponds to 24 KiB of DER.
+   * The maximum size of a record, a ClientHello or a Certificate message. This is enough for every accepted certificate
+   * chain, which has at most 24 KiB as DER (see MOST_KIB in costs.ts).
    */
   bytes: 32 * 1024,
   /** The size of any other handshake message. */
@@ -39,7 +39,7 @@ const MEMORY_PER_REQUEST_BYTE = 50;
 
 export class HandshakeCheck {
   readonly keys: HandshakeKeys;
-  /** Called before OpenSSL reads a message that stays in memory with the connection. Gets the estimated bytes. */
+  /** Reports the estimated memory, in bytes, that OpenSSL will keep for a message. Called before OpenSSL reads it. */
   onMemory: ((bytes: number) => void) | undefined;
   readonly #clientCas: readonly X509Certificate[] | undefined;
   readonly #peer: "SERVER" | "CLIENT";
@@ -56,8 +56,8 @@ export class HandshakeCheck {
   }
 
   /**
-   * Passes the peer's bytes on to OpenSSL. During the handshake it passes on one record at a time, because OpenSSL
-   * derives the keys of the next record from the ServerHello.
+   * Checks the peer's bytes and passes them to OpenSSL, one handshake record at a time. OpenSSL must first read the
+   * ServerHello and derive the keys. This class needs those keys to decrypt the following records.
    * @throws if the handshake is invalid, or would take long to check
    */
   receive(bytes: Buffer, toOpenSsl: (checked: Buffer) => void): void {
@@ -86,7 +86,10 @@ export class HandshakeCheck {
     return this.#state === "complete";
   }
 
-  /** A message can span records, and a record can hold several messages (5.1). */
+  /**
+   * Reassembles handshake messages from TLS records. A message can span records, and a record can hold several messages
+   * (RFC 8446, 5.1).
+   */
   #readRecord(header: Buffer, body: Buffer): void {
     this.#recordCount += 1;
     if (this.#recordCount > MOST.records) throw new Error(`it has more than ${MOST.records} records`);
@@ -110,8 +113,8 @@ export class HandshakeCheck {
     if (kind === MESSAGE.serverHello) this.keys.readServerHello(body);
     if (kind === MESSAGE.certificateRequest) this.onMemory?.(MEMORY_PER_REQUEST_BYTE * body.length);
     if (kind === MESSAGE.compressed) throw new Error("the certificates are compressed");
-    // A server must have sent its certificates before the checks end. A client need not: it sends none when it resumes
-    // a session.
+    // Stop checking after the peer's last handshake message. A server must also have sent its certificates.
+    // This is not required of a client, because a client that resumes a session sends no certificates.
     if (isLast && (this.#peer === "CLIENT" ? isTls13 : this.#state === "certified")) this.#state = "complete";
     if (kind !== MESSAGE.certificate) return;
     if (this.#state === "certified") throw new Error("it has two chains");
@@ -121,7 +124,10 @@ export class HandshakeCheck {
   }
 }
 
-/** The DER of each certificate in a Certificate message (4.4.2). TLS 1.2 has neither a context nor extensions. */
+/**
+ * Returns the DER of each certificate in a Certificate message (RFC 8446, 4.4.2). Skips the request context and the
+ * extensions, which exist only in TLS 1.3.
+ */
 function certificatesOf(body: Buffer, isTls13: boolean): Buffer[] {
   const found: Buffer[] = [];
   for (let at = (isTls13 ? 1 + body.readUInt8(0) : 0) + 3; at < body.length; ) {

@@ -11,7 +11,10 @@ const SUITES = new Map([
   [0x1303, { cipher: "chacha20-poly1305", keyBytes: 32, hash: "sha256" }],
 ]);
 const [NONCE_BYTES, TAG_BYTES] = [12, 16];
-/** A ServerHello begins with 2 bytes of version and 32 random bytes. The session ID and the suite follow (4.1.3). */
+/**
+ * The offset of the session ID in a ServerHello, after the version (2 bytes) and the random value (32 bytes). The
+ * cipher suite follows the session ID (4.1.3).
+ */
 const SESSION_ID_AT = 34;
 
 export class HandshakeKeys {

@@ -5,7 +5,7 @@ import { isDerCertificate, whyCostly } from "./costs.ts";
 
 /** The texts in the Secret. Any of them may be missing or invalid. */
 export interface Material {
-  /** The newest CA, which signs new certificates, then older ones that stay trusted. */
+  /** A PEM bundle. The first CA is the newest and signs new certificates. The older CAs after it are still trusted. */
   caCert?: string | undefined;
   caKey?: string | undefined;
   cert?: string | undefined;
@@ -24,7 +24,7 @@ export interface Authority extends Life {
 export interface Leaf extends Life {
   cert: string;
   key: string;
-  /** The CA in the Secret that signed it. */
+  /** The CA in the Secret that signed this certificate. */
   issuer: Authority;
 }
 
@@ -51,8 +51,8 @@ export const blocksOf = (text: string): Buffer[] =>
 /** Returns undefined if the certificate is damaged, or would take long to read (`whyCostly`). */
 export function parseCertificate(der: Buffer): X509Certificate | undefined {
   if (!isDerCertificate(der) || whyCostly([der]) !== undefined) return undefined;
-  // Pass the checked bytes as PEM. If Node got the raw DER, it would first search these bytes for a PEM block. An
-  // attacker could hide an unchecked certificate in such a block.
+  // Convert the DER to PEM, so that Node parses exactly the checked certificate. Node searches any input for a PEM
+  // block first, and an attacker could hide an unchecked PEM certificate inside the DER.
   const lines = der.toString("base64").match(/.{1,64}/g) ?? [];
   try {
     return new X509Certificate(["-----BEGIN CERTIFICATE-----", ...lines, "-----END CERTIFICATE-----"].join("\n"));

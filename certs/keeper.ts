@@ -22,7 +22,7 @@ import { createPublication, publish } from "./publication.ts";
 export interface ServingPair {
   cert: string;
   key: string;
-  /** The CA that signed the certificate; "" if a directory has no `ca.crt`. */
+  /** The CA that signed the certificate; "" if the pair comes from `--certs-dir`, and `ca.crt` is missing there. */
   ca: string;
 }
 
@@ -37,9 +37,9 @@ export interface KeeperOptions {
   configurationName?: string;
   config?: Partial<CertConfig>;
   /**
-   * Whether redis-ha writes the caBundle. Default true. If false (namespaced installation), an administrator writes it,
-   * so the API server would not trust a new CA. redis-ha then creates the CA with ten times the usual lifetime, and
-   * restores a deleted or damaged Secret from memory.
+   * Whether redis-ha writes the caBundle. Default true. In a namespaced installation, an administrator writes it.
+   * If false, redis-ha avoids replacing the CA, because the API server would not trust a new CA. The CA gets ten times
+   * the usual lifetime, and a deleted or damaged Secret is restored from memory.
    */
   publish?: boolean;
   /** Receives each new pair. If it throws, the old pair stays in use and the new one is tried again. */
@@ -69,12 +69,12 @@ export const dnsNames = (service: string, namespace: string): string[] => [
 
 const RETRY_MS = { first: 100, most: 5000 } as const;
 /**
- * After this many writes in a row, wait between writes. A renewal needs fewer writes. More writes mean that another
- * program keeps changing the objects, or that a clock is wrong.
+ * Back off after this many writes in a row. A normal renewal stays below this limit. The limit is reached if another
+ * program keeps changing the objects, or if a clock is wrong.
  */
 const MANY_WRITES = 4;
 const MANY_CONFLICTS = 10;
-/** The factor by which the CA's lifetime is extended if a person has to publish the CA. */
+/** Multiplies the CA's lifetime if an administrator writes the caBundle by hand (`publish: false`). */
 const LONG_CA_LIFE = 10;
 
 export function keepCertificates(options: KeeperOptions): CertificateKeeper {
@@ -94,7 +94,7 @@ export function keepCertificates(options: KeeperOptions): CertificateKeeper {
   let woken = false;
   let wake = Promise.withResolvers<void>();
   let writes = 0;
-  /** The last usable content of the Secret. Only set when a person publishes the CA. */
+  /** A backup from which a deleted or damaged Secret is restored. Set only with `publish: false`. */
   let lastUsable: Material | undefined;
 
   const onEvent = (): void => {
@@ -115,8 +115,8 @@ export function keepCertificates(options: KeeperOptions): CertificateKeeper {
     const inspection = secret && inspect(materialOf(secret), names, nowMs);
     if (!publishes && secret && inspection?.signer.ok && inspection.leaf.ok) lastUsable = materialOf(secret);
     if (lastUsable && !inspection?.signer.ok && inspect(lastUsable, names, nowMs).signer.ok) return restore(lastUsable, secret);
-    // Serve a renewed certificate before any write: a slow write must not delay it. The first certificate is served
-    // below, when its CA is published.
+    // Switch to a renewed certificate now, so that a slow API write below cannot delay the switch.
+    // At startup, `serving` is unset: the first certificate waits until its CA is in the caBundle.
     if (serving) serveBest(inspection, published, nowMs);
     const plan = planSecret(inspection, published, config, nowMs);
     if (plan.kind === "write") {
@@ -140,8 +140,8 @@ export function keepCertificates(options: KeeperOptions): CertificateKeeper {
     writes = 0;
     const newest = inspection.leaf.value;
     serveBest(inspection, published, nowMs);
-    // A new certificate is served only after its CA has been published for `propagationMs`, so that every API server
-    // trusts it. If a certificate is held back, start the next round when that time ends.
+    // A new certificate must wait until its CA has been in the caBundle for `propagationMs`, so that every API server
+    // trusts the CA. Schedule the next round for the end of this wait.
     const heldBackMs = serving?.cert === newest.cert ? pollMs : config.propagationMs - published.ageMs(newest.issuer);
     return Math.min(Math.max(Math.min(plan.atMs - nowMs, heldBackMs), 20), pollMs);
   }

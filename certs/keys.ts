@@ -12,9 +12,9 @@ export const ALLOWED_KEYS = `an EC key with a named curve, or an RSA key of at m
 
 const KEY_BLOCK = /-----BEGIN ((?:[A-Z]+ )?PRIVATE KEY)-----([A-Za-z0-9+/=\s]+)-----END \1-----/;
 /**
- * The first bytes of each allowed key format, as DER in hex. In PKCS #8 they name the algorithm: RSA, a named curve, or
- * Ed25519. After a named curve, the key must be a single OCTET STRING (tag 04). BER allows a string in several pieces,
- * which could hide an explicit curve from `hasExplicitCurve`.
+ * Matches the first bytes of each allowed key format, as DER in hex. PKCS #8 allows RSA, a named curve, or Ed25519.
+ * The `04` after the curve requires the key to be one unsplit OCTET STRING. BER also allows split strings, in which the
+ * byte search of `hasExplicitCurve` could miss an explicit curve.
  */
 const FORMS = [
   ["pkcs1", /^3082.{4}02010002/],
@@ -35,9 +35,9 @@ const FIELD_TYPE = Buffer.from("2a8648ce3d01", "hex");
 export const hasExplicitCurve = (der: Buffer): boolean => der.includes(FIELD_TYPE);
 
 /**
- * Reads the first private key of a PEM text, or returns why it is not usable ("costly": too large, or not of an allowed
- * type). Checks the size and type first, because OpenSSL computes the public key while it reads a private key. For a
- * long DSA key, that takes a minute.
+ * Reads the first private key of a PEM text, or returns why it is not usable ("costly": too large, or a forbidden
+ * type). Checks the size and type before parsing, because parsing a long DSA key takes a minute: OpenSSL also computes
+ * the public key.
  */
 export function readPrivateKey(pem: string): KeyObject | "missing" | "damaged" | "costly" {
   const der = Buffer.from(KEY_BLOCK.exec(pem)?.[2] ?? "", "base64");

@@ -11,7 +11,7 @@ function bundlesOf(configuration: MutatingWebhookConfiguration): string[] {
   return (configuration.webhooks ?? []).map(({ clientConfig }) => Buffer.from(clientConfig.caBundle ?? "", "base64").toString());
 }
 
-/** Notes since when each CA has been published, by this process's own clock. */
+/** Creates a tracker of how long each CA has been in the caBundle, measured with this process's monotonic clock. */
 export function createPublication(monotonicMs: () => number = () => performance.now()) {
   let since: Map<string, number> | undefined;
 
@@ -26,14 +26,14 @@ export function createPublication(monotonicMs: () => number = () => performance.
       // A CA counts as published only if every webhook trusts it.
       const [first = [], ...others] = bundles.map((bundle) => authoritiesOf(bundle, nowMs));
       const authorities = first.filter(({ pem }) => others.every((other) => other.some((one) => one.pem === pem)));
-      // At the first read, the CAs count as published long ago: every API server is assumed to trust them. A CA that
-      // appears later starts with the current time. `planServing` (certificate-plan.ts) holds back a certificate until
-      // its CA has been published for `propagationMs`.
+      // Record when each CA first appeared in the caBundle. CAs found at the first read get -Infinity: assume that
+      // every API server already trusts them. `planServing` (certificate-plan.ts) uses the age to delay certificates of
+      // a new CA.
       const before = since;
       const newSince = before ? monotonicMs() : Number.NEGATIVE_INFINITY;
       since = new Map(authorities.map(({ pem }) => [pem, before?.get(pem) ?? newSince]));
       const known = since;
-      // 0 means "not published", so a published CA has an age of at least 1.
+      // Add 1 ms, because the age 0 is reserved for "not published".
       return { authorities, ageMs: ({ pem }) => (known.has(pem) ? monotonicMs() - (known.get(pem) ?? 0) + 1 : 0) };
     },
   };

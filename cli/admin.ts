@@ -42,8 +42,8 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   });
   const countUnsent = connectionLimit(MOST_UNSENT);
   app.addHook("onSend", async ({ socket }, reply, answer) => {
-    // Count each answer as at most a quarter of MOST_UNSENT. Otherwise one very large answer would exceed the limit,
-    // and its connection would be closed.
+    // Track the bytes of unsent responses: above MOST_UNSENT, connections are closed. Cap the counted size, so that one
+    // very large response cannot exceed the limit by itself.
     if (Buffer.isBuffer(answer) && !socket.destroyed)
       reply.raw.once("close", countUnsent(socket, Math.min(answer.length, MOST_UNSENT / 4)));
   });
@@ -56,7 +56,7 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   });
   const measured = keepAnswer(() => metrics.registry.metrics());
   app.get("/metrics", async (_request, reply) => reply.type(metrics.registry.contentType).send(await measured()));
-  // An error in the facts of one group must not hide the other groups.
+  // If one group's status throws, report the error and list the group without details. Other groups stay visible.
   const statusOf: typeof groupStatus = (view) => {
     try {
       return groupStatus(view);
@@ -79,15 +79,15 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
 }
 
 /**
- * Matches IP addresses, and names that cannot exist in the public DNS. A last label with a hyphen matches too, because
- * the only public top-level domains with a hyphen begin with `xn--`.
+ * Matches IP addresses, and names that cannot exist in the public DNS. This includes names such as
+ * `service.my-namespace`: no public top-level domain has a hyphen, unless it begins with `xn--`.
  */
 const PRIVATE_HOST = /^([^.]*|[\d.]+|\[.*\]|.*\.(localhost|svc|cluster\.local|(?!xn--)\w+-[\w-]+)\.?)$/i;
 
 /**
- * Whether a web page may have sent this request by DNS rebinding (ADR 0081). Requests through the API server's proxy
- * may have any host name. They have the header X-Forwarded-Uri, and lack `Connection: keep-alive`. A script in a
- * browser cannot imitate them, because it cannot remove the Connection header.
+ * Whether the request may be a DNS rebinding attack, because its host name could be public (ADR 0081).
+ * Requests through the API server's proxy are exempt: they have X-Forwarded-Uri and no `Connection: keep-alive`.
+ * A browser script cannot fake a proxied request, because it cannot remove the Connection header.
  */
 export function mayBeRebound(hostname: string, headers: IncomingHttpHeaders): boolean {
   const isProxied = headers["x-forwarded-uri"] !== undefined && (headers.connection ?? "close") === "close";
@@ -98,13 +98,13 @@ export function mayBeRebound(hostname: string, headers: IncomingHttpHeaders): bo
 const MOST_CONNECTIONS = 100;
 /** The most requests on one connection. This limits the memory for answers that a client does not read. */
 const MOST_REQUESTS = 10;
-/** The most bytes of all unsent answers. A slow client keeps its answer in memory after the cache has replaced it. */
+/** The limit for all unsent responses together, in bytes. Each slow client can keep a different response in memory. */
 const MOST_UNSENT = 24 * 1024 * 1024;
 
 /**
- * Caches an answer, because any pod can send requests and an answer about hundreds of groups takes tens of ms. The
- * cache lasts REUSE_FACTOR times as long as `make` took, so `make` uses at most a tenth of the CPU time. In a small
- * cluster `make` is fast, so answers are hardly ever cached. All connections share one Buffer.
+ * Caches the result of `make` in one shared Buffer, so that a flood of requests cannot use up the CPU.
+ * The cache lifetime grows with the cost (REUSE_FACTOR): a result that took 30 ms is reused for 300 ms.
+ * So `make` uses at most a tenth of the CPU time, and cheap results stay fresh.
  */
 export function keepAnswer(make: () => Promise<string>): () => Promise<Buffer> {
   let answer: Promise<Buffer> | undefined;

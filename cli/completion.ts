@@ -58,7 +58,7 @@ export function completionScript(shell: Shell, program: Command): string {
 
 /**
  * Returns a shell command that lists the group names from `status --json`, or prints nothing if there is no cluster.
- * The shell evaluates that list, so the sed pattern lets only DNS labels through.
+ * The sed pattern accepts only DNS labels. This prevents command injection, because the shell expands the names.
  */
 const groupsOf = (name: string): string =>
   `${name} status --json 2>/dev/null | sed -n 's/^    "cluster": "\\([-a-z0-9]*\\)",$/\\1/p'`;
@@ -87,8 +87,8 @@ function bash(name: string, all: readonly Entry[]): string {
 }
 
 /**
- * kubectl runs this program with the words after the plugin's name. The last line (`:0`) allows file names if there is
- * no other match.
+ * Returns the completion script for the kubectl plugin. Its arguments are the words typed after `kubectl redis-ha`.
+ * The final output `:0` is a directive for kubectl: complete file names if nothing else matches.
  */
 const kubectl = (name: string, all: readonly Entry[]): string =>
   [

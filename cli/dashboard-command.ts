@@ -59,7 +59,7 @@ const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
   win32: ["cmd", "/c", "start", ""],
 };
 
-/** If no browser can be started, the user opens the printed address. */
+/** Tries to open a browser. Errors are ignored, because the user can still open the printed address. */
 function openBrowser(address: string): void {
   const [command = "xdg-open", ...args] = OPENERS[process.platform] ?? ["xdg-open"];
   const opening = spawn(command, [...args, address], { stdio: "ignore", detached: true });

@@ -9,7 +9,7 @@ import { handlerPods, noHandlers, proxyPath } from "./handlers.ts";
 import { podOfIdentity } from "./identity.ts";
 import type { Target as AnyTarget } from "./target.ts";
 
-/** The namespace of the groups matters only if it has separate handlers. */
+/** `namespace` is optional here. It is needed only to select a namespace that has its own handlers Deployment. */
 type Target = Pick<AnyTarget, "kube" | "system"> & Partial<AnyTarget>;
 
 export interface PodProxy {

@@ -66,7 +66,7 @@ async function answer(
   }
   const stream = await proxy.open(url, gone.signal);
   begin("text/event-stream; charset=utf-8").flushHeaders();
-  // If one side ends, close the other one. Errors need no report here.
+  // `pipeline` closes both streams if either the pod or the browser disconnects. Errors are ignored.
   pipeline(stream, response, () => undefined);
 }
 

@@ -2,8 +2,8 @@
 import { visible } from "./terminal.ts";
 
 /**
- * Exit codes for scripts, the same in every command. findings: `doctor` found warnings. broken: `doctor` found
- * something that does not work. failed: an error. refused: redis-ha or the user refused, or a change took too long.
+ * The exit codes of all commands. `doctor` returns `findings` for warnings, and `broken` if something does not work.
+ * `failed` means an error. `refused` means that redis-ha or the user refused the action, or that a change timed out.
  */
 export const EXIT = { ok: 0, findings: 1, broken: 2, failed: 3, refused: 4 } as const;
 

@@ -14,12 +14,15 @@ import { isWellFormed } from "./status/well-formed.ts";
 import type { Target } from "./target.ts";
 import { VERSION } from "./version.ts";
 
-/** A compromised pod can send an endless answer. This limit leaves over 30 KiB for each of 1,000 groups. */
+/**
+ * Limits the size of a response, because a compromised pod could send endless data. 32 MiB is enough for 1,000 groups
+ * of 30 KiB each.
+ */
 export const POD_ANSWER = { most: 32 * 1024 * 1024 } as const;
 
 /**
- * The status of the groups, or the reason why the handlers could not be asked. If `mayLackGroups` is true, a group
- * was malformed, or the separate handlers of some namespaces may not have answered.
+ * The status of the groups, or the reason why the request failed. `mayLackGroups` means that the list may be
+ * incomplete. Either an invalid entry was dropped, or each namespace has its own handlers and some may be down.
  */
 export type Answer =
   | { readonly ok: true; readonly groups: readonly GroupStatus[]; readonly mayLackGroups?: boolean }
@@ -31,7 +34,7 @@ export async function ownPods(target: Pick<Target, "kube" | "system">, labels: L
   return items.filter(({ status, metadata }) => status?.phase === "Running" && metadata?.deletionTimestamp === undefined);
 }
 
-/** Running pods that manage the groups of the target's namespace, or of any namespace if the target has none. */
+/** Returns the running handlers pods that manage `target.namespace`. Without a namespace, any handlers pod matches. */
 export async function handlerPods(target: Pick<Target, "kube" | "system"> & Partial<Target>): Promise<Pod[]> {
   const pods = await ownPods(target, HANDLERS_LABELS);
   return pods.filter((pod) => target.namespace === undefined || manages(pod, target.namespace));
@@ -61,7 +64,7 @@ export async function askHandlers(target: Target): Promise<Answer> {
   }
 }
 
-/** The answer of one pod. Separate handlers can report only the groups of their own namespace. */
+/** Requests /groups from one pod. Drops malformed groups, and groups in namespaces that the pod does not manage. */
 async function askPod({ kube, system }: Target, pod: Pod): Promise<Answer> {
   try {
     const answer = readAnswer(await kube.get<unknown>(proxyPath(system, pod.metadata?.name ?? "", "groups"), POD_ANSWER));
@@ -79,8 +82,8 @@ const manages = (pod: Pod, namespace: string): boolean => (managedNamespaceOf(po
 const VERSION_FORM = /^[\w.+-]{1,64}$/;
 
 /**
- * Checks that this program understands the answer of `/groups`. The first versions of redis-ha answered with a list
- * without a version. Pure.
+ * Checks that this program supports the format version of a `/groups` response. Early releases of redis-ha return a
+ * plain array, which counts as version 0. Pure.
  */
 export function readAnswer(answer: unknown): Answer {
   const { version = 0, program = "", groups = [] } = (Array.isArray(answer) ? {} : answer) as Partial<StatusAnswer>;

@@ -7,8 +7,8 @@ export const newIdentity = (pod: string): string => `${pod}_${randomBytes(4).toS
 export const podOfIdentity = (identity: string | undefined): string | undefined => identity?.replace(/_[0-9a-f]+$/, "");
 
 /**
- * Whether the holder of the Lease was an earlier process of `pod`. That process has ended, because a pod never runs two
- * processes of one container. Always false without `pod`: outside a pod, two running processes can have the same name.
+ * Whether the Lease holder is a process from before this pod's container restarted, and so has certainly ended.
+ * Always false if `pod` is undefined: outside Kubernetes, two running processes can have the same host name.
  */
 export const isEarlierProcessOf =
   (pod: string | undefined) =>

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Entry point of the server, of its TLS process and of the command line tool. Each loads only its own code. */
+/** The entry point of the server, its TLS child process, and the CLI. Dynamic imports load only the needed code. */
 
 import { TLS_ARGUMENT } from "../handlers/tls/command.ts";
 

@@ -29,8 +29,8 @@ export function serveCommand(): Command {
       ).conflicts("watchNamespace"),
     )
     .option("--watch-secrets", "request a Secret again only after a change (needs the rights to list and watch Secrets)")
-    // The port flags have no environment variables, because the natural name is taken: Kubernetes sets
-    // REDIS_HA_WEBHOOK_PORT to the address of the Service redis-ha-webhook.
+    // The port flags have no environment variables. REDIS_HA_WEBHOOK_PORT would collide with the variable that
+    // Kubernetes sets automatically for the Service redis-ha-webhook.
     .addOption(
       new Option("--admin-port <port>", "plain HTTP: the page, /healthz /readyz /metrics /groups")
         .default(ADMIN_PORT)

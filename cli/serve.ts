@@ -45,7 +45,7 @@ export interface ServeContext {
   kube?: Kube;
 }
 
-/** Resolves when every requested part runs. The admin port answers earlier. */
+/** Starts the webhook and the handlers, if enabled, and resolves when they run. The admin port opens first. */
 export async function serve(flags: ServeFlags, { log, metrics, kube = connect(flags, metrics) }: ServeContext): Promise<Running> {
   const identity = newIdentity(process.env.POD_NAME ?? hostname());
   const events = createEventRecorder({ kube, log, instance: identity, onDropped: () => metrics.droppedEvents.inc() });

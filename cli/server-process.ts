@@ -11,9 +11,9 @@ import type { ServeFlags } from "./serve-flags.ts";
 const STOP_MS = 20_000;
 
 /**
- * V8's Maglev compiler frees the memory of finished jobs on a background thread, and malloc then keeps 14 MiB
- * permanently. With this flag the main thread frees the memory, at no measurable cost (bench/webhook/README.md). V8
- * prints an error for an unknown flag, and continues.
+ * Saves 14 MiB at no measurable cost (bench/webhook/README.md). By default, V8's Maglev compiler frees memory on a
+ * background thread, and malloc never returns that memory to the system. This flag moves the work to the main thread.
+ * A V8 version without this flag only prints an error.
  */
 const LESS_MEMORY_FLAG = "--no-maglev-destroy-on-background";
 

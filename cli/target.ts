@@ -79,8 +79,8 @@ export function connect(flags: TargetFlags): Target {
 }
 
 /**
- * Replaces control characters in error messages and in the results of `get` and `list`. Commands print these texts, and
- * tenants, webhooks or proxied pods control them. Control characters would let an attacker fake output of redis-ha.
+ * Replaces control characters in error messages and in the results of `get` and `list`. Commands print these texts,
+ * which can come from untrusted tenants, webhooks or pods. Control characters would let an attacker fake output.
  */
 const withHarmlessTexts = (kube: Kube): Kube => ({
   ...kube,
@@ -95,7 +95,7 @@ const withHarmlessTexts = (kube: Kube): Kube => ({
 });
 
 function throwHarmless(error: unknown): never {
-  // Some messages of the API server have several lines.
+  // Join the lines of a multi-line API server message with spaces, so that the message stays readable.
   if (error instanceof Error) error.message = harmless(error.message.replaceAll("\n", " "));
   throw error;
 }

@@ -89,7 +89,7 @@ export const harmless = (text: string): string => (MAY_HARM.test(text) ? without
 /** A run of characters that a terminal shows as spaces. U+2800 is the empty Braille pattern. */
 const BLANKS = /[\p{Zs}\p{Default_Ignorable_Code_Point}\u2800]{3,}/gu;
 
-/** Finds the texts that `harmless` may have to change. It must be fast: 1,000 groups have millions of texts. */
+/** A fast pre-check that lets `harmless` skip plain ASCII strings. 1,000 groups have millions of strings. */
 const MAY_HARM = /[^ -~]| {3}/;
 
 /** Returns the value with `harmless` applied to all its strings, also to the keys of objects. */

@@ -46,7 +46,7 @@ export function dockerCluster(tool: Tool, name: string): Way {
 }
 
 async function start(tool: Tool, name: string): Promise<DemoCluster> {
-  // Both tools change the current context, so they must not write to the user's kubeconfig.
+  // Use a separate kubeconfig. kind and minikube would otherwise change the user's current context.
   const kubeconfig = join(CACHE, `${tool}-${name}.kubeconfig`);
   mkdirSync(CACHE, { recursive: true });
   env.KUBECONFIG = kubeconfig;

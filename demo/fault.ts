@@ -1,7 +1,4 @@
-/**
- * Causes one fault while clients write. Puts the clients' view and the steps that the handlers recorded (their
- * timeline) on one time axis.
- */
+/** Causes one fault while clients write. Merges the clients' observations and the handlers' steps into one timeline. */
 import type { Timeline } from "../handlers/act/keep-timeline.ts";
 import type { Window } from "../test/client/writers.ts";
 import type { Expected, Group } from "../test/e2e/lib/group.ts";

@@ -1,4 +1,7 @@
-/** Gets the demo's cluster from test/cluster. Each `Way` gets the Kubernetes binaries from a different source. */
+/**
+ * Starts the demo's cluster with test/cluster. Each exported function returns a `Way`: a method to get a cluster
+ * (ways.ts). The methods differ in where the Kubernetes binaries come from.
+ */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Binaries, buildBinaries } from "../test/cluster/build/all.ts";
@@ -54,7 +57,7 @@ export function fromDownload(name: string): Way {
   });
 }
 
-/** The way that compiles Kubernetes. */
+/** Returns the `Way` that compiles Kubernetes from source. */
 export function fromSource(name: string): Way {
   return asRoot("source", async () =>
     (await succeeds("go", ["version"]))

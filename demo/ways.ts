@@ -12,7 +12,7 @@ export interface DemoCluster {
   readonly kubeconfig?: string;
 }
 
-/** Why a way can be used or cannot be used. Only a usable way has `start`. */
+/** The result of `Way.check`. `start` is set only if the `Way` is usable. `why` gives the reason in both cases. */
 export interface Offer {
   readonly why: string;
   readonly start?: () => Promise<DemoCluster>;

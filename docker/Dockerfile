@@ -5,7 +5,7 @@
 FROM docker.io/library/node:24.21.0-bookworm-slim@sha256:0e0ff40c39bc087845bfb27465a0df4ea419520094bc35842ff83dd8cbe6f9b6 AS base
 
 FROM base AS boot-build
-# These are the versions of Debian 12.15. It is the last release of bookworm, so Debian does not replace them.
+# Pin the package versions of Debian 12.15. They stay available, because 12.15 is the last release of bookworm.
 RUN apt-get update && \
     apt-get install -y --no-install-recommends musl-tools=1.2.3-1 gcc-12=12.2.0-14+deb12u1 binutils=2.40-2 && \
     rm -rf /var/lib/apt/lists/*
@@ -14,7 +14,7 @@ RUN musl-gcc -std=gnu11 -Wall -Wextra -Werror -Os -s -static -o /install /src/in
 COPY docker/boot /boot
 COPY docker/guard.c docker/guard-tasks.h /src/
 RUN musl-gcc -std=gnu11 -Wall -Wextra -Werror -Os -s -static -o /boot/guard /src/guard.c
-# Set the modes here too: a checkout can lose them.
+# Make the scripts executable, because a checkout can lose the file modes.
 RUN find /boot -type f -exec chmod 0755 '{}' +
 
 FROM scratch AS redis-ha-boot
@@ -26,8 +26,8 @@ USER 65532:65532
 ENTRYPOINT ["/install"]
 
 FROM base AS server-build
-# The image gets only Node and its libraries, without a shell or a package manager. The checksums are those of Node in
-# package-lock.json. Vulnerability scanners read the versions of the libraries from status.d.
+# The image gets only Node and its libraries, without a shell or a package manager. The checksums verify that Node is
+# the binary that package-lock.json pins. The folder status.d tells vulnerability scanners the library versions.
 RUN set -eu; \
     node=$(readlink -f "$(command -v node)"); \
     case $(dpkg --print-architecture) in \

@@ -43,8 +43,8 @@ static bool start(struct task *task, long interval, char *argument) {
 }
 
 /*
- * Reaps ended tasks and their orphans, such as those of busybox's `timeout`. The guard is a subreaper (main), because
- * Redis would otherwise inherit the orphans and leave them as zombies.
+ * Reaps finished tasks, and orphaned processes that the tasks leave behind (busybox's `timeout` leaves some). main()
+ * makes the guard a subreaper. Otherwise Redis would inherit the orphans and leave them as zombies.
  */
 static void collect_children(void) {
   for (int pid, status; (pid = waitpid(-1, &status, WNOHANG)) > 0;)

@@ -23,8 +23,8 @@ enum { TICK_MS = 100 };
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
 enum { REFRESH_LEAST = 10, REFRESH_MOST = 300, FAILOVER = 5 };
 /*
- * How many times in a row the task `peers` must fail before the guard disarms. The task also fails if Redis is busy,
- * which must not disarm the guard. Three tries span two seconds, enough for check_server to detect a busy server.
+ * After this many consecutive failures of the task `peers`, the guard disarms: it no longer pauses a cut-off master. A
+ * busy Redis must not disarm the guard. Three tries take 2 s, so check_server can detect a busy Redis first.
  */
 enum { TRIES = 3 };
 /*
@@ -71,7 +71,7 @@ static int open_socket(const char *ip, bool listens) {
   return is_open ? fd : -1;
 }
 
-/* A hash of both ports of a connection. The two guards get different hashes if a proxy is between them. */
+/* Hashes both ports of a connection, to detect a proxy. With a proxy, the two guards get different hashes. */
 static int port_bits(int fd) {
   struct sockaddr_in6 own = {0}, other = {0}; /* IPv4 has the port at the same offset */
   getsockname(fd, (struct sockaddr *)&own, &(socklen_t){sizeof own});
@@ -102,8 +102,8 @@ static struct peer *find_peer(const char *ip) {
 static void refresh_peers(int own_state, bool is_armed) {
   struct task *task = &tasks[PEERS];
   /*
-   * Disarm if this task fails TRIES times in a row, because the task `pause` would fail too (ADR 0098). Do not count a
-   * failure while Redis is stopped or busy: such a server answers no command, and so acknowledges no write.
+   * Disarm after TRIES failures in a row: if the task `peers` cannot work, the task `pause` cannot either (ADR 0098).
+   * Ignore failures while Redis is stopped or busy. Redis then acknowledges no writes, even without a pause.
    */
   static int failures;
   if (task->has_ended) failures = task->status != 0 && own_state == 0 ? failures + 1 : 0;
@@ -113,7 +113,7 @@ static void refresh_peers(int own_state, bool is_armed) {
   }
   char *text = finish(task);
   long interval = is_armed && tick - changed_at > CLOSE ? REFRESH_MOST : REFRESH_LEAST + (tick - changed_at) / 8;
-  /* The peer of a closed connection may have been the master. Leave the CPU to the failover. */
+  /* Delay the task after a connection has closed. The master may have died, and the failover needs the CPU. */
   if (tick - closed_at >= FAILOVER) start(task, interval < REFRESH_MOST ? interval : REFRESH_MOST, NULL);
   if (text == NULL) return;
   struct peer listed[MOST_PEERS];
@@ -149,8 +149,8 @@ static void accept_peers(int listener, bool is_armed) {
     if (peer != NULL && (peer->socket < 0 || strcmp(ip, own_ip) < 0)) replace_socket(peer, fd);
     else close(fd);
     /*
-     * An unknown address may be a new pod, so refresh the peers soon. While the guard is not armed, do so at most once
-     * in REFRESH_MOST ticks: in a service mesh, every connection comes from an unknown address.
+     * An unknown address may be a new pod, so refresh the peers soon. Rate-limit this while the guard is not armed. In
+     * a service mesh, every connection comes from an unknown address and would trigger a refresh.
      */
     if (peer == NULL && (is_armed || tick - changed_at > REFRESH_MOST)) changed_at = tick;
   }
@@ -197,9 +197,8 @@ static int check_server(int stat_file) {
 static int pause_if_isolated(int own_state) {
   struct task *task = &tasks[PAUSE];
   /*
-   * A heartbeat with IS_ARMED tells the peers that this guard pauses writes if its pod is cut off. That must hold even
-   * if the guard disarms after the network has failed. So `promised` keeps the last armed value of `needed` for CLOSE
-   * more ticks.
+   * After disarming, the guard can still pause writes for CLOSE ticks. If the network has failed, the peers last saw
+   * IS_ARMED and rely on that pause. `promised` is the last value of `needed` while the guard was armed.
    */
   static int promised;
   static long promised_until;
@@ -232,8 +231,8 @@ static const char *state_of(const struct peer *peer) {
   long quiet = 1 + tick - peer->heard_at; /* counts from 1, like `waited` */
   long silent = quiet < peer->waited ? quiet : peer->waited;
   /*
-   * Assume that the peer pauses its writes only if its heartbeats and its acknowledgements ended at about the same
-   * time. If the heartbeats ended much earlier, the peer's guard may not be running.
+   * The peer pauses its writes only if its guard is running. A network failure stops heartbeats and TCP ACKs together.
+   * If the heartbeats stopped much earlier than the ACKs, the peer's guard may not be running.
    */
   bool pauses = (peer->bits & IS_ARMED) && quiet - silent <= LATE;
   /* Check this first: a busy server cannot run CLIENT PAUSE, so it must not be reported as lost. */
@@ -261,8 +260,8 @@ static void report_states(int own_state) {
   if (is_empty && has_succeeded && !has_changed) return;
   if (has_changed) reported_since = tick;
   /*
-   * The task shortens down-after for a lost master. After the failover, that short value applies to the new master
-   * until the task runs again and restores the usual value. So repeat the task often after a change.
+   * Repeat the task often after a change, to restore the usual down-after soon after a failover. Until then, the short
+   * down-after that was set for the lost master also applies to the new master.
    */
   long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_LEAST;
   if (!start(task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;

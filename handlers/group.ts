@@ -28,11 +28,11 @@ export type { GroupOptions, GroupSource, GroupView } from "./group/source.ts";
  * The pause between rounds while Sentinel promotes a replica. Sentinel reports the new role late, so redis-ha polls.
  */
 const PROMOTION_POLL_MS = 20;
-/** Limits of the pause between rounds while a planned hand-over waits for kube-proxy. */
+/** The shortest and longest pause between rounds while a planned hand-over waits for kube-proxy. */
 const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
 /**
- * The pause after a round that decided nothing because the TLS process was interrupted. That separate process holds the
- * TLS connections (ADR 0102). The pause is short, because the event that started the round does not come again.
+ * The retry delay for a round that was skipped because the TLS process was unavailable. That separate process holds the
+ * TLS connections (ADR 0102). The delay is short, because the skipped round may have left an event unhandled.
  */
 const TLS_WAIT_ROUND_MS = 200;
 
@@ -150,8 +150,8 @@ export class Group {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
     const { promoteNotBefore, handoverNotBefore, ableToChoose } = this.#memory;
-    // A timer must start the round at three deadlines that cause no event: the next try of a promotion, the next try of
-    // a hand-over, and the end of the wait for a silent replica (policy `failover`).
+    // Wake up in time for the next deadline, because no event announces it. The deadlines are the retry of a promotion,
+    // the retry of a hand-over, and the timeout for an unresponsive replica (policy `failover`).
     const retries = [promoteNotBefore, handoverNotBefore, (ableToChoose?.since ?? 0) + FAILOVER.silentReplicaMs]
       .map((at) => at - now)
       .filter((wait) => wait > 0);
@@ -178,12 +178,12 @@ export class Group {
     this.#links.sync(pods, passwords.inUse, passwords.others, this.#objects.systemLogins);
     users.carryOut(pods, this.#links, this.#facts, this.#plan);
     const observed = performance.now();
-    // Read the Service before the members. If the Service changes after that, this round's patch fails with a conflict.
-    // In the other order, old facts about the members could make the round move the Service back to an old master.
+    // Read the Service before the members, so that stale member facts cannot move the Service back to an old master. If
+    // the Service changes while the members are read, this round's patch fails with a conflict.
     const masterService = source.masterService(source.masterServiceName());
     const members = await this.#links.read(pods, source.leading());
     if (this.#rounds.isStopped) return;
-    // While the TLS process is interrupted, a missing answer says nothing about a server (ADR 0102).
+    // Decide nothing while the TLS process is unavailable, because healthy servers would appear to be down (ADR 0102).
     this.#waitsForTls = this.#objects.tls.isInterrupted;
     if (this.#waitsForTls) return this.#endWithoutFacts();
     const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts);
@@ -214,8 +214,8 @@ export class Group {
   }
 
   /**
-   * Ends a round that has no new facts. Updates the pods, settings, master Service and endpoints in the last facts.
-   * The group may keep those facts for a long time, and old versions of the objects must not stay in memory (ADR 0083).
+   * Ends a round early. Refreshes the Kubernetes data in the cached facts, so that old versions of the objects can be
+   * garbage-collected (ADR 0083).
    */
   #endWithoutFacts(): void {
     const { source } = this.#options;
@@ -232,14 +232,14 @@ export class Group {
   }
 
   /**
-   * Handles a group without pods. Creates nothing, because the namespace may be about to be deleted. If the master
-   * Service is gone too, later pods form a new group. Keeps the password, because servers run on for a while after
-   * their pods were deleted by force.
+   * Handles a group without pods. Creates nothing, because the namespace may be about to be deleted. Keeps the
+   * password, because the servers of force-deleted pods can still run for a while.
    */
   #emptied(): void {
     const { source } = this.#options;
     this.#objects.onEmpty();
     this.#memory = { ...this.#memory, deadSince: new Map() };
+    // Reset the group's state only if the master Service is gone too. Later pods then form a new group.
     if (source.service(source.masterServiceName()) !== undefined) return;
     this.#memory = freshMemory(steadyNow());
     this.#hints.forgetEpoch();

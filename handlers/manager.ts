@@ -1,6 +1,6 @@
 /**
- * Finds the groups from their pods and runs one loop for each. The watches only start rounds; the loops read the
- * watches' data.
+ * Finds the groups from their pods and runs one loop for each. A watch event only wakes a loop. The loop then reads the
+ * current state from the watch caches.
  */
 
 import type { Kube } from "../kube/client.ts";
@@ -48,7 +48,7 @@ export interface HandlersOptions {
   readonly isEarlierProcess?: (holder: string) => boolean;
   /** watch only this namespace, so that a Role is enough; nodes are then not watched. Default: all namespaces */
   readonly watchNamespace?: string | undefined;
-  /** run as the separate handlers of this namespace: watch only this namespace and the nodes, and hold another Lease */
+  /** manage only this namespace, with a Lease of its own; unlike with `watchNamespace`, nodes are still watched */
   readonly handlersFor?: string | undefined;
   /** watch the metadata of Secrets, so that unchanged ones are not requested again; needs more rights */
   readonly watchSecrets?: boolean;
@@ -157,8 +157,8 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     ...(inNamespace === undefined ? {} : { namespace: inNamespace }),
     onRestart: restarted("ProxyEndpointSlice"),
   });
-  // Watch all PodDisruptionBudgets, not only those of redis-ha. Kubernetes evicts no pod that two budgets select, so
-  // redis-ha must not add a second budget. The start of the handlers does not wait for this watch.
+  // Watch users' PodDisruptionBudgets too, so that redis-ha never adds a second budget for a pod. Kubernetes cannot
+  // evict a pod that has two budgets. Startup does not wait for this watch.
   const disruptionBudgets = watchObjects<PodDisruptionBudget>({
     kube,
     log,

@@ -23,8 +23,8 @@ const AGAIN_MS = 60_000;
 /** Fractions of the heap: for watched objects that a failover does not need, for Secrets, and for large replies. */
 const OF_HEAP = { secondary: 0.08, secrets: 0.04, replies: 0.08 } as const;
 /**
- * The bytes of the heap that are kept for the program itself and for parsing one page of a list. In a small heap the
- * groups get half of the heap instead.
+ * Heap bytes reserved for the program itself and for parsing one page of an API list. The groups get the rest, but at
+ * least half of the heap.
  */
 const OWN_BYTES = 70 * 1024 * 1024;
 /**
@@ -34,9 +34,9 @@ const OWN_BYTES = 70 * 1024 * 1024;
 const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
 
 /**
- * The budget `changes` (for watch events) is charged the elapsed time of the work, up to this many times its CPU time.
- * On a busy node the handlers may get only a quarter of a core. If only CPU time counted, one namespace could keep the
- * handlers fully busy without exceeding its budget.
+ * Work is charged by elapsed time, capped at this multiple of its CPU time. For watch events (`changes`), CPU time
+ * alone is not enough. On a busy node the handlers may get only a quarter of a core, and one namespace could use that
+ * whole quarter without exceeding its budget.
  */
 const MOST_SLOWDOWN = { cpu: 1, changes: 4 } as const;
 
@@ -66,7 +66,7 @@ const MESSAGE = {
 
 export interface BudgetOptions {
   readonly reporter: Reporter;
-  /** the pods of all groups; one pod of the namespace gets the Event */
+  /** the pods of all groups; the Event about an exceeded budget is attached to one pod of the namespace */
   readonly pods: () => Iterable<Pod>;
   readonly isRunning: (namespace: string, group: string) => boolean;
   /**
@@ -92,7 +92,7 @@ export class NamespaceBudgets {
   readonly #replies: MemoryRoom;
   readonly #tls: TlsSupervisor;
   readonly #options: BudgetOptions;
-  /** Changes of objects have their own budget, so that busy servers do not delay the events of their pods. */
+  /** Two budgets per namespace, so that expensive server replies (`cpu`) do not delay watch events (`changes`). */
   readonly #cpu = { cpu: new Map<string, CpuBudget>(), changes: new Map<string, CpuBudget>() };
   readonly #output = new Map<string, OutputBudget>();
   readonly #exceeded = new Map<string, keyof typeof MESSAGE>();
@@ -127,9 +127,9 @@ export class NamespaceBudgets {
   }
 
   /**
-   * Call this after the first lists. If some objects did not fit in memory, returns a limit in bytes for each
-   * namespace, and the handlers must start again with it. Lists are sorted by namespace, so without a limit the first
-   * namespaces would keep all the memory.
+   * Call this after the watches have loaded their initial lists. If some objects did not fit in memory, returns a
+   * per-namespace limit in bytes, and the handlers must restart with that limit. Lists are sorted by namespace, so
+   * without a limit the first namespaces would take all the memory.
    */
   finishFirstLists(): number | undefined {
     const { room } = this.memory;

@@ -22,8 +22,8 @@ const HOW_TO_CONTINUE =
 export const managedNamespaceOf = ({ metadata }: KubeObject): string | undefined => metadata?.labels?.[HANDLERS_FOR];
 
 /**
- * The names of the handlers' pods that can manage the same groups under another Lease. A pod that is being deleted
- * counts, because its process may still lead. Pure.
+ * The names of the handlers' pods that compete with this process: they can manage the same groups but use another
+ * Lease. Includes terminating pods, because they may still be the leader. Pure.
  * @param handlersFor the only namespace that this process manages; undefined: all namespaces
  */
 export function competingPods(pods: readonly Pod[], handlersFor: string | undefined): string[] {
@@ -42,8 +42,8 @@ interface Options {
 }
 
 /**
- * Resolves when no competing pod exists. One such check is enough: a competing pod that is created later finds the pod
- * of this process, and waits. Never rejects.
+ * Resolves when no competing pod exists. Never rejects. The caller need not check again later: a new competing pod runs
+ * the same check, sees this pod, and waits.
  */
 export async function untilNoCompetingPods({ kube, log, namespace, handlersFor }: Options): Promise<void> {
   let logged = "";

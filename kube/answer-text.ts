@@ -1,11 +1,11 @@
 /**
  * Collects the bytes of one JSON answer or watch event, and drops oversized fields as the bytes arrive. An object of
- * 1.5 MB in etcd can take 17 MB as a string, because the API server writes `<` as six characters.
+ * 1.5 MB in etcd can take 17 MB as a string, because the API server escapes characters: `<` becomes `\u003c`.
  */
 
 /**
- * Limits in bytes for each top-level field of an object, such as `metadata` or `spec`. `fields` fits the 256 KiB of
- * annotations that Kubernetes allows, even if half of them are escaped quotes.
+ * Limits in bytes for each top-level field of an object, such as `metadata` or `spec`. The limits leave room for the
+ * 256 KiB of annotations that Kubernetes allows, even if JSON must escape a quote at every second character.
  */
 export const MOST_BYTES = {
   /** if a top-level field exceeds this size, each further field inside it is emptied */
@@ -59,7 +59,7 @@ class Shortener {
   #level = 0;
   #inString = false;
   #isEscaped = false;
-  /** where the contents of the open top-level field and of the open inner field begin in `#kept` */
+  /** offsets in `#kept`: where the values of the current top-level field and of the current inner field begin */
   readonly #starts = { top: 0, inner: 0 };
   /** the level of the field that is being dropped; 0: none */
   #dropping = 0;

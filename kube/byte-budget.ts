@@ -6,16 +6,15 @@ import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promi
 import { KubeError } from "./error.ts";
 import { fewAtOnce, type Wait } from "./few-at-once.ts";
 
-/** A token bucket for each namespace. `atOnce` is enough to list the pods of 500 groups. */
+/** A token bucket for each namespace. `atOnce` is the burst size, which is enough to list the pods of 500 groups. */
 export const READ_BYTES = { atOnce: 32 * 1024 * 1024, perSecond: 4 * 1024 * 1024 } as const;
 
 /**
- * Some shapes of JSON take hundreds of ms for a megabyte, so the measured time of parsing counts too: each ms as
- * `bytesPerMs`. A text of at most `quick` characters is parsed at once, as the answer to the patch of a failover must
- * be.
+ * Parsing also uses up the budget, because a megabyte of JSON can take hundreds of ms. Each ms costs `bytesPerMs`.
+ * `quick` is the length of the longest text that is parsed without waiting. This keeps the patch of a failover fast.
  */
 const PARSING = { bytesPerMs: 20 * 1024, quick: 32 * 1024 } as const;
-/** The most time that counts for one answer. A longer time means that the whole process was stalled. */
+/** Caps the parsing time that is charged for one answer. A longer time means that the whole process was stalled. */
 const MOST_PARSE_MS = 1000;
 
 const msFor = (bytes: number): number => (bytes / READ_BYTES.perSecond) * 1000;
@@ -38,8 +37,8 @@ export class ByteBudget {
   }
 
   /**
-   * Runs `parse` and counts its time. Longer texts of a namespace are parsed one at a time, when the budget allows it,
-   * and other work runs in between. Rejects with a KubeError if the wait takes longer than allowed.
+   * Runs `parse`, and charges its time to the namespace. Long texts wait for the namespace's budget, and are parsed one
+   * at a time. Rejects with a KubeError if the wait times out.
    */
   async parse(namespace: string, text: string, parse: (text: string) => unknown, wait: Wait): Promise<unknown> {
     const measured = async (): Promise<unknown> => {
@@ -47,7 +46,7 @@ export class ByteBudget {
       const count = (): void => this.take(namespace, Math.min(performance.now() - began, MOST_PARSE_MS) * PARSING.bytesPerMs);
       const parsed = parse(text);
       if (text.length > PARSING.quick) return await Promise.resolve(parsed).finally(count);
-      // Count before the next `await`, because other answers can be parsed during it.
+      // Charge the time now. After an `await`, the measured time could include the parsing of other answers.
       count();
       return parsed;
     };

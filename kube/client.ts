@@ -45,7 +45,7 @@ export interface RequestOptions {
    * option if many groups request a list at the same time.
    */
   inTurns?: boolean;
-  /** For `list` with `limitValues`: see `parseList`. */
+  /** For `list` with `limitValues`: receives each item of a long list as soon as it is parsed (parse.ts). */
   onItem?: (item: unknown) => void;
   timeoutMs?: number;
   signal?: AbortSignal;
@@ -110,8 +110,8 @@ export interface ConnectOptions {
   timeoutMs?: number;
   userAgent?: string;
   /**
-   * Protects a process that reads the objects of all namespaces. The client empties oversized lists and maps in objects
-   * (answer-text.ts, parse.ts), and drops a large answer to a patch. After a dropped answer, `mergePatch` reads the
+   * Protects the process from oversized objects of tenants. The client empties oversized lists and maps
+   * (answer-text.ts, parse.ts). It also discards a large answer to a patch. In that case `mergePatch` fetches the
    * object with a GET, and other patches return undefined.
    */
   limitValues?: boolean;
@@ -127,7 +127,10 @@ const KEEP_WARM_MS = 20_000;
  * connections to the API server, so a tenant with many objects must not occupy them all.
  */
 const AT_ONCE = { podPatches: 4, others: 32 } as const;
-/** Matches the names "", `.`, `..` and `a/b`. With such a name, a request for one object could reach its whole list. */
+/**
+ * Finds an invalid name in a path: "", `.`, `..` or a name with a slash. Such a path could address a whole collection
+ * instead of one object.
+ */
 const INVALID_SEGMENT = /\/\.{0,2}(\/|$)|%2F/;
 const NAMESPACE_AND_KIND = /\/namespaces\/([^/]+)\/[^/]+/;
 
@@ -151,7 +154,8 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     if (options.limitValues !== true) return transport.send(rawRequest(wanted, timeoutMs));
     const [key, namespace] = NAMESPACE_AND_KIND.exec(path) ?? [];
     const isCounted = method === "GET" && namespace !== undefined;
-    // Wait outside the queue, so that waiting reads do not delay the patch of a failover.
+    // Wait for the byte budget before entering the queue. Otherwise throttled reads could fill the queue and delay the
+    // patch of a failover.
     if (isCounted && budget.waitMs(namespace) > 0) await budget.untilAllowed(namespace, waitOf(wanted));
     const sendNow = async (): Promise<RawResponse> => {
       // Serialize the body only now, so that waiting requests need little memory.
@@ -175,7 +179,10 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     inTurn(wanted.path, (limit) => request<T>({ ...wanted, ...limit }, isList), waitOf(wanted));
   const get: Kube["get"] = (path, rest) => readInTurn({ method: "GET", path, ...rest });
 
-  /** A read keeps its place in `inReadQueue` until its answer is parsed, so that only a few answers wait in memory. */
+  /**
+   * Sends a request and parses the answer. For a GET, `inReadQueue` limits the concurrency of both steps together, so
+   * that only a few unparsed answers are in memory.
+   */
   function request<T>(wanted: KubeRequest, isList = false): Promise<T> {
     const key = options.limitValues === true && wanted.method === "GET" ? NAMESPACE_AND_KIND.exec(wanted.path)?.[0] : undefined;
     const run = (): Promise<T> => sendAndParse<T>(wanted, isList);

@@ -52,8 +52,8 @@ export const isTimeout = (error: unknown): boolean =>
   error instanceof KubeError && (error.reason === "Timeout" || error.status === 504);
 
 /**
- * For a JSON patch that does not apply (a failed `test`, a missing path) the server returns 422 with only this
- * sentence. Invalid objects get 422 too, but with a description.
+ * Detects a JSON patch that did not apply (a failed `test`, a missing path). The server also returns 422 for an invalid
+ * object, so only the generic message below tells the two cases apart.
  */
 const isFailedTest = (error: unknown): boolean =>
   error instanceof KubeError &&

@@ -1,13 +1,12 @@
 /**
- * Collects one line (one event) of a watch. Dropping the oversized fields of a large line is slow, and delays all
- * namespaces, because they share the stream. So if the namespace of a large line has used up its budget of bytes, this
- * class keeps only the beginning of the line.
+ * Collects one line (one event) of a watch. Keeps only the beginning of a large line if its namespace has used up its
+ * byte budget. Processing the whole line would be slow, and would delay all other namespaces on the same stream.
  */
 import { AnswerText, MOST_BYTES } from "./answer-text.ts";
 import type { ByteBudget } from "./byte-budget.ts";
 import { DEPTH } from "./parse.ts";
 
-/** An event names its type and its object within this many bytes. */
+/** The event's type and the object's name and namespace are within this many bytes of the start of a line. */
 const BEGINNING_BYTES = 4096;
 /** Finds the namespace of the object. A tenant cannot forge a match inside a string, because JSON escapes quotes. */
 const NAMESPACE = /"namespace":"([^"]*)"/;

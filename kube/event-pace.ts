@@ -1,6 +1,6 @@
 /**
- * Charges the CPU time for each watch event to its namespace (ADR 0103). All namespaces share a watch's stream, so the
- * stream cannot pause. Instead the events of a namespace wait unparsed while its budget is used up.
+ * Throttles watch events with a CPU time budget for each namespace (ADR 0103). While a namespace is over its budget,
+ * its events wait unparsed in a queue. The stream itself cannot pause, because all namespaces share it.
  */
 import { copyOf } from "../model/short.ts";
 import type { KubeObject } from "./types.ts";
@@ -20,7 +20,7 @@ export interface PacedEvent {
   readonly line: string;
   /** parses and applies the line; must not throw */
   readonly apply: (line: string) => void;
-  /** true: the event is cheap and never waits. It discards the waiting event of its object */
+  /** true: the event is cheap, so it is applied at once. Any queued event for the same object is discarded */
   readonly isUrgent?: boolean;
 }
 
@@ -75,8 +75,8 @@ export function paceEvents(budgetOf: (namespace: string) => Budget): (event: Pac
 }
 
 /**
- * Finds the object's resourceVersion. In an event, only names and the UID come before this field. A name cannot contain
- * a false match, because JSON escapes quotes.
+ * Finds the object's resourceVersion in an event. The first match is the real field: only names and the UID come
+ * earlier, and JSON escapes any quotes inside them.
  */
 const VERSION = /"resourceVersion":"\d+"/;
 

@@ -1,7 +1,7 @@
 /**
- * Writes Kubernetes Events one at a time from a bounded queue, so that a report never delays or fails the caller.
- * A repetition within ten minutes raises the count of the first Event. The recorder retries a failed write for a while.
- * Meanwhile only that namespace waits, because the API server can limit the rate of Events for each namespace.
+ * Writes Kubernetes Events one at a time from a bounded queue, so that a report never delays or fails the caller. A
+ * repetition within ten minutes raises the count of the first Event. Failed writes are retried with backoff. Each
+ * namespace has its own backoff, because the API server can rate-limit Events by namespace.
  */
 
 import { createHash, randomBytes } from "node:crypto";
@@ -44,12 +44,12 @@ export interface EventRecorderOptions {
 }
 
 const AGGREGATE_MS = 10 * 60_000;
-/** How many written Events to remember, so that a repeated one raises a count. */
+/** How many written Events to remember. A repetition of a remembered Event only raises that Event's `count`. */
 const MOST_WRITTEN = 5000;
 /** Longer messages are shortened to this size, the limit of the API events.k8s.io/v1. */
 const MESSAGE_BYTES = 1024;
 
-/** The pauses before each new try. */
+/** The backoff before each retry. */
 const AGAIN_MS = [250, 500, 1000, 2000, 4000, 8000];
 /** Do not wait longer than this, even if the server asks for more. */
 const MAX_RETRY_AFTER_MS = 8000;

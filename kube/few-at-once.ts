@@ -2,8 +2,8 @@
 import { KubeError } from "./error.ts";
 
 /**
- * Limits a task's wait in the queue. If the time passes or the signal aborts, the task rejects and never runs. Each
- * wait needs at least one of these limits, because a waiting task can keep a stopped group in memory.
+ * Limits a task's wait in the queue. After a timeout or an abort, the task rejects and never runs. The type requires
+ * `withinMs` or `signal`. Otherwise a queued task could keep its data in memory long after its caller has stopped.
  */
 export type Wait = {
   /** names the task in the error */
@@ -12,7 +12,7 @@ export type Wait = {
   readonly signal?: AbortSignal | undefined;
 } & ({ readonly withinMs: number } | { readonly signal: AbortSignal });
 
-/** Returns a function that runs at most `most` tasks with the same key at once. The others wait in their order. */
+/** Returns a function that runs tasks in FIFO order. `most` is the concurrency limit for tasks with the same key. */
 export function fewAtOnce(most: number): <T>(key: string, task: () => Promise<T>, wait: Wait) => Promise<T> {
   const queues = new Map<string, { running: number; readonly waiting: Set<() => void> }>();
   return async (key, task, wait) => {

@@ -137,7 +137,7 @@ async function credentials(
   return { tls, headers: authorization === undefined ? {} : { authorization } };
 }
 
-/** The content that is given directly, or the content of the named file. A file name is relative to the kubeconfig. */
+/** Returns the decoded base64 `data` if it is set, or else reads `file`. The path is relative to the kubeconfig. */
 async function content(data: string | undefined, file: string | undefined, directory: string): Promise<Buffer | undefined> {
   if (data) return Buffer.from(data, "base64");
   return file ? readFile(resolve(directory, file)) : undefined;

@@ -1,7 +1,7 @@
 /**
- * Elects the replica of redis-ha that may change Redis, by a coordination.k8s.io Lease. A Lease cannot stop a former
- * holder from acting, so actions must still be conditional and idempotent. The clocks of other machines are ignored: a
- * Lease has expired when this process has seen no change of it for leaseDurationSeconds.
+ * Uses a Lease to elect the replica of redis-ha that may change Redis. A Lease cannot stop a former holder from acting,
+ * so actions must still be conditional and idempotent. Expiry depends only on the local clock: a Lease has expired when
+ * this process has seen no change of it for leaseDurationSeconds.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -29,8 +29,8 @@ export interface LeaderOptions {
   /** How often the holder renews the Lease. */
   renewMs: number;
   /**
-   * A safety margin. Without a renewal, the holder stops acting `leaseMs - marginMs` after it sent its last renewal.
-   * The other processes wait for the full `leaseMs` after they saw that renewal.
+   * A safety margin. If renewals fail, the holder stops acting this long before its Lease expires. The other processes
+   * wait for the full `leaseMs`.
    */
   marginMs: number;
   onGained: () => void;
@@ -94,19 +94,20 @@ export function electLeader(options: LeaderOptions): Leadership {
   let held = false;
   let term = 0;
   /**
-   * Until when this process holds the Lease, by its monotonic clock. `Leadership.held` checks this time in addition to
-   * the timer `expiry`: after a freeze of the whole process, a caller may run before the timer fires.
+   * When this process must stop acting as the holder, by performance.now(). The `held` getter checks this deadline
+   * itself, because the `expiry` timer can fire late after a freeze of the process.
    */
   let heldUntil = 0;
   let expiry: NodeJS.Timeout | undefined;
   let wake = Promise.withResolvers<void>();
 
   /**
-   * @param fresh the Lease was just read, so accept it even with a lower version: after an etcd restore the versions
-   * start lower
+   * Stores the Lease as last seen.
+   * @param fresh true: the Lease comes from a GET, not from the watch. It is accepted even with a lower
+   *   resourceVersion, because an etcd restore sets the versions back
    */
   function notice(lease: Lease | undefined, fresh = false): void {
-    // A late event may be older than the answer to our own write.
+    // Ignore a stale version. A watch event can arrive after the answer to a newer write of this process.
     if (!fresh && everSeen && lease && observed.lease && versionOf(lease) <= versionOf(observed.lease)) return;
     everSeen = true;
     observed = { lease, seenAt: performance.now() };

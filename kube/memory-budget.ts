@@ -13,7 +13,10 @@ const ALL = "*";
 
 /** The part of the budget that one watch uses. */
 export interface MemoryAccount {
-  /** Counts an object in place of its former version. false: it does not fit, and its group is now incomplete. */
+  /**
+   * Charges an object to the budget, replacing the charge for its former version. Returns false if the object does not
+   * fit. Its group then counts as incomplete.
+   */
   admit(object: KubeObject): boolean;
   release(key: string): void;
   /**
@@ -27,7 +30,7 @@ export interface MemoryAccount {
 /** What an object costs, in bytes. */
 export interface Cost {
   readonly bytes: number;
-  /** the group that the object counts for; default: "", which all objects without a group in the namespace share */
+  /** the group to charge; default: "", which stands for all objects of the namespace that have no group */
   readonly group?: string;
   /** the bytes to reserve for the group, even if its objects need fewer; default 0 */
   readonly least?: number;
@@ -42,7 +45,7 @@ export interface MemoryOptions {
    * reserved. Default: false.
    */
   readonly isRunning?: (namespace: string, group: string) => boolean;
-  /** called for each object that has no room */
+  /** called for each object that does not fit into the budget */
   readonly onRefused?: (namespace: string, group: string) => void;
   /** called when a new list request has stored objects that did not fit before */
   readonly onRoom?: () => void;
@@ -59,8 +62,8 @@ export class MemoryBudget {
   /** by `namespace/group` */
   readonly #held = new Map<string, Held>();
   /**
-   * One map for each account: namespace → refused group → list number. The list number is the count of list requests
-   * that the account had begun when it last refused the group.
+   * The refused groups of each watch: namespace → group → list number. Each watch numbers its list requests, and a
+   * refusal stores the current number. A later list clears the refusal, unless the group is refused again.
    */
   readonly #refusals: Map<string, Map<string, number>>[] = [];
 
@@ -74,7 +77,7 @@ export class MemoryBudget {
     return !this.#refusals.some((refused) => [group, ALL].some((name) => refused.get(namespace)?.has(name)));
   }
 
-  /** The namespaces with an object that had no room. */
+  /** The namespaces in which an object did not fit into the budget. */
   incomplete(): Set<string> {
     return new Set(this.#refusals.flatMap((refused) => [...refused.keys()]));
   }

@@ -15,8 +15,8 @@ export class OutdatedObjects {
   }
 
   /**
-   * Notes an event after it was applied or queued. While a list request runs, the note is kept even if the store is up
-   * to date, because the list may still store an older version of the object.
+   * Records the version of an event that was applied or queued. The record is normally dropped if the store is up to
+   * date. During a list request the record stays, because the list may still store an older version of the object.
    */
   note(event: KubeObject): void {
     const key = keyOf(event);
@@ -25,7 +25,7 @@ export class OutdatedObjects {
     if (this.#lists === 0 && this.#pending(key) === undefined) this.#events.delete(key);
   }
 
-  /** Runs a list request, and then forgets the events that the list has replaced. */
+  /** Runs a list request, and then drops the records of the objects that are no longer outdated. */
   async during(list: () => Promise<void>): Promise<void> {
     this.#lists += 1;
     try {

@@ -7,9 +7,9 @@ import type { KubeList, KubeObject } from "./types.ts";
 const MOST = 2 * 1024 * 1024;
 
 /**
- * Reads a list page by page, and yields the metadata of each page. If a page is too large, the next try asks for fewer
- * objects. Throws if a page repeats.
- * @param size the most objects in a page. After each page that fits, the number doubles again, up to `size`
+ * Reads a list page by page, and yields the metadata of each page. Retries an oversized page with a lower `limit`, and
+ * doubles `limit` again after each page that fits. Throws if a page repeats.
+ * @param size the most objects in a page
  * @param visit gets each object as soon as it is parsed. It must keep only what it needs: an object can take megabytes
  */
 export async function* pagesOf<T>(
@@ -38,8 +38,8 @@ export async function* pagesOf<T>(
     limit = Math.min(size, limit * 2);
     next = page.metadata?.continue;
     if (!next) return;
-    // The `continue` token contains the name of the page's last object. If that name has invalid UTF-8, the token holds
-    // an altered name, which can lead back to an earlier page.
+    // Prevent an endless loop. The `continue` token contains the name of the page's last object. Invalid UTF-8 in that
+    // name corrupts the token, which can then point to an earlier page.
     if (usedTokens.has(next)) throw new Error(`the list of ${path} repeats a page: look for an object with an invalid name`);
     usedTokens.add(next);
   }

@@ -3,8 +3,8 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { parseJson, scan, withoutLongValues } from "../model/long-values.ts";
 
 /**
- * The most JSON values to parse in one step. The webhook admits objects with up to 20,000 values, and a running pod has
- * more, for example in its status.
+ * The most JSON values to parse in one step. It is above the webhook's limit of 20,000 values for an object, because a
+ * pod grows after admission, for example by its status.
  */
 const MOST_VALUES = 30_000;
 /** A text with fewer characters is parsed at once. */
@@ -29,8 +29,8 @@ export function parseObject(text: string, depth: number = DEPTH.alone): unknown 
 const inAll = (all: number): { each: number; all: number } => ({ each: all, all });
 
 /**
- * Parses a long list item by item, and lets other work run in between.
- * @param onItem gets the items of a long list, so that they are never in memory together. The result then lacks them
+ * Parses a long list item by item, and yields to the event loop in between.
+ * @param onItem receives the items of a long list one by one, to save memory. `items` in the result is then empty
  */
 export async function parseList(text: string, onItem?: (item: unknown) => void): Promise<unknown> {
   const found: { readonly start: number; readonly end: number; readonly values: number }[] = [];

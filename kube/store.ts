@@ -14,16 +14,16 @@ export interface Store<T> {
   /** Applies one event of a watch. An added or modified object never replaces a newer version. */
   apply(type: Change, object: T): void;
   /**
-   * Stores an object that came from a request other than the watch, if it is newer than the stored version. Never adds
-   * an object, because an object that is not stored may have been deleted.
+   * Updates a stored object with a newer version from outside the watch, such as the answer to a write. Ignores an
+   * unknown object, because the watch may already have reported its deletion.
    */
   learn(object: T): void;
   /** Replaces all objects with a complete list. Call it only while the watch's stream is not running. */
   replace(list: KubeList<T>): void;
   /**
-   * Merges a list into the store while the watch is running. Call this method before you send the list request. Then
-   * pass the response to the returned function. The store keeps the newer version of each object. If the request
-   * fails, pass undefined, so that the store stops remembering deletions.
+   * Merges a list into the store while the watch is running. The newer version of each object wins. Call this method
+   * before the list request: the store starts to track deletions, so that the list cannot restore a deleted object.
+   * Then call the returned function with the response, or with undefined if the request failed.
    */
   beginMerge(): (list: KubeList<T> | undefined) => void;
 }

@@ -105,7 +105,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
     return agents;
   }
 
-  /** Sends the request once, and resolves when the headers of the answer have arrived. `finish` ends the time limit. */
+  /** Sends the request once, and resolves when the response headers have arrived. `finish` cancels the timeout. */
   async function head(
     raw: RawRequest,
     streaming: boolean,
@@ -141,9 +141,8 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
       });
       const sentAt = performance.now();
       const timer = setTimeout(() => {
-        // If one connection hangs for this long, the idle connections are probably dead too. Close them, so that the
-        // next request opens a new connection. Keep the connections that got an answer after this request was sent: the
-        // API server may only be busy.
+        // After a timeout, close the idle connections too, because they are probably dead. Keep a connection if it got
+        // an answer after this request was sent. In that case the API server may only be busy.
         for (const sockets of [pools.requests, pools.leases].flatMap(({ freeSockets }) => Object.values(freeSockets)))
           for (const socket of sockets ?? []) if ((answeredAt.get(socket) ?? 0) < sentAt) socket.destroy();
         request.destroy(
@@ -188,8 +187,8 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   }
 
   /**
-   * Sends a request. After a 401, repeats it with new credentials. Also repeats it if the server closed an idle
-   * connection just as the request was sent, unless it is a POST, which could take effect twice.
+   * Sends a request. Retries with new credentials after a 401. Also retries if the server has just closed the reused
+   * connection. A POST is not retried in that case, because it could take effect twice.
    */
   async function send(raw: RawRequest): Promise<RawResponse> {
     let answer: RawResponse;

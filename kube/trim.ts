@@ -8,15 +8,15 @@ import type { KubeObject } from "./types.ts";
 /** The most characters to keep of an object's annotations. All annotations of redis-ha together are shorter. */
 const MOST_CHARACTERS = 32_768;
 
-/** The longest text to keep outside of the annotations. What redis-ha writes or reads there is shorter. */
+/** Longer strings are emptied, except in annotations. The strings that redis-ha uses are all shorter. */
 const LONGEST_TEXT = 4096;
 /** The most JSON values to keep of an object. Its status is counted separately. Usual objects have a few hundred. */
 const MOST_VALUES = 10_000;
 
 /**
- * Trims in place: drops foreign annotations and (by default) managed fields, and empties oversized texts, lists and
- * maps. An emptied selector of a user's PodDisruptionBudget or NetworkPolicy matches every pod. That is safe: redis-ha
- * then adds no budget, and opens no ports that the policy closes.
+ * Trims in place: drops the annotations of other programs and, optionally, `managedFields`. Empties oversized values.
+ * This is safe even for the selector of a user's PodDisruptionBudget or NetworkPolicy. An empty selector matches every
+ * pod, so redis-ha adds no budget of its own, and opens no ports that the policy closes.
  */
 export function trim(object: KubeObject, { keepManagedFields }: { readonly keepManagedFields: boolean }): void {
   const { metadata } = object;
@@ -41,8 +41,8 @@ function shorten(object: object): void {
     for (const [key, value] of Object.entries(parent)) {
       if (typeof value === "string" && value.length > LONGEST_TEXT) parent[key] = "";
       if (typeof value !== "object" || value === null) continue;
-      // Count the status separately, because it shows whether a pod has ended. Otherwise a pod with many labels could
-      // use up MOST_VALUES, and its status would be emptied.
+      // Give the status its own limit. Otherwise a pod with many labels could use up MOST_VALUES and lose its status.
+      // redis-ha needs the status to see whether the pod has ended.
       if (parent === object && key === "status") remaining = MOST_VALUES;
       const size = Object.keys(value).length;
       if (size > remaining) parent[key] = Array.isArray(value) ? [] : {};

@@ -28,15 +28,18 @@ const METADATA = {
 
 /** The most objects in one page of a list. A tenant can make each object a megabyte large. */
 const PAGE = 100;
-/** A periodic list is given up after this many events, because the watch remembers each event until the list ends. */
+/**
+ * A periodic list is aborted if more watch events than this arrive meanwhile. Each event takes memory until the list
+ * has finished.
+ */
 export const MOST_EVENTS_IN_LIST = 10_000;
 const BACKOFF_MS = { first: 50, most: 2000 } as const;
 /** After a stream that lasted longer than this, the next one starts without a pause. */
 const HEALTHY_MS = 5000;
 
 /**
- * Kubernetes allows almost any bytes in the name of a PodDisruptionBudget. The watch ignores an object unless its name
- * is short and printable ASCII, because names are also kept outside the memory budget.
+ * The watch ignores an object whose name is too long or is not printable ASCII. Kubernetes allows such names for a
+ * PodDisruptionBudget. Long names could exhaust memory, because copies of names are kept outside the memory budget.
  */
 const hasUnsafeName = ({ metadata: { name = "" } = {} }: KubeObject): boolean =>
   name.length > LONGEST_NAME || /[^ -~]/.test(name);
@@ -52,7 +55,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
   let lastEventAt = 0;
   let changes = 0;
   let receivedEvents = 0;
-  /** counts the lists that replace all objects */
+  /** how many lists were started to replace the whole store; periodic lists do not count */
   let freshStarts = 0;
 
   const account = options.memory?.account();
@@ -141,15 +144,15 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     // Create the callback in another function. A closure in this scope could keep `line` in memory.
     const apply = isUrgent ? applyDeletion({ metadata }) : applyUnlessOutdated(freshStarts);
     const key = `${path} ${selectors.labelSelector} ${keyOf({ metadata })}`;
-    // Of a large line, only the beginning may have been kept (`isWhole` is false). That is enough for a deletion. Any
-    // other such event is dropped, and the next list repairs the object.
+    // Drop a truncated line (event-line.ts): the next list request updates its object. A deletion is applied even if
+    // its line is truncated, because a deletion needs only the object's identity.
     if (isWhole || isUrgent) options.pace?.({ namespace: metadata.namespace, key, line, apply, isUrgent });
     outdated.note({ metadata });
   }
 
   /**
-   * Applies a change to the store, and to the objects that a periodic list in progress has read so far. Otherwise that
-   * list would keep an old version of the object, which the memory budget no longer counts.
+   * Applies a change to the store. If a periodic list is running, also updates its partial result (`listing`).
+   * Otherwise `listing` would keep the old version in memory, although the memory budget no longer counts that version.
    */
   function applyChange(type: Change, object: T): void {
     const key = keyOf(object);
@@ -171,8 +174,9 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
   }
 
   /**
-   * Returns a callback that applies a delayed event, unless a list has replaced all objects since the event arrived.
-   * Such an outdated event could add an object whose deletion the watch has missed.
+   * Returns a callback that applies a queued event. The callback skips the event if a list has replaced the whole store
+   * meanwhile. Otherwise the stale event could restore a deleted object.
+   * @param receivedIn the value of `freshStarts` when the event arrived
    */
   function applyUnlessOutdated(receivedIn: number): (line: string) => void {
     return (line) => guarded(() => receivedIn === freshStarts && !stopping.signal.aborted && applyLine(line));
@@ -207,7 +211,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     await kube.stream({ path: path + queryString(query), onLine, signal: stopping.signal, silentMs, ...accept });
   }
 
-  /** Lists while the stream runs, so that no event has to wait. */
+  /** Lists all objects again at intervals. The stream keeps running meanwhile, so that no event has to wait. */
   async function relistPeriodically(): Promise<void> {
     for (;;) {
       await sleep(relistMs * (0.9 + Math.random() * 0.2), undefined, { ref: false, signal: stopping.signal });

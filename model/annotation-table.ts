@@ -1,6 +1,6 @@
 /**
- * The annotation table as data: one row for each annotation that a person writes on a workload or its pods. The
- * webhook, the handlers, `explain` and the documentation read the same rows, so all of them allow the same values.
+ * Defines each annotation that a user can write on a workload or its pods. The webhook, the handlers, the command
+ * `redis-ha explain` and the documentation all use this table, so they allow the same values.
  */
 import {
   containerName,
@@ -32,8 +32,8 @@ export interface AnnotationRow<T> {
 }
 
 /**
- * With a shorter down-after, failovers repeat for ever. Sentinel connects to a new master up to 1 s late, and would
- * report that master as down before the connection is open.
+ * The smallest allowed down-after. Sentinel may need 1 s to connect to a new master. Below this limit, Sentinel
+ * would report the new master as down before it has connected, and failovers would repeat for ever.
  */
 export const DOWN_AFTER_FLOOR_MS = 2_000;
 export const DOWN_AFTER_DEFAULT_MS = 5_000;
@@ -45,7 +45,10 @@ export const FAILOVER_TIMEOUT_FLOOR_MS = 1_000;
  */
 export const MAX_LAG_FLOOR_S = 2;
 export const MAX_LAG_CEILING_S = 10;
-/** The shortest lag that Redis can check, because replicas report once a second (ADR 0030). */
+/**
+ * The default of `min-replicas-max-lag` with `durability: replicated`. Redis cannot check a shorter lag, because
+ * replicas report once a second (ADR 0030).
+ */
 export const MAX_LAG_REPLICATED_S = 1;
 export const MIN_REPLICAS_REPLICATED = 1;
 export const RECOVERY_WAIT_DEFAULT_MS = 120_000;
@@ -160,8 +163,8 @@ export const TABLE = {
   },
   port: {
     key: ANNOTATION.port,
-    // A server that waits for a master replicates from PLACEHOLDER, a port of its own pod. If Redis listened on that
-    // port, the server would replicate from itself.
+    // Refuse PLACEHOLDER.port. A Redis without a master uses that port on localhost as its dummy master. A Redis that
+    // listened there would replicate from itself.
     parse: (text: string) => (text === String(PLACEHOLDER.port) ? undefined : wholeNumber(1, 65_535)(text)),
     allowed: `a port number from 1 to 65535, other than ${PLACEHOLDER.port}`,
     defaultText: String(REDIS_PORT),

@@ -43,8 +43,8 @@ export function dnsLabel(text: string, length: number): string | undefined {
 const RESOURCE = /^([a-z0-9][-a-z0-9./]{0,100})=(\d{1,15}(\.\d{1,9})?([mkMGT]|[KMGT]i)?)$/;
 
 /**
- * Limits the size of the list, because the handlers keep it in memory for each pod and the webhook copies it into
- * patches.
+ * The maximum number of entries in the annotation `injected-resources`. The list must stay small: the handlers keep a
+ * copy in memory for each pod, and the webhook copies the list into its patches.
  */
 const MOST_RESOURCES = 16;
 

@@ -1,9 +1,9 @@
 /**
- * What the boot script found before it started the server. The Redis parameter `syslog-ident` carries it
- * (model/names.ts).
+ * The boot report describes the data files and the configuration that the boot script found before it started Redis.
+ * The script stores the report in the Redis parameter `syslog-ident` (model/names.ts).
  */
 
-/** Times are in ms since 1970 by the node's clock, sizes in bytes. 0: there is no such file. */
+/** Times are in ms since 1970 by the node's clock. Sizes are in bytes. A missing file has time 0 and size 0. */
 export interface BootReport {
   readonly podUid: string;
   /** when the boot script ran */

@@ -1,4 +1,4 @@
-/** Why a pod became the master: from the master record, and from the timeline of the change. */
+/** Finds out why a pod became the master, using the master record and the timeline of the change. */
 import { REASON, type Reason } from "./reasons.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -20,12 +20,12 @@ export function reasonOfChange(recorded: string, kind: string | undefined): stri
 }
 
 /**
- * How many ms a change of master may start before or after the time in its master record. `before` is long because a
- * hand-over has several steps that can wait. `after` allows for a difference between the clocks of two processes.
+ * The time window for matching a timeline to a master record, in ms around `record.since`. `before` is long because
+ * several steps of a hand-over can wait. `after` allows for clock skew between two processes.
  */
 const NEAR_MS = { before: 30_000, after: 2_000 } as const;
 
-/** The change that a master record belongs to; undefined: it is not known any more. */
+/** Finds the timeline of the change that made `record.pod` the master; undefined: `changes` does not contain it. */
 export function changeOf(
   record: { readonly pod: string; readonly since: string },
   changes: readonly Timeline[],

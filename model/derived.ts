@@ -1,6 +1,6 @@
 /**
- * Returns `read` with a cache, so that each object is read once. Use it only for objects that never change in place,
- * such as the objects of a watch (kube/store.ts). The cache does not prevent their garbage collection.
+ * Memoizes the function `read`, so that it runs once per object. The objects must be immutable, like the objects from a
+ * Kubernetes watch (kube/store.ts). The cache does not prevent their garbage collection.
  */
 export function readOnce<T extends object, R>(read: (object: T) => R): (object: T) => R {
   const cache = new WeakMap<T, { readonly result: R }>();
@@ -13,7 +13,7 @@ export function readOnce<T extends object, R>(read: (object: T) => R): (object: 
   };
 }
 
-/** Like `readOnce`, but keeps only the last object. That is faster for objects that live for one round only. */
+/** Like `readOnce`, but caches only the last result. This is faster for short-lived objects. */
 export function readLast<T extends object, R>(read: (object: T) => R): (object: T) => R {
   let last: { readonly object: T; readonly result: R } | undefined;
   return (object) => {
@@ -22,7 +22,7 @@ export function readLast<T extends object, R>(read: (object: T) => R): (object: 
   };
 }
 
-/** Returns `read` with a cache. `read` runs again only after the result of `version` has changed. */
+/** Memoizes the function `read`. The cached result is valid until `version()` returns another number. */
 export function readAgain<R>(version: () => number, read: () => R): () => R {
   let last: { readonly version: number; readonly result: R } | undefined;
   return () => {

@@ -41,7 +41,7 @@ export interface PodFact {
   readonly orphan: boolean;
   /** the kubelet reports that the Redis container is not running but has run before */
   readonly containerEnded: boolean;
-  /** its Redis or sentinel has run at least once, so the Secret with the password (if any) existed at that time */
+  /** the pod's Redis or sentinel has run at least once; this proves that the password Secret (if any) once existed */
   readonly started: boolean;
   readonly restarts: number;
   /** the last error message of the container that runs Redis, or Sentinel for role sentinel (model/last-error.ts) */
@@ -59,7 +59,7 @@ export interface PodFact {
   readonly settingErrors: readonly string[];
   /** no valid settings of this pod are known, so `settings` must not be used as the group's settings */
   readonly settingsInvalid?: boolean;
-  /** `serve --forbid=tls`: if the pod has a TLS Secret, redis-ha does not read it, and so cannot connect to the pod */
+  /** set by `serve --forbid=tls`: redis-ha reads no TLS Secret, so it cannot connect to this pod if the pod uses TLS */
   readonly tlsForbidden?: boolean;
 }
 
@@ -101,11 +101,11 @@ export interface RedisUp {
   readonly settings?: Readonly<Record<string, string>> | undefined;
   /** the product and its version, for example `valkey 8.1.4` */
   readonly version: string;
-  /** how many times replicas began to copy all data of this server since it started (sync_full); failed copies count */
+  /** the number of full synchronizations that this server has begun to serve, including failed ones (sync_full) */
   readonly fullSyncs: number;
   readonly runId: string;
   readonly replicas: readonly ReplicaSeen[];
-  /** undefined: the boot script did not start it */
+  /** undefined: the boot script did not start this server */
   readonly report: BootReport | undefined;
   /**
    * how long its link to the master has been down; 0: the link is up; MAX_SAFE_INTEGER: the link was never up since the
@@ -124,7 +124,7 @@ export interface RedisDown {
     | "unknown"; // redis-ha is still connecting, or the answer was incomplete
   /** how long it has been in this state */
   readonly forMs: number;
-  /** how long every read has failed to get a usable answer, in any state; absent: the same as `forMs` */
+  /** how long reads have been failing; unlike `forMs`, not reset when `state` changes; absent: the same as `forMs` */
   readonly missedMs?: number;
   /** for "invalid": what was wrong with the reply */
   readonly invalidReply?: string;
@@ -208,10 +208,10 @@ export interface ServiceFact {
   readonly publishNotReady?: boolean;
   readonly record: MasterRecord | undefined;
   readonly history: readonly MasterRecord[];
-  /** the selector that a Service had before it was taken over */
+  /** the selector of a user's Service before redis-ha made it the master Service (annotation `master-service`) */
   readonly originalSelector: Readonly<Record<string, string>> | undefined;
   readonly halted: string | undefined;
-  /** a prefix of the encrypted annotation MARK.passwords; it changes with each write, so it serves as a version */
+  /** detects changes of the annotation MARK.passwords: the start of its encrypted value, which each write changes */
   readonly passwordsVersion?: string;
   readonly type?: string;
   /** the Service type that redis-ha set (annotation `expose`); absent: redis-ha did not set the type */
@@ -227,15 +227,15 @@ export interface MemberFact {
   readonly sentinel: SentinelFact | undefined;
 }
 
-/** A sentinel's event `+failover-state-wait-promotion` named this address: a promotion is under way. */
+/** A sentinel is promoting the replica at `address`, according to its event `+failover-state-wait-promotion`. */
 export interface PromotionHint {
   readonly address: Address;
   readonly ageMs: number;
 }
 
 /**
- * A plain Redis: a server that runs without redis-ha, in the same workload or behind the Service to be taken over. The
- * group copies its data from this server (adoption), or gives its data back to it (release).
+ * An outsider (or plain Redis) is a server that runs without redis-ha. It is in the group's workload, or behind the
+ * Service that the group will take over. The group copies data from an outsider (adoption) or to an outsider (release).
  */
 export interface OutsiderFact {
   readonly pod: string;
@@ -250,7 +250,7 @@ export interface OutsiderFact {
 
 export interface GroupFacts {
   readonly group: GroupId;
-  /** when these facts were read, by `steadyNow`: for durations */
+  /** when these facts were read, by the monotonic clock `steadyNow`; use it to compute durations */
   readonly at: number;
   /** the same moment by the machine's clock, which can jump: only to compare with times of Kubernetes objects */
   readonly wallTime: number;
@@ -265,14 +265,14 @@ export interface GroupFacts {
    * outsider is still starting.
    */
   readonly outsidersUnread?: boolean;
-  /** the labels by which the workload selects its pods, for a Service that must select outsiders again */
+  /** the workload's own pod selector; used to point the Service back at the outsiders */
   readonly outsiderSelector: Readonly<Record<string, string>> | undefined;
   /** undefined: it does not exist, or is not known yet */
   readonly masterService: ServiceFact | undefined;
   /** UIDs of the pods behind the master Service, from its EndpointSlices */
   readonly endpoints: readonly string[];
   readonly hint: PromotionHint | undefined;
-  /** estimated time in ms until kube-proxy can apply a change without waiting for minSyncPeriod; 0: it can now */
+  /** estimated ms until the rate limit of kube-proxy (minSyncPeriod) allows the next Service change; 0: no wait */
   readonly proxiesFreeInMs: number;
   /** the highest epoch in any sentinel's event */
   readonly epochHeard: number;

@@ -10,10 +10,10 @@ const MAX_CHARACTERS = 850;
 const LOG_PREFIX = /^\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ [*#.-] /;
 
 /**
- * Finds the reason in a container's termination message: the line in which the boot script refuses to start, or else
- * the last three lines, usually of the server's log (terminationMessagePolicy FallbackToLogsOnError). Leaves out lines
- * that quote the configuration (`>>> …`), because they may contain a password.
- * @returns "" if there is no reason
+ * Extracts the error from a container's termination message. Prefers the boot script's line `redis-ha: refused: …`.
+ * Otherwise returns the last three lines, usually of the server's log (FallbackToLogsOnError).
+ * Skips lines that quote the configuration (`>>> …`), because they may contain a password.
+ * @returns "" if the message has no usable line
  */
 export function lastError(message: string): string {
   const lines = message

@@ -13,15 +13,15 @@ export interface Login {
   /** the passwords of the user `default` */
   readonly accepts: readonly string[];
   /**
-   * the password with which this server or sentinel logs in to Redis. A sentinel does not report it, so it is undefined
-   * unless this process has set it over the current connection
+   * The password with which this server or sentinel logs in to Redis. Sentinel does not report this password. So for a
+   * sentinel, the value is known only if this process has set it over the current connection.
    */
   readonly uses: string | undefined;
   /** this server logs in to other servers as a user of redis-ha (`redis-ha.io/users`), not with the group's password */
   readonly hasOwnUser: boolean;
   /**
-   * true: redis-ha does not change the password of the user `default`. That user has no password, or an ACL file or the
-   * Redis configuration defines it.
+   * true: the Redis user `default` has no password, or is defined in an ACL file or in the Redis configuration. In
+   * these cases redis-ha does not change its password.
    */
   readonly userDecides: boolean;
 }

@@ -55,13 +55,13 @@ function endOfString(text: string, start: number): number {
 }
 
 /**
- * The longest key of a map, in characters. V8 hashes a text of more than 16,383 characters only by its length, so it
- * compares each such key with all earlier keys of the process that have this length.
+ * The maximum length of a key, in characters. The limit prevents hash collisions that slow down parsing: V8 hashes a
+ * string of more than 16,383 characters only by its length.
  */
 const LONGEST_KEY = 16_000;
 const COLON = /\s*:/y;
 
-/** Whether the string from `start` to before `end`, with its quotes, is a key and longer than LONGEST_KEY. */
+/** Whether the quoted string `text.slice(start, end)` is a key and is longer than LONGEST_KEY. */
 function isLongKey(text: string, start: number, end: number): boolean {
   if (end - start <= LONGEST_KEY) return false;
   COLON.lastIndex = end;
@@ -69,7 +69,8 @@ function isLongKey(text: string, start: number, end: number): boolean {
 }
 
 /**
- * A quick check. A string longer than LONGEST_KEY covers a whole window of half that length, with only escaped quotes.
+ * A fast pre-check for strings longer than LONGEST_KEY. Splits the text into windows of about half that length, and
+ * looks for a window without an unescaped quote. Every overlong string contains at least one whole window.
  */
 function mayHaveLongString(text: string): boolean {
   const window = LONGEST_KEY / 2 - 2;
@@ -114,8 +115,9 @@ export interface Shortened extends Scanned {
 }
 
 /**
- * Replaces each list or map at this depth that has more than `most.each` values, or that would raise the number of kept
- * values above `most.all`. A list or map with fewer than SHORT values is always kept.
+ * Replaces the oversized lists and maps at nesting level `depth`. A list or map with fewer than SHORT values is always
+ * kept.
+ * @param most limits on the number of values: `each` for one list or map, `all` for the total that is kept
  * @param replacement the JSON text for each oversized list or map; default: an empty list or map
  */
 export function withoutLongValues(

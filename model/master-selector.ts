@@ -11,7 +11,7 @@ export const masterSelector = (cluster: string, instance: string): Record<string
   [LABEL.instance]: instance,
 });
 
-/** The selector as a merge patch: the master's labels, and null for every other present key. */
+/** Returns a merge patch that sets the master's labels and removes all other keys from the current selector. */
 export function selectorPatch(
   cluster: string,
   instance: string,

@@ -43,9 +43,9 @@ export function addressOf(member: MemberFact): Address | undefined {
 const isOver = ({ ended, orphan }: PodFact): boolean => ended || orphan;
 
 /**
- * The answer from a member's address, if it comes from the member's own process. The address may belong to another pod
- * by now, so the pod UID in the boot report must match. An answer without a boot report counts unless the pod has ended
- * or is gone.
+ * Returns the answer of a member's Redis, unless the answer may come from another pod that reuses the IP address. The
+ * pod UID in the server's boot report must match. If there is no boot report, the pod must still exist and must not
+ * have ended.
  */
 export function ownRedis({ pod, redis }: MemberFact): RedisUp | undefined {
   if (redis?.state !== "up") return undefined;
@@ -71,16 +71,15 @@ export const sentinelMembers = readLast((facts: GroupFacts): readonly MemberFact
   return facts.members.filter((member) => member.pod.hasSentinel && !member.pod.ended && !member.pod.orphan);
 });
 
-/**
- * The sentinels whose answers count. If a sentinel watches a master, it counts unless it is in TILT mode.
- * If it watches none, it counts unless its pod has ended or is gone: the answer may then come from another pod.
- * TILT is ignored in that case, because such a sentinel never leaves TILT (sentinel.c, sentinelHandleRedisInstance).
- */
+/** The sentinels that gave a usable answer. */
 export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember[] => {
   const found: SentinelMember[] = [];
   for (const member of facts.members) {
     const { sentinel } = member;
     if (sentinel?.state !== "up") continue;
+    // Skip a sentinel in TILT mode only if it watches a master. A sentinel without a master never leaves TILT
+    // (sentinel.c, sentinelHandleRedisInstance). Skip a sentinel without a master if its pod has ended or is gone,
+    // because the answer may come from another pod.
     const excluded = sentinel.master === undefined ? isOver(member.pod) : sentinel.tilt;
     if (!excluded) found.push({ member, sentinel });
   }
@@ -94,8 +93,8 @@ export const isConnecting = (facts: GroupFacts): boolean =>
   facts.members.some(({ redis, sentinel }) => redis?.state === "unknown" || sentinel?.state === "unknown");
 
 /**
- * Whether a server has stopped answering, but for less than FAILOVER.reportMs so far. Healthy servers have such gaps
- * too, for example after `CLIENT KILL`. So a policy must take no irreversible step because of such a gap (ADR 0098).
+ * Whether a server stopped answering less than FAILOVER.reportMs ago. Healthy servers also miss answers briefly, for
+ * example after `CLIENT KILL`. So callers must not yet take an irreversible step because of the silence (ADR 0098).
  */
 export const missedAnswer = (server: RedisFact | SentinelFact | undefined): boolean =>
   (server?.state === "unknown" || server?.state === "timeout") && (server.missedMs ?? server.forMs) < FAILOVER.reportMs;
@@ -139,12 +138,12 @@ export function votingSentinels(facts: GroupFacts, address: Address): Monitoring
 }
 
 /**
- * How many sentinels have a vote. Sentinel counts itself and every peer that it has ever seen (sentinel.c L4704), so
- * dead peers and silent pods count too. A pod that still waits for its slot, such as the extra pod of a roll-out, does
- * not count: its sentinel has never run.
+ * How many sentinels have a vote. Includes dead and unreachable sentinels, because Sentinel counts every peer that it
+ * has ever seen (sentinel.c L4704).
  */
 export function voters(facts: GroupFacts): number {
   const counts = monitoring(facts).map(({ master }) => master.sentinels.length + 1);
+  // Skip a pod that still waits for its sentinel identity (slot), such as a surge pod. Its sentinel has never run.
   const members = sentinelMembers(facts).filter(({ pod, sentinel }) => pod.slot !== undefined || sentinel?.state === "up");
   return Math.max(1, members.length, ...counts);
 }
@@ -186,12 +185,12 @@ export function sentinelElecting(facts: GroupFacts): boolean {
 }
 
 /**
- * Whether the sentinels may be replacing the master, or may have replaced it unnoticed, so that writes to it may be
- * lost (ADR 0079). True if an election or a promotion is under way, or if fewer than a majority of the living sentinels
- * answer without reporting the master as down. Always false in a group without sentinels.
+ * Whether the sentinels may be replacing the master, or may have replaced it unnoticed. Writes to this master may then
+ * be lost (ADR 0079). Always false in a group without sentinels.
  */
 export function mayBeReplaced(facts: GroupFacts): boolean {
   if (sentinelMembers(facts).length === 0) return false;
+  // To rule out an unnoticed failover, a majority of the living sentinels must answer and not report the master down.
   const reaching = sentinelsUp(facts).filter(({ sentinel }) => sentinel.master?.flags.includes("s_down") !== true);
   return sentinelElecting(facts) || facts.hint !== undefined || reaching.length < livingMajority(facts);
 }
@@ -203,10 +202,10 @@ export function nameOf(member: MemberFact): string {
 
 const podName = ({ name, ip }: PodFact): string => `${name} (${ip ?? "no address yet"})`;
 
-/** The message that names the first master. The text is the same whichever process completes the bootstrap. */
+/** The message that announces the first master. Every process that can complete the bootstrap uses this text. */
 export const firstMasterMessage = (pod: PodFact): string => `${podName(pod)} is the first master of the group`;
 
-/** The member that has this address now. A living pod comes before one that has ended or is gone from the API. */
+/** The member that has this address now. If several pods have it, prefers a pod that still exists and has not ended. */
 export function memberAt(facts: GroupFacts, address: Address): MemberFact | undefined {
   const all = facts.members.filter((member) => sameAddress(addressOf(member), address) && member.pod.hasRedis);
   return all.find((member) => !member.pod.orphan && !member.pod.ended) ?? all[0];
@@ -222,9 +221,9 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * How long redis-ha has been able to choose a new master, in ms: the time since enough servers began to answer
- * (`Memory.ableToChoose`). It restarts after a gap of FAILOVER.majorityGapMs in the answers. Returns 0 if the group has
- * a master, or if too few servers have answered since the master was lost.
+ * The ms since enough servers began to answer for redis-ha to choose a master (`Memory.ableToChoose`). Restarts at 0
+ * if the answers stop for FAILOVER.majorityGapMs. Returns 0 while the group has a master, and until enough servers
+ * answer.
  */
 export const couldChooseForMs = (facts: GroupFacts, { ableToChoose }: Memory): number =>
   facts.at - (ableToChoose?.since ?? facts.at);

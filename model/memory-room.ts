@@ -5,7 +5,7 @@ const SHARE = {
   ofRest: 0.8,
   /** A namespace may reserve this many bytes even if its share is less. */
   small: 1024 * 1024,
-  /** All reservations may exceed the room by this fraction, so that a small namespace fits even if the room is full. */
+  /** The total memory may be overcommitted by this fraction, to leave space for small namespaces. */
   forSmall: 0.15,
   /** The running groups of a namespace may exceed their reservations by this fraction, plus `small` bytes. */
   growth: 0.25,
@@ -38,11 +38,10 @@ export class MemoryRoom {
   }
 
   /**
-   * Changes how many bytes a holding uses. Returns false, and changes nothing, if there is no room.
-   * @param isRunning whether the holding belongs to a running group. Such a group may exceed its reservation
-   *   (`SHARE.growth`). It is charged for its highest use so far, even if `used` is lower, because old versions of its
-   *   objects may still be in memory
-   * @param least the smallest reservation
+   * Sets the number of bytes that `holding` uses. Returns false, and changes nothing, if too little memory is free.
+   * @param isRunning true for a running group, which may exceed its reservation (`SHARE.growth`). A running group is
+   *   charged for its peak use, because old versions of its objects may still be in memory
+   * @param least the minimum number of bytes to reserve
    */
   resize(holding: Holding, used: number, isRunning = false, least = 0): boolean {
     const sums = this.#namespaces.get(holding.namespace) ?? { reserved: 0, beyond: 0 };
@@ -62,8 +61,9 @@ export class MemoryRoom {
   }
 
   /**
-   * Returns the memory limit of each namespace, in bytes (max-min fairness). All demands fit into the room if each
-   * demand is capped at this limit. The limit is at most `SHARE.ofRest` of the room, but at least `SHARE.small`.
+   * Returns the per-namespace limit, in bytes (max-min fairness). Small demands are met in full, and the large
+   * demands share the rest equally. For example, 100 MiB and demands of 10, 60 and 70 MiB give a limit of 45 MiB. The
+   * limit is at most the fraction `SHARE.ofRest` of the total memory, but at least `SHARE.small`.
    */
   fairLimit(demands: Iterable<number>): number {
     const sorted = [...demands].sort((a, b) => b - a);

@@ -17,16 +17,16 @@ export interface Memory {
   /** since when every round has had a confirmed master; absent: the last round had none */
   readonly confirmedSince?: number | undefined;
   /**
-   * `since`: when a majority of the sentinels and at least one Redis began to answer, so that a master can be chosen.
-   * Waits for missing data count from `since`. `missingSince`: when these answers stopped; undefined: they continue.
-   * The field is set only while there is no confirmed master.
+   * Set only while no master is confirmed. To choose one, a majority of the sentinels and one Redis must answer.
+   * `since`: when enough servers began to answer. The timeouts for missing data start at this time.
+   * `missingSince`: since when too few servers have answered; undefined: enough servers answer.
    */
   readonly ableToChoose: { readonly since: number; readonly missingSince: number | undefined } | undefined;
   /** when the group was first seen */
   readonly firstSeenAt: number;
-  /** since when this process leads; undefined while it does not */
+  /** since when this process has held the Lease; undefined: it is not the leader */
   readonly leadingSince: number | undefined;
-  /** since when a sentinel has listed a peer or replica that is gone; by the key from `deadEntries` (sentinels.ts) */
+  /** since when a sentinel has listed each dead peer or replica; the keys come from `deadEntries` (sentinels.ts) */
   readonly deadSince: ReadonlyMap<string, number>;
   /** when a sentinel was last reset; only one is reset at a time */
   readonly sentinelResetAt: number;
@@ -42,13 +42,13 @@ export interface Memory {
   readonly handoverNotBefore: number;
   /** why a planned change of master is wanted, and since when; undefined: none is wanted */
   readonly handoverWanted: { readonly cause: string; readonly since: number } | undefined;
-  /** sentinel slots that were given recently, by pod UID; the watch may not show them yet, and each must stay unique */
+  /** recently assigned sentinel slots, by pod UID; prevents assigning a slot twice while the watch cache is stale */
   readonly slotsGiven: ReadonlyMap<string, { readonly slot: number; readonly at: number }>;
   /** the master before the present one */
   readonly previous: Address | undefined;
   /**
-   * the value of `leadingSince` when the policy `inherit` last completed the work of a previous leader; the policy runs
-   * again when the two values differ
+   * Makes the policy `inherit`, which finishes the previous leader's work, run once per term as leader. The policy
+   * copies `leadingSince` into this field when it has run.
    */
   readonly inheritedFor: number | undefined;
   /** a refused or failed promotion is not tried again before this time */
@@ -58,8 +58,8 @@ export interface Memory {
   /** since when the selected master (`uid`) has been missing from the EndpointSlices; undefined: it is not missing */
   readonly endpointsLate: { readonly uid: string; readonly since: number } | undefined;
   /**
-   * how often redis-ha has set the Service's selector to the present master, and when it last did so; a count above 1
-   * means that another program resets the selector
+   * Counts how often redis-ha has pointed the Service's selector at the current master. `at` is the time of the last
+   * change. A `count` above 1 means that another program overwrites the selector.
    */
   readonly moved:
     | {
@@ -72,11 +72,11 @@ export interface Memory {
       }
     | undefined;
   /**
-   * Detects replicas whose full synchronization fails repeatedly. `master` is the run ID of the master. `firstAt` maps
-   * the pod UID of a replica to the master's `fullSyncs` count in the first round in which the replica's link was down.
+   * Detects replicas whose full synchronization fails repeatedly. `master` is the run ID of the master. When a
+   * replica's link goes down, `firstAt` stores the master's `fullSyncs` counter under the replica's pod UID.
    */
   readonly fullSyncCounts: { readonly master: string; readonly firstAt: ReadonlyMap<string, number> } | undefined;
-  /** since when the master has not listed a replica that tries to connect to it, by pod UID; absent: there is none */
+  /** detects stuck replicas: since when each connecting replica (by pod UID) has been missing from the master's INFO */
   readonly unlistedSince?: ReadonlyMap<string, number> | undefined;
 }
 

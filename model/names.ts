@@ -128,12 +128,12 @@ export const OWN_LABELS = { "app.kubernetes.io/name": "redis-ha" } as const;
 export const HANDLERS_LABELS = { ...OWN_LABELS, "app.kubernetes.io/component": "handlers" } as const;
 /** The Lease of the handlers: only its holder changes Redis and Sentinel. */
 export const LEASE = "redis-ha-handlers";
-/** The label of separate handlers. Its value is the only namespace whose groups they manage (ADR 0105). */
+/** The label of a handlers Deployment that manages only one namespace. The value is that namespace (ADR 0105). */
 export const HANDLERS_FOR = `${PREFIX}handlers-for`;
-/** The name of the Deployment and of the Lease of a namespace's separate handlers, or of the shared handlers. */
+/** The name of the handlers' Deployment and Lease. Pass a namespace for handlers that manage only that namespace. */
 export const handlersName = (namespace: string | undefined): string =>
   namespace === undefined ? LEASE : `${LEASE}-${namespace}`;
-/** The ServiceAccount of a namespace's separate handlers, or of the shared handlers. */
+/** The name of the handlers' ServiceAccount. Pass a namespace for handlers that manage only that namespace. */
 export const handlersAccount = (namespace: string | undefined): string =>
   namespace === undefined ? HANDLERS_ACCOUNT : handlersName(namespace);
 /** The ClusterRole with the handlers' rights in a namespace with groups. */
@@ -146,8 +146,8 @@ export const SERVICES_WEBHOOK = "services.redis-ha.io";
 export const ADMIN_PORT = 8080;
 
 /**
- * The readiness gate. True for the master, and for a replica that is connected and has caught up. Also true for a pod
- * with a volume that waits for a master, because a StatefulSet may start its next pod only when this pod is Ready.
+ * The readiness gate. It is true for the master and for replicas that are in sync. A pod with a volume also passes the
+ * gate while it waits for a master. Otherwise a StatefulSet might never start its next pod.
  */
 export const IN_SYNC_GATE = `${PREFIX}in-sync`;
 
@@ -226,7 +226,7 @@ export const GUARD_PORT = 26378;
  */
 export const TLS_FILES = { certificate: "tls.crt", key: "tls.key", authority: "ca.crt" } as const;
 
-/** The key of a Secret with more users, and the name of the file made from it: lines of a Redis ACL file. */
+/** The key in the Secret of the annotation `users-from`, and the name of the mounted file. It is a Redis ACL file. */
 export const USERS_FILE = "users.acl";
 
 /** The key of the password in the group's Secret. */
@@ -251,8 +251,8 @@ export const systemSecretName = (cluster: string): string => `${cluster}-redis-h
 export const networkPolicyName = (cluster: string): string => `${cluster}-redis-ha`;
 
 /**
- * The host names that a TLS client may expect in the master's certificate. redis-ha accepts any of them, and sends the
- * first as SNI. They name the Service, because pod names change. Every server of the group has the same certificate.
+ * The host names that a TLS client may expect in the group's certificate, which all servers share. These are DNS names
+ * of the Service, because pod names change. redis-ha accepts any of the names, and sends the first as SNI.
  */
 export const masterNames = (namespace: string, service: string): readonly [string, ...string[]] => [
   `${service}.${namespace}.svc`,
@@ -271,12 +271,13 @@ export const sentinelBudgetName = (cluster: string): string => `${cluster}-redis
 export const masterName = (namespace: string, cluster: string): string => `${namespace}.${cluster}`;
 
 /**
- * The address that a Redis replicates from while it has no master. A process listens on this port, and is stopped with
- * SIGSTOP so that it never answers. If the port were closed, Redis would log three lines a second (ADR 0006).
+ * The address of a dummy master, which a Redis follows while it has no real master. A process keeps the port open,
+ * because Redis would log three lines a second about a closed port (ADR 0006). That process is stopped with SIGSTOP, so
+ * it never answers.
  */
 export const PLACEHOLDER = { host: "127.0.0.1", port: 6378 } as const;
 
-/** The Redis parameter that makes a replica use TLS to its master, and a sentinel to all servers. */
+/** The Redis parameter that turns on TLS for the outgoing connections of replicas and sentinels. */
 export const TLS_REPLICATION = "tls-replication";
 
 /**
@@ -285,5 +286,5 @@ export const TLS_REPLICATION = "tls-replication";
  */
 export const BOOT_REPORT_PARAMETER = "syslog-ident";
 
-/** The most characters of a name in Kubernetes (a DNS subdomain). */
+/** The maximum length of a name in Kubernetes (a DNS subdomain). */
 export const LONGEST_NAME = 253;

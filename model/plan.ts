@@ -14,7 +14,7 @@ export interface RouteAction {
   readonly recordOnly: boolean;
   /** the address of the old master, whose clients are disconnected after the Service has moved */
   readonly previous: Address | undefined;
-  /** since when there was no master, in ms since 1970: the start of the timeline. Default: the start of the action */
+  /** when the group lost its master, in ms since 1970; the change is timed from here. Default: the action's start */
   readonly since?: number;
 }
 
@@ -33,7 +33,7 @@ export interface RestoreRecordAction {
   readonly epoch: number;
 }
 
-/** Promotes one replica, usually after a vote of the sentinels. Then tells them of the new master (ADR 0001). */
+/** Promotes one replica, usually after the sentinels vote. Then announces the new master to them (ADR 0001). */
 export interface PromoteAction {
   readonly kind: "promote";
   readonly cause: "bootstrap" | "recovery" | "failover" | "person";
@@ -49,7 +49,7 @@ export interface PromoteAction {
   readonly sentinels: readonly MemberFact[];
   /** announce the new master by SENTINEL REMOVE and MONITOR on all sentinels at once, instead of by a hello message */
   readonly byMonitor?: boolean;
-  /** since when there is no master, in ms since 1970: the start of the timeline. Default: the start of the action */
+  /** when the group lost its master, in ms since 1970; the change is timed from here. Default: the action's start */
   readonly since?: number;
   readonly reason: Reason;
   readonly message: string;
@@ -65,7 +65,7 @@ export interface SentinelFailoverAction {
   readonly message: string;
 }
 
-/** A planned change of master: pause, wait for equal offsets, promote, demote the old master, route, disconnect. */
+/** A planned change of master that loses no write: writes are paused until the new master has caught up. */
 export interface HandoverAction {
   readonly kind: "handover";
   /**
@@ -89,7 +89,7 @@ export interface HandoverAction {
 export interface CopyAction {
   readonly kind: "copy";
   readonly from: Address;
-  /** the source is a replica of a server that is gone, so it must become a master first */
+  /** promote the source first: it is a replica whose master is gone, so it refuses to serve other replicas */
   readonly promoteSource?: boolean;
   readonly to: Address;
   readonly message: string;
@@ -230,7 +230,7 @@ export interface MarkPodAction {
   readonly inSync: boolean | undefined;
 }
 
-/** Writes on the master Service why the group is halted, or removes that text, and removes finished requests. */
+/** Updates the master Service's annotations: sets or clears the reason for a halt, and removes finished requests. */
 export interface MarkServiceAction {
   readonly kind: "mark-service";
   readonly halted: string | undefined;

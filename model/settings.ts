@@ -38,7 +38,8 @@ export interface GroupSettings {
   readonly parallelSyncs?: number;
   readonly minReplicasToWrite?: number;
   /**
-   * set if minReplicasToWrite comes from `durability: replicated`; `minReplicasFor` may then raise it for a large group
+   * true: `minReplicasToWrite` is only a lower bound, implied by `durability: replicated`. `minReplicasFor` may use a
+   * higher value for a large group.
    */
   readonly minReplicasIsMinimum?: true;
   readonly minReplicasMaxLagS: number;
@@ -82,10 +83,9 @@ export interface ParsedSettings {
 type StringMap = Readonly<Record<string, string>>;
 
 /**
- * Reads the settings. `cluster` and `role` may also be labels; a label that differs from its annotation is an error. On
- * an injected pod (MARK.status) the label `role` is ignored, because the handlers overwrite it. The webhook has copied
- * the user's value of that label to the annotation.
- * @param forbidden annotations that this installation does not allow (`serve --forbid`): each is an error, and ignored
+ * Reads the settings. A user may also give `cluster` and `role` as labels. If a label and its annotation differ, that
+ * is an error.
+ * @param forbidden annotations that `serve --forbid` disallows. Each is reported as an error, and its value is ignored
  */
 export function parseSettings(
   annotations: StringMap,
@@ -151,16 +151,16 @@ export function parseSettings(
   checkTogether(settings, given, errors, warnings);
   const refused = exposeErrors(settings);
   if (refused.length === 0) return { settings, errors, warnings };
-  // The webhook refuses a new pod with these errors, but does not see a pod that is annotated while it runs. Drop
-  // `expose`, so that such a pod cannot expose its group.
+  // Drop the invalid `expose`, so that it cannot expose the group. The error alone is not enough: the webhook refuses
+  // only new pods, and a user can also annotate a running pod.
   const { expose: _, ...others } = settings;
   return { settings: others, errors: [...errors, ...refused], warnings };
 }
 
 /**
- * The value of min-replicas-to-write for a group of `redisPods` Redis pods. By default, the master and the required
- * replicas make up at least half of the pods. The remaining pods are then no majority, and cannot elect another master
- * (ADR 0069). A value from the annotation `min-replicas-to-write` is used unchanged.
+ * Returns min-replicas-to-write for a number of Redis pods. The annotation of that name overrides the default.
+ * By default, a master accepts writes only while too few other pods remain to elect a second master (ADR 0069).
+ * Example: with 5 pods the master needs 2 replicas, and the other 2 pods are not a majority.
  */
 export function minReplicasFor(
   redisPods: number,
@@ -181,9 +181,9 @@ export function minReplicasFor(
 export const COUNTED_LATE_MS = 2000;
 
 /**
- * The default of min-replicas-max-lag in seconds (ADR 0036). If down-after is at least 4 s, a master that is cut off
- * stops taking writes by the end of down-after. The value is at most 10 s. It is at least 2 s, so that one late
- * acknowledgement of a replica does not stop the writes of a healthy master.
+ * The default of min-replicas-max-lag in seconds: down-after minus 2 s, clamped to 2–10 s (ADR 0036).
+ * The goal is that an isolated master stops taking writes before Sentinel reports it as down.
+ * The minimum keeps one late acknowledgement of a replica from stopping the writes of a healthy master.
  */
 export function maxLagDefaultS(downAfterMs: number): number {
   return Math.min(MAX_LAG_CEILING_S, Math.max(MAX_LAG_FLOOR_S, Math.floor((downAfterMs - COUNTED_LATE_MS) / 1000)));
@@ -257,7 +257,7 @@ function exposeErrors({ expose, auth, masterService, networkPolicy }: GroupSetti
   return errors;
 }
 
-/** The annotations, completed by the two labels that may replace annotations. */
+/** Returns the annotations merged with the labels `cluster` and `role`, which a user may write instead. */
 function withLabels(annotations: StringMap, labels: StringMap, errors: string[]): Map<string, string> {
   const given = new Map(Object.entries(annotations));
   for (const [key, label] of [
@@ -265,6 +265,8 @@ function withLabels(annotations: StringMap, labels: StringMap, errors: string[])
     [ANNOTATION.role, LABEL.role],
   ] as const) {
     const value = Object.hasOwn(labels, label) ? labels[label] : undefined;
+    // Ignore the label `role` on an injected pod (MARK.status), because the handlers overwrite that label.
+    // The webhook has already copied the user's value to the annotation.
     if (value === undefined || (key === ANNOTATION.role && given.has(MARK.status))) continue;
     const annotated = given.get(key);
     if (annotated !== undefined && annotated !== value) {

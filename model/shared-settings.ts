@@ -14,8 +14,8 @@ const OF_ONE_SERVER = new RegExp(
 );
 
 /**
- * The name of a real setting: lower case, or `module.name` as a module spells it. CONFIG SET ignores case, so
- * `Requirepass` would otherwise be copied and change the password.
+ * Matches a lower-case setting name, or `module.name` in any case. Other names are not copied, because CONFIG SET
+ * ignores case: `Requirepass` would bypass OF_ONE_SERVER and change the password.
  */
 const NAME = /^([a-z][a-z0-9_-]{0,63}|[\w-]{1,64}\.[\w.-]{1,64})$/;
 

@@ -3,8 +3,8 @@
 /** Matches words that no shell interprets, such as a DNS name, an image name, `key=value` or a number. */
 const SAFE = /^([\w./:][\w./:@=-]*)?$/;
 /**
- * Also matches JSON and JSONPath that consist of such words. cmd.exe ignores single quotes, so this allows no space and
- * none of its operators. A leading `-` would make the word an option.
+ * Matches words that are safe in single quotes, such as simple JSON and JSONPath. Spaces and shell operators are not
+ * allowed, because cmd.exe ignores single quotes. A leading `-` is not allowed, because it starts an option.
  */
 const SAFE_IN_QUOTES = /^(?!-)([\w./:@=,"{}[\]-]|\\\.)+$/;
 

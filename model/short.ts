@@ -1,8 +1,8 @@
 /** The rules for the length of messages. */
 
 /**
- * The longest message, in characters. The log, the status, the page and the Events keep messages, and a tenant can
- * cause a message of a megabyte.
+ * The maximum length of a message, in characters. Without a limit, a tenant could fill the log, the status, the page
+ * and the Events with messages of a megabyte each.
  */
 const LONGEST = 4096;
 
@@ -14,7 +14,7 @@ export const short = (message: string, longest = LONGEST): string =>
   message.length <= longest ? message : `${copyOf(message.slice(0, longest))}…`;
 
 /**
- * Joins names for a message: the first `most`, and the number of the others. A tenant can create thousands of objects.
+ * Joins names for a message, and truncates a long list: "a, b and 7 more". A tenant can create thousands of objects.
  */
 export function listed(names: readonly string[], most = 20): string {
   const shown = names.slice(0, most).join(", ");

@@ -30,7 +30,7 @@ export interface GroupSummary extends GroupId {
   readonly state: GroupState;
   /** when the facts were read; absent: not yet */
   readonly readAt?: number;
-  /** the confirmed master: Sentinel or the master record names it, and its ROLE confirms it */
+  /** the master's pod, according to Sentinel or the master record; set only if the server's ROLE reply agrees */
   readonly master?: string;
   /** since when that pod is the master, as ISO time, from the master record */
   readonly since?: string;
@@ -49,7 +49,7 @@ export interface GroupSummary extends GroupId {
 
 /** Everything about one group. */
 export interface GroupStatus extends GroupSummary {
-  /** whether the replica of redis-ha that made this status holds the Lease; only then are the notes authoritative */
+  /** whether this status comes from the redis-ha pod that holds the Lease; only that pod's `notes` are authoritative */
   readonly leading: boolean;
   /** why the group is halted, as `REASON: message`; absent if it is not */
   readonly halted?: string;
@@ -66,14 +66,14 @@ export interface GroupStatus extends GroupSummary {
   };
   /** since when this replica of redis-ha sees no confirmed master; absent if there is one */
   readonly lostAt?: number;
-  /** the master record; absent: there is none, or it names a master that is chosen but not confirmed yet */
+  /** the master as recorded on the master Service; absent: no record, or the first master is not confirmed yet */
   readonly record?: MasterPeriod;
   /** the earlier master records, newest first */
   readonly history: readonly MasterPeriod[];
   readonly requests: { readonly handover?: string; readonly promote?: string };
   readonly settings: { readonly downAfterMs: number; readonly recovery: string; readonly port: number };
   readonly members: readonly MemberStatus[];
-  /** outsiders (not injected pods) whose data the group copies, or that get the data back */
+  /** Redis pods without redis-ha; the group copies its data from them (adoption) or back to them (release) */
   readonly outsiders: readonly string[];
   /** newest first */
   readonly changes: readonly Timeline[];
@@ -118,7 +118,7 @@ export interface MemberStatus {
   readonly volume?: string;
   /** the value of the readiness gate IN_SYNC_GATE (names.ts); absent: the pod has no such condition, or none yet */
   readonly inSync?: boolean;
-  /** the group that the pod's annotation names, if that is not the group in which the pod runs */
+  /** the group name in the pod's annotation; set only if the pod actually runs in a different group */
   readonly otherGroup?: string;
   /** absent: this pod runs no Redis server */
   readonly redis?: RedisStatus | Down;

@@ -13,7 +13,8 @@ const LABELS_TOO: readonly string[] = [ANNOTATION.cluster, ANNOTATION.role];
 type StringMap = Readonly<Record<string, string>>;
 
 /**
- * Longer keys get no suggestion. The webhook sees keys before the API server validates them, so they can be very long.
+ * Keys longer than this get no "did you mean" suggestion. Keys can be very long, because the webhook sees them before
+ * the API server validates them.
  */
 const LONGEST = 75;
 /** Only this many keys are checked: an object can have thousands. */

@@ -39,10 +39,10 @@ export const RULES = {
     "resetkeys &* -@all +ping +info +role +client -client|kill -client|pause -client|unpause +hello +command +subscribe +psubscribe +unsubscribe +punsubscribe " +
     "+sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels " +
     "+sentinel|myid +sentinel|ckquorum",
-  /** The user `default` while the group has pods that can log in only as `default`. */
+  /** All rights for the user `default`. Used while some pods of the group can log in only as `default`. */
   everything: "clearselectors ~* &* +@all",
 } as const;
 
-/** The password of the user for replicas. The password of the system user cannot be computed from it. */
+/** Derives the replica user's password with a one-way hash, so that it does not reveal the system user's password. */
 export const replicaPassword = (systemPassword: string): string =>
   createHash("sha256").update(`replica ${systemPassword}`).digest("hex");

@@ -36,7 +36,7 @@ export interface Replica {
   readonly handlers: boolean;
 }
 
-/** The status without `readAt`. That time changes whenever the group is read, and each change would cause a message. */
+/** The status without `readAt`. That field changes at every read, so an unchanged group would be sent repeatedly. */
 type Aged<Status> = Omit<Status, "readAt"> & {
   /** only if the status is out of date: when the group was last read */
   readonly staleSince?: number;

@@ -4,7 +4,7 @@
 
 import pino from "pino";
 
-/** The most bytes that wait for the reader of standard output. Further lines are dropped. */
+/** The size of the log buffer, in bytes. If standard output is slow and the buffer is full, new lines are dropped. */
 const MOST_UNWRITTEN = 8 * 1024 * 1024;
 
 export type Logger = pino.Logger;

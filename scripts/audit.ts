@@ -18,7 +18,7 @@ export interface Verdict {
   readonly lines: readonly string[];
 }
 
-/** Reads the output of `npm audit --json`. Only a complete report can say that there is no vulnerability. */
+/** Parses the output of `npm audit --json`. An incomplete report counts as a failure, not as "no vulnerabilities". */
 export function auditVerdict(output: string): Verdict {
   const { vulnerabilities, metadata } = asJson<Audit>(output) ?? {};
   if (vulnerabilities === undefined || metadata === undefined)

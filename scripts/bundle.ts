@@ -32,12 +32,13 @@ export async function buildProgram(folder: string, images?: Images): Promise<Met
     // With "esm", Node would compile the program more slowly. It would also read all exports of each built-in module,
     // which loads undici (30 ms, 5 MiB).
     format: "cjs",
-    // The handlers start this file again as their TLS process (handlers/tls/command.ts).
+    // CommonJS has no import.meta. The handlers need the bundle's path to spawn it as their TLS process
+    // (handlers/tls/command.ts).
     define: { "import.meta.filename": "__filename" },
     // Minifying halves the file. Names stay, for the stack traces in the log.
     minifySyntax: true,
     minifyWhitespace: true,
-    // A single character beyond Latin-1 would double the memory for the source text.
+    // Escape non-ASCII characters. One character beyond Latin-1 would double V8's memory for the whole source text.
     charset: "ascii",
     target: "node22",
     sourcemap: false,
@@ -47,7 +48,7 @@ export async function buildProgram(folder: string, images?: Images): Promise<Met
     logLevel: "warning",
     plugins: [pageInBundle, manifestsInBundle(images)],
   });
-  // Replace the file in one step, because another test may be starting the program.
+  // Replace the file atomically. Tests run in parallel, and one may start the program while another rebuilds it.
   const draft = `${out}.${randomUUID()}`;
   await mkdir(folder, { recursive: true });
   await writeFile(

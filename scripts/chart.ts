@@ -18,7 +18,7 @@ const OVERLAYS = join(import.meta.dirname, "..", "manifests", "overlays");
 const HEAD =
   "{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}\n";
 
-/** Helm creates the namespace (--create-namespace). */
+/** The chart omits the Namespace object, because Helm creates the namespace itself (--create-namespace). */
 const LEFT_OUT = ["namespace.yaml"];
 
 type Change = readonly [place: string, template: string];
@@ -178,7 +178,10 @@ function withValues(name: string, text: string, changes: readonly Change[]): str
   return done;
 }
 
-/** An account, a Deployment and a budget for each of `onlyNamespaces`, as in cli/install/separate-handlers.ts. */
+/**
+ * The template that gives each namespace in `onlyNamespaces` its own handlers: a ServiceAccount, a Deployment and a
+ * PodDisruptionBudget. cli/install/separate-handlers.ts does the same for the command line.
+ */
 function separateHandlers(): Template {
   const changed = (file: string, changes: readonly Change[]): string =>
     withValues(file, baseFiles().find(({ name }) => name === file)?.text ?? "", [
@@ -191,7 +194,8 @@ function separateHandlers(): Template {
     ["serviceAccountName: redis-ha\n", `serviceAccountName: ${handlersAccount("{{ $namespace }}")}\n`],
   ]);
   const account = inRelease(asYaml(separateAccount("{{ $namespace }}")));
-  // Keep only the last YAML document, the handlers' budget. Remove its last rule, which excludes separate handlers.
+  // Reuse the PodDisruptionBudget of the shared handlers, which is the last YAML document in the file. Remove its last
+  // selector rule, which would exclude the pods of the separate handlers.
   const budget = changed("pod-disruption-budget.yaml", [])
     .replace(/^.*---\n/s, "")
     .replace(/ *# Separate handlers.*/s, "");

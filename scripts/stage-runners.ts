@@ -26,9 +26,9 @@ export const ROOT = join(import.meta.dirname, "..");
 const STILL_RUNNING_MS = 10_000;
 const REASON_LINES = 12;
 /**
- * A shell script that executes its arguments at the lowest priority. `nice` alone is not enough, because Linux first
- * divides the CPU time between sessions ("The autogroup feature" in sched(7)). So the script also lowers the priority
- * of its session. Start the script in a new session, or other programs slow down too.
+ * A shell script that runs a command at the lowest priority. Linux divides CPU time between sessions first, so the
+ * script also lowers the priority of its session ("The autogroup feature" in sched(7)). Start the script in a new
+ * session, or other programs slow down too.
  */
 const AT_LOWEST_PRIORITY = '{ echo 19 >/proc/self/autogroup; chrt --idle -p 0 $$; } 2>/dev/null; exec nice -n 19 "$@"';
 
@@ -93,7 +93,7 @@ export function vitest(project: string, reporter: string): Run {
   };
 }
 
-/** Counts a crash, a file that could not be loaded, and a file without tests as failures. */
+/** Counts the tests in Vitest's report. A crash is a failure too, and so is a file in which no test ran. */
 function count(project: string, code: number, file: string): Result {
   const result: Result = { passed: 0, failed: 0, skipped: 0, notes: [] };
   const fail = (note: string): void => {
@@ -124,7 +124,10 @@ function count(project: string, code: number, file: string): Result {
   return result;
 }
 
-/** The start of the error messages, indented. CI may show only the end of the output, so the summary repeats them. */
+/**
+ * Returns the first lines of a test's errors, indented for the final summary. The summary repeats the errors, because
+ * CI may show only the end of the output.
+ */
 function reasonOf(messages: readonly string[]): string {
   const lines = messages
     .join("\n")
@@ -136,7 +139,7 @@ function reasonOf(messages: readonly string[]): string {
     .join("\n");
 }
 
-/** Runs a script of the repository with this Node. Ends it after its time limit. */
+/** Runs a script of the repository with the current Node binary. Sends SIGTERM to the script on timeout. */
 async function start(command: readonly string[], limits: Limits, attached: boolean): Promise<{ code: number; output: string }> {
   const [script = "", ...args] = command;
   const shellScript = limits.lowestPriority ? AT_LOWEST_PRIORITY : 'exec "$@"';
@@ -147,8 +150,8 @@ async function start(command: readonly string[], limits: Limits, attached: boole
     timeout: limits.timeMs,
     killSignal: "SIGTERM",
   });
-  // On Ctrl-C, keep running until the child has cleaned up. A child at the lowest priority has its own session and gets
-  // no signal from the terminal, so forward the signal to that child.
+  // Catch Ctrl-C, so that this process keeps running until the child has cleaned up. Forward the signal to a child with
+  // `lowestPriority`, which runs detached and gets no signals from the terminal.
   const interrupt = (): boolean => limits.lowestPriority && child.kill("SIGINT");
   process.on("SIGINT", interrupt);
   const stop = (): boolean => child.kill("SIGTERM");

@@ -11,10 +11,7 @@ import { both, program, type Result, ROOT, type Run, seconds, vitest } from "./s
 interface Stage {
   readonly what: string;
   readonly limitMinutes: number;
-  /**
-   * If set, this stage runs in the background. The value names a later stage, which starts only after this stage has
-   * ended.
-   */
+  /** The name of a later stage. If set, this stage runs in the background, and the named stage waits for it. */
   readonly inBackgroundUntil?: string;
   /** true: in the background, the stage gets only the CPU time that the other stages do not use */
   readonly lowestPriority?: boolean;
@@ -42,7 +39,7 @@ const STAGES: Readonly<Record<string, Stage>> = {
     lowestPriority: true,
     run: vitest("simulation", "verbose"),
   },
-  // The next four stages mostly wait, so they run in pairs (ADR 0097).
+  // The next four stages use little CPU, so they run two at a time (ADR 0097).
   conformance: {
     what: "the simulator's models compared with real servers",
     limitMinutes: 10,

@@ -1,13 +1,14 @@
 /**
- * Recognizes requests that come through the API server's proxy for pods. An ended pod keeps its address in its status.
- * If a pod of redis-ha gets that address, a tenant can reach it through the proxy of the ended pod, despite any
- * NetworkPolicy.
+ * Recognizes requests that come through the API server's `pods/proxy`, because they can bypass a NetworkPolicy. A
+ * tenant's terminated pod keeps its IP in its status, and a redis-ha pod may later get the same IP. A proxy request to
+ * the terminated pod then reaches redis-ha.
  */
 import type { IncomingHttpHeaders } from "node:http";
 
 /**
- * Whether the request came through that proxy. The proxy sets X-Forwarded-Uri, unless the header Connection contains
- * "upgrade" (apimachinery: proxy/transport.go, and IsUpgradeRequest in httpstream). An admission request has neither.
+ * Whether the request came through `pods/proxy`. A proxied request has either X-Forwarded-Uri, or "upgrade" in its
+ * Connection header. An admission request has neither.
+ * Source in apimachinery: proxy/transport.go, and IsUpgradeRequest in httpstream.
  */
 export const isProxied = (headers: IncomingHttpHeaders): boolean =>
   headers["x-forwarded-uri"] !== undefined || /upgrade/i.test(headers.connection ?? "");

@@ -23,9 +23,9 @@ import { createTurns, type Turn } from "./turns.ts";
 export const BODY_LIMIT = 7 * 1024 * 1024;
 /** A body with more bytes than this is large, and uses LARGE_ROOM. So usual pods never wait behind a large body. */
 const LARGE = 128 * 1024;
-/** Room in bytes for large bodies that are read at the same time: enough for one of the largest objects in etcd. */
+/** The memory budget in bytes for reading large bodies. The largest object that etcd stores fits into it. */
 const LARGE_ROOM = 2 * 1024 * 1024;
-/** Room in bytes for all other bodies that are read at the same time: enough for hundreds of usual pods. */
+/** The memory budget in bytes for reading all other bodies. Hundreds of typical pods fit into it at once. */
 const USUAL_ROOM = 4 * 1024 * 1024;
 /**
  * The most bytes of USUAL_ROOM that one caller can use. Without this limit, any pod could fill USUAL_ROOM by announcing
@@ -33,9 +33,9 @@ const USUAL_ROOM = 4 * 1024 * 1024;
  */
 const USUAL_SHARE = USUAL_ROOM / 8;
 /**
- * `room` limits the total bytes of the bodies of all open requests. It fits 600 bodies of 100,000 bytes: by default,
- * an API server handles at most 600 requests at once. A body that waits for its turn counts as at most `ahead` bytes,
- * because Node buffers no more of that body.
+ * `room` is the memory budget in bytes for all open requests. It fits 600 bodies of 100,000 bytes: by default, an API
+ * server handles at most 600 requests at once.
+ * `ahead` is the most bytes that Node buffers for a waiting request. The rest of a body counts once its turn begins.
  */
 const OPEN = { room: 60_000_000, ahead: 300_000 } as const;
 /** A response with more characters than this counts against `OPEN.room`. The response for a typical pod is shorter. */
@@ -102,7 +102,7 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
     request.body = undefined;
     if (typeof payload !== "string" || payload.length <= LONG_ANSWER) return;
     hold(request, reply, 2 * Buffer.byteLength(payload));
-    // An idle connection would keep the buffers of its longest response.
+    // Close the connection, because it would keep the buffers of this long response while idle.
     reply.header("connection", "close");
   });
 
@@ -156,9 +156,9 @@ const lengthOf = ({ headers }: FastifyRequest): number => Number(headers["conten
 const refusal = (statusCode: number, message: string): Error => Object.assign(new Error(message), { statusCode });
 
 /**
- * Frees the memory of a large review after its answer. The bytes of a body are outside V8's heap, so V8 would
- * collect them only after a dozen large reviews. The collection takes about 1 ms, while the review takes 10 ms. `gc`
- * exists because the manifest starts Node with --expose-gc.
+ * Forces a minor garbage collection after a large review, and ends its turn. Bodies are outside V8's heap, so V8 itself
+ * would collect only after a dozen large reviews. The collection adds about 1 ms to a review of 10 ms. `gc` exists
+ * because the manifest starts Node with --expose-gc.
  */
 function afterLarge(turn: Turn): void {
   globalThis.gc?.({ type: "minor" });

@@ -1,6 +1,6 @@
 /**
- * Provides the buffers for request bodies. V8 starts a full garbage collection after a few megabytes of new buffers,
- * which takes as long as a large review. So large bodies reuse one buffer.
+ * Provides the buffers for request bodies. Large bodies reuse one buffer, because a few megabytes of new buffers
+ * trigger a full garbage collection. One collection takes as long as answering a large AdmissionReview.
  */
 
 export interface BodyBuffer {

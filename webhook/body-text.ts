@@ -2,15 +2,15 @@
 import { isAscii, isUtf8 } from "node:buffer";
 
 /**
- * The most bytes to decode at once. Node keeps a string of about 1 MB or more outside V8's heap (EXTERN_APEX in
- * string_bytes.cc). Only a full garbage collection frees such a string, and that takes longer than the review.
- * Pieces of this size also avoid V8's slow allocation of large objects.
+ * Decoding in pieces of this many bytes keeps the strings cheap. Node stores a string of about 1 MB or more outside
+ * V8's heap (EXTERN_APEX in string_bytes.cc), where only a slow, full garbage collection frees it. Small pieces also
+ * avoid V8's slow allocation of large objects.
  */
 const PIECE = 100_000;
 
 /**
- * Returns the text, or "" if the bytes are not valid UTF-8. Decoding would turn each invalid byte into U+FFFD, which
- * takes three bytes if the answer quotes it.
+ * Returns the text, or "" if the bytes are not valid UTF-8. Invalid input could inflate a response that quotes it,
+ * because each invalid byte would become the three-byte character U+FFFD.
  */
 export function textOf(bytes: Buffer): string {
   if (!isAscii(bytes)) return isUtf8(bytes) ? bytes.toString("utf8") : "";

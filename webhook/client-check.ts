@@ -25,8 +25,8 @@ const HELLO = { recordType: 22, bodyAt: 9 } as const;
 /** Makes the server run TLS over checked streams. Call this function before adding listeners for `connection`. */
 export function checkClients(server: Server, { newCheck }: ClientCa, logger: pino.Logger): void {
   const [startTls] = server.listeners("connection");
-  // Node does not say which stream belongs to a TLS socket. But it emits `keylog` synchronously while OpenSSL reads the
-  // stream. So each connection sets `onKeyLog` only while it passes its own bytes to OpenSSL.
+  // Routes each `keylog` event to the check of its connection. Node does not say which stream caused the event, but
+  // emits it synchronously. So each connection sets `onKeyLog` only while it passes its own bytes to OpenSSL.
   let onKeyLog: ((line: Buffer, socket: TLSSocket) => void) | undefined;
   server.on("keylog", (line, socket) => onKeyLog?.(line, socket));
 

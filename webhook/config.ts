@@ -77,7 +77,8 @@ export function injectOptions(): Option[] {
 export function injectConfig(version: string, flags: InjectFlags = {}): InjectConfig {
   return {
     version,
-    // A node could pull a name without a registry from a stranger. No registry can have the name registry.invalid.
+    // The default uses registry.invalid, a host that cannot exist. Without a registry in the image name, a node could
+    // pull an untrusted image from a public registry.
     bootImage: flags.bootImage ?? `registry.invalid/redis-ha-boot:${version}`,
     bootImagePullPolicy: flags.bootImagePullPolicy ?? "IfNotPresent",
     bootPullSecrets: flags.bootPullSecrets ?? [],

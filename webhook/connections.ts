@@ -35,9 +35,9 @@ interface Share {
 }
 
 /**
- * Returns a function that counts a connection with a weight (default 1). Each call returns a callback that stops
- * counting the connection. While the total weight exceeds `most`, the limit closes connections. It picks the heaviest
- * address, then the heaviest namespace at that address, and closes that namespace's oldest connection.
+ * Returns a function that registers a connection with a weight (default 1), and gives back a release callback. While
+ * the total weight exceeds `most`, connections are evicted. An eviction picks the address with the most weight, then
+ * its namespace with the most weight, and closes the oldest connection there.
  */
 export function connectionLimit(most: number): (socket: Socket, weight?: number, review?: OpenReview) => () => void {
   const callers = new Map<string, Share>();

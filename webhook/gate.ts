@@ -7,15 +7,15 @@ import type { Socket } from "node:net";
 import { Server as TlsServer } from "node:tls";
 
 /**
- * Limits the pieces (reads from the socket) of a request, because each needs about 200 bytes of memory. A request may
- * have `free` pieces, plus one for every `bytes` bytes. The API server stays within this limit: Go splits a body into
- * TLS records of more than 1,100 bytes.
+ * A token bucket for the pieces (socket reads) of a request, because each piece needs about 200 bytes of memory. The
+ * bucket holds 64 tokens. Each piece costs one token, and every 1024 received bytes add one. The API server never runs
+ * out of tokens: Go splits a body into TLS records of more than 1,100 bytes.
  */
 const PIECES = { free: 64, bytes: 1024 } as const;
 const END_OF_HEAD = "\n\r\n";
 /**
- * The most unsent answers when a request begins. A client with more does not read its answers. The limit is not 0,
- * because Node can report an answer as sent after the client has received it.
+ * How many responses may still be unsent when the next request begins. Above this limit, the client is not reading
+ * them, and is disconnected. The limit is not 0, because Node can be late in reporting a response as sent.
  */
 const MOST_UNSENT = 1;
 
@@ -51,8 +51,8 @@ class Gate {
     this.#socket = socket;
     this.#bodies = bodies;
     this.#requestsLeft = mostRequests;
-    // Node's `data` listener calls the parser. Once a second listener is added, the parser stops reading the socket
-    // directly, and gets only the bytes that this class passes on.
+    // Put this class between the socket and the parser, by replacing Node's `data` listener. The parser normally reads
+    // the socket directly, but Node turns that off when a `data` listener is added.
     const [parse] = socket.listeners("data");
     this.#parse = (bytes) => parse?.(bytes);
     socket.removeAllListeners("data").on("data", (bytes: Buffer) => this.#read(bytes));

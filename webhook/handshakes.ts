@@ -1,13 +1,13 @@
 /**
- * Starts the TLS handshakes of different client addresses in turn. So a pod that opens many connections does not delay
- * the API server (ADR 0092).
+ * Starts TLS handshakes round-robin by client address. So a pod that opens many connections does not delay the API
+ * server (ADR 0092).
  */
 import type { Socket } from "node:net";
 import type { Server } from "node:tls";
 
 /**
- * The most connections that are accepted between two handshakes. Node accepts one connection in each iteration of its
- * event loop, in order of arrival. Accepting is much cheaper than a handshake, so it has priority.
+ * While connections keep arriving, the server accepts this many for each handshake that it starts. Accepting has
+ * priority because it is much cheaper. Node accepts only one connection in each iteration of its event loop.
  */
 const ACCEPTS_FIRST = 16;
 

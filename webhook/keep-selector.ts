@@ -12,16 +12,15 @@ const selectorOf = (service: unknown): StringMap => stringMap(at(service, "spec"
 const labelOf = (service: unknown): string | undefined => stringMap(at(service, "metadata", "labels"))[LABEL.cluster];
 
 /**
- * Returns an operation that restores the old selector, with only its keys `cluster` and `instance`. Returns no
- * operation if the new selector already equals that result, or selects the master that the Service's annotation names.
- * Never refuses the request.
+ * Returns a patch that restores the old selector, with only its keys `cluster` and `instance`. A new selector is
+ * allowed if it selects the pod in the annotation `redis-ha.io/master`. Never refuses the request.
  */
 export function keepSelector(service: unknown, old: unknown): InjectResult {
   const group = labelOf(service);
   const record = stringMap(at(service, "metadata", "annotations"))[MARK.master];
   const { [LABEL.cluster]: cluster, [LABEL.instance]: instance } = selectorOf(old);
-  // Without the group label or the master annotation, the Service no longer belongs to the group. redis-ha removes the
-  // annotation when it stops managing a Service.
+  // Allow any selector if the Service leaves the group, that is, loses its group label or its master annotation.
+  // redis-ha itself removes the annotation when it stops managing a Service.
   if (group === undefined || group !== labelOf(old) || record === undefined) return none();
   if (cluster === undefined || instance === undefined) return none();
   const kept = { [LABEL.cluster]: cluster, [LABEL.instance]: instance };
@@ -38,7 +37,7 @@ export function keepSelector(service: unknown, old: unknown): InjectResult {
   };
 }
 
-/** The instance label of the recorded master. */
+/** Reads the master pod's instance label from the JSON in the annotation `redis-ha.io/master`. */
 function instanceOf(record: string): Json | undefined {
   return at(parseAnnotation(record), "instance");
 }

@@ -1,5 +1,6 @@
 /**
- * Reads the namespace of a review from the first bytes of its body, before the review waits for its turn (ADR 0100).
+ * Reads the namespace from the first bytes of an AdmissionReview. The webhook needs the namespace early, because it
+ * queues requests by namespace before it reads their whole bodies (ADR 0100).
  */
 import type { Readable } from "node:stream";
 
@@ -15,8 +16,8 @@ export const FIRST_BYTES = 1024;
 const NAMESPACE = /"namespace":"([^"]*)"/;
 
 /**
- * Resolves to the namespace, or to "" if the first bytes name none. The bytes stay in the stream. Never resolves if the
- * caller disconnects before it has sent them.
+ * Resolves to the namespace, or to "" if the first bytes contain no namespace. The bytes stay in the stream. Never
+ * resolves if the client disconnects before it has sent these bytes.
  * @param length the announced length of the body, at least 1
  */
 export function namespaceOf(body: Readable, length: number): Promise<string> {
@@ -28,7 +29,8 @@ export function namespaceOf(body: Readable, length: number): Promise<string> {
       resolve(NAMESPACE.exec(first.toString("latin1"))?.[1] ?? "");
       return true;
     };
-    // Keep one listener. Node emits `readable` at once for each new listener, so `once` in a loop would never wait.
+    // Use one listener for all retries. Node emits `readable` immediately for each new listener, so calling
+    // `body.once()` for each retry would be a busy loop.
     const retry = (): void => {
       if (found()) body.off("readable", retry);
     };

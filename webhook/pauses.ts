@@ -5,20 +5,26 @@
  */
 
 /**
- * CPU time in ms. A review may use `free`, which is several times the usual time. For each further ms, the namespace
- * waits `factor` ms. So costly reviews of one namespace use about a third of a core.
+ * A review may use 5 ms of CPU time (`free`), several times the usual amount. Each further ms pauses its namespace for
+ * 2 ms (`factor`). This limits the costly reviews of one namespace to about a third of a core.
  */
 const COST = { free: 5, factor: 2 } as const;
 /** The longest pause. The API server waits at most 5 s for an answer. */
 const MOST_MS = 2000;
-/** For this many ms after a caller has connected, each other caller gets at most half of a core. */
+/**
+ * How long a connection counts as new. To leave CPU time for its TLS handshake, each other caller is throttled to half
+ * of a core during this time.
+ */
 const NEW_CALLER_MS = 1000;
 
 export class Pauses {
-  /** by `ADDRESS`, or by `ADDRESS NAMESPACE`, so that another caller cannot pause a namespace by forging its name */
+  /**
+   * The current pauses, keyed by `ADDRESS` or `ADDRESS NAMESPACE`. Every key contains the address, so a caller that
+   * forges a namespace pauses only its own reviews.
+   */
   readonly #running = new Map<string, { readonly until: number; readonly timer: NodeJS.Timeout }>();
   readonly #listeners: (() => void)[] = [];
-  /** the last connections of the two addresses that connected last, the newest first */
+  /** the two most recent client addresses, each with the time of its last connection; newest first */
   #connections: readonly { readonly address: string; readonly at: number }[] = [];
 
   /** Whether the reviews of this namespace from this address must wait. */
@@ -46,12 +52,13 @@ export class Pauses {
     if (elapsedMs <= COST.free && !delaysOther) return;
     const { user, system } = process.threadCpuUsage(before);
     const costMs = Math.min(elapsedMs, (user + system) / 1000);
-    // A pod that calls the webhook directly can name a new namespace in each review. So its whole address must wait.
+    // Pause the whole address. A pod that calls the webhook directly could evade the pause of a namespace by sending a
+    // different namespace in each review.
     if (delaysOther) this.#extend(address, began, costMs);
     if (costMs > COST.free) this.#extend(`${address} ${namespace}`, began, COST.factor * (costMs - COST.free));
   }
 
-  /** Adds `addedMs` to the part of a pause that was left when the work began. */
+  /** Starts a pause, or extends it by `addedMs`. The time spent on the review does not count as paused time. */
   #extend(key: string, began: number, addedMs: number): void {
     const earlier = this.#running.get(key);
     clearTimeout(earlier?.timer);

@@ -18,8 +18,8 @@ const GROUP_VERSION_RESOURCE = {
 } as const;
 
 /**
- * A JSON Schema that is strict about the fields in use, and allows fields of later versions. It is written as plain
- * data, because importing one of typebox's builder functions would load all of them.
+ * The JSON Schema of a review. It checks the fields that the webhook uses, and allows unknown fields. It avoids
+ * typebox's builder functions, because importing one of them would load them all.
  */
 const ADMISSION_REVIEW = {
   type: "object",
@@ -42,7 +42,8 @@ const ADMISSION_REVIEW = {
         userInfo: { type: "object", properties: { username: { type: "string", maxLength: 4096 } } },
         object: {},
         oldObject: {},
-        // Forbid this key in a request, because callers of `parseReview` recognize an error by it.
+        // Forbid the key `problem`. `parseReview` returns errors as `{ problem }`, so a request with this key would
+        // look like an error.
         problem: false,
       },
     },
@@ -83,7 +84,7 @@ export function answer(uid: string, { denied, operations, warnings, auditAnnotat
     warnings: warnings.length > 0 ? shortWarnings(warnings) : undefined,
     auditAnnotations,
   }).slice(1, -1);
-  // The patch is most of the answer. Base64 needs no escaping, so JSON.stringify does not have to scan it.
+  // For speed, append the large patch as text, outside the JSON.stringify call above. Base64 needs no escaping.
   const patch =
     denied === undefined && operations.length > 0
       ? `,"patchType":"JSONPatch","patch":"${Buffer.from(JSON.stringify(operations)).toString("base64")}"`

@@ -59,15 +59,15 @@ export interface Webhook {
 }
 
 /**
- * How long an idle connection stays open. The API server closes its idle connections after 90 s. With a shorter time,
- * the webhook could close a connection just as a request arrives. `headersTimeout` and `requestTimeout` get this value
- * too, because Node also applies them while a connection waits for its first request.
+ * The idle timeout of a connection. It exceeds the API server's 90 s, so that the API server closes first. Otherwise
+ * the webhook could close a connection just as a request arrives. `headersTimeout` and `requestTimeout` use this value
+ * too, because Node applies them while a connection waits for its first request.
  */
 const IDLE_MS = 100_000;
 /** Time limit in ms for the body of a request. The API server waits at most 5 s for an answer (timeoutSeconds). */
 const REQUEST_MS = 10_000;
 
-/** How many bytes of a waiting body each stream reads ahead. A usual review fits, so its stream is never paused. */
+/** How many bytes a stream buffers until the body is read. A typical review fits, so it causes no backpressure. */
 const READ_AHEAD = 16 * 1024;
 
 export function createWebhook(options: WebhookOptions): Webhook {
@@ -113,8 +113,8 @@ export function createWebhook(options: WebhookOptions): Webhook {
   app.post("/mutate/workloads", review);
   app.post("/mutate/services", review);
 
-  // Fastify itself sets `connection: close` only for requests that begin after app.close(). Without this hook the
-  // connections of earlier requests would stay open, and app.close() would wait for them.
+  // During shutdown, close each connection after its response. Otherwise app.close() would wait for the connection.
+  // Fastify sets this header itself, but only for requests that begin after app.close().
   app.addHook("onSend", async (_request, reply) => {
     if (draining) reply.header("connection", "close");
   });
@@ -172,7 +172,7 @@ function handle({ config, logger, metrics, random, now }: WebhookOptions, reques
   metrics.seconds.observe({ kind }, Number(process.hrtime.bigint() - started) / 1e9);
   const line = { uid: review.uid, subject, outcome, operations: operations.length, warnings, dryRun: review.dryRun === true };
   if (denied !== undefined) logger.info({ ...line, message: denied.message }, "admission denied");
-  // The logged user shows which program keeps changing the selector.
+  // Log the user too, to show which program keeps changing the selector.
   else if (outcome === "selector-kept")
     logger.info({ ...line, user: review.userInfo?.username }, "selector of a master Service kept");
   else logger.debug(line, "admission");

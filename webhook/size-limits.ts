@@ -68,14 +68,17 @@ function hasLongAnnotations(object: unknown): boolean {
   );
 }
 
-/** Whether a container or volume has a name longer than LONGEST_NAME. Thousands of messages could repeat that name. */
+/**
+ * Whether a container or volume has a name longer than LONGEST_NAME. Error messages quote these names, so a huge name
+ * could be copied thousands of times.
+ */
 function hasLongName(object: unknown): boolean {
   // The API server checks the length of names only after the webhooks.
   const isLong = (entry: Json): boolean => (asString(asObject(entry)?.name)?.length ?? 0) > LONGEST_NAME;
   return podSpecsOf(object).some((spec) => LISTS.some((list) => asArray(at(spec, list))?.some(isLong)));
 }
 
-/** The spec of a pod, and that of a workload's template. A forged object can have both. */
+/** Returns the pod specs: `spec.template.spec` for a workload, `spec` for a pod. A forged object can use both. */
 const podSpecsOf = (object: unknown): unknown[] =>
   [at(object, "spec", "template", "spec"), at(object, "spec")].filter((spec) => spec !== undefined);
 

@@ -10,7 +10,7 @@ export interface Turn {
   readonly end: () => void;
 }
 
-/** Returns a turn for this many bytes from the caller with this address, for a review of this namespace. */
+/** Requests a turn for one AdmissionReview. Takes the body size, the caller's IP address and the namespace. */
 export type Turns = (bytes: number, address: string, namespace: string) => Turn;
 
 interface Waiting {
@@ -19,16 +19,16 @@ interface Waiting {
 }
 
 interface Caller {
-  /** the bytes of its turns that have begun */
+  /** the total body size of the running turns of this caller, in bytes */
   held: number;
-  /** the queue of each namespace, in the order of their next turns; no queue is empty */
+  /** one queue for each namespace with waiting turns, in round-robin order */
   readonly waiting: Map<string, Set<Waiting>>;
 }
 
 /**
- * Turns begin while the sum of their bytes is at most `room`. Callers alternate, and so do the namespaces of one
- * caller. The turns of one namespace begin in order of arrival. After `maxDelayMs` the bytes of a slow turn no longer
- * count, so that it does not delay the others.
+ * Creates a scheduler that lets the running turns use at most `room` bytes in total. It serves the callers round-robin,
+ * and also the namespaces of each caller. Each namespace has a FIFO queue. A slow turn stops counting against `room`
+ * after `maxDelayMs`, so that other turns can begin.
  * @param share the most bytes for one caller, so that it cannot take all of `room`. A larger turn counts as `share`
  * @param pauses the namespaces whose turns cannot begin now
  */
@@ -40,7 +40,7 @@ export function createTurns(room: number, maxDelayMs: number, share: number = ro
     callers.set(address, caller);
   };
   const beginTurns = (): void => {
-    // If an entry moves to the end of the Map, this loop visits it again. So a caller can begin several turns.
+    // A caller can begin several turns in one call: after `moveToEnd`, this loop visits the caller again.
     for (const [address, caller] of callers) {
       const [, queue] = [...caller.waiting].find(([namespace]) => !pauses.has(address, namespace)) ?? [];
       const [next] = queue ?? [];

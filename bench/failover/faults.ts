@@ -22,11 +22,11 @@ export interface Fault {
   /** Ends the fault, for example with SIGCONT after SIGSTOP. */
   undo?(victim: Victim): Promise<void>;
   /**
-   * the fault ends the master's process. If the tested solution has `masterMayReturn` (stack.ts), the restarted server
-   * may become the master again, so the run does not wait for another master
+   * the fault terminates the master's process. Plain Sentinel may keep the restarted server as its master, so those
+   * runs do not wait for a new master (`masterMayReturn` in stack.ts)
    */
   readonly ends?: boolean;
-  /** not part of the benchmark unless requested */
+  /** the fault runs only if `--only` lists it */
   readonly extra?: boolean;
   /** after the fault any pod may be the master, including the former master. This applies to all tested solutions */
   readonly anyMaster?: boolean;

@@ -1,7 +1,7 @@
 /**
- * Causes failovers in quick succession: kills the master with SIGKILL as soon as the group is healthy again.
- * A promoted server keeps the replication ID of its former master in `master_replid2`. If the new master has the
- * killed master's ID there, exactly one promotion took place.
+ * Causes failovers in quick succession: kills the master with SIGKILL as soon as the group is healthy again. Checks
+ * that each kill causes exactly one promotion: the new master's previous replication ID (`master_replid2`) must be the
+ * ID of the killed master.
  */
 import { messageOf, say, waitUntil } from "../../test/e2e/lib/wait.ts";
 import { quantile } from "../quantile.ts";

@@ -55,7 +55,7 @@ if (unknown.length > 0)
   throw new Error(`--only ${unknown.join(",")}: unknown fault; use ${Object.keys(FAULTS).join(", ")}, ${FORCED}`);
 if (values.before !== undefined && values.append) throw new Error("--before does not go with --append");
 const solutions = values.solutions.split(",");
-// The second cluster would slow down the other measurements.
+// --before starts a second cluster, which would slow down the other solutions and the forced failovers.
 if (values.before !== undefined && (values.solutions !== "redis-ha" || names.includes(FORCED)))
   throw new Error(`--before needs --solutions redis-ha, and does not go with --only ${FORCED}`);
 if (!solutions.every((name) => SOLUTIONS.some((known) => known === name)))
@@ -147,7 +147,10 @@ for (const {
 } of versions)
   if (failures.length > 0) say(`${failures.length} runs of ${commit} failed: ${JSON.stringify(failures)}`);
 
-/** Starts a cluster, and installs this checkout or the commit `before`. */
+/**
+ * Starts a cluster and installs redis-ha.
+ * @param before the commit to install; default: this checkout
+ */
 async function open(cluster: string, before?: string): Promise<Version> {
   await up({ name: cluster, nodes: NODES, images: [image, "docker.io/library/haproxy:2.6"], restartBackoffMaxS: 1 });
   const site = await Site.open(cluster, image, before === undefined ? undefined : (k8s) => installCommit(k8s, cluster, before));
@@ -161,7 +164,10 @@ async function open(cluster: string, before?: string): Promise<Version> {
   return version;
 }
 
-/** Causes each fault `count` times. The versions take turns, because the speed of a machine changes within minutes. */
+/**
+ * Causes each fault `count` times. Alternates between the versions, so that changes in the machine's speed affect both
+ * versions equally.
+ */
 async function measure(compared: readonly Measured[], count: number): Promise<void> {
   for (const { stack } of compared) await untilWhole(stack, "at the start");
   for (const name of names) {
@@ -175,7 +181,7 @@ async function measure(compared: readonly Measured[], count: number): Promise<vo
   }
 }
 
-/** Causes the fault once, and records the result. Returns whether the group is whole afterwards. */
+/** Causes the fault once, and records the result. Returns whether the group is fully healthy afterwards. */
 async function runOnce({ stack, site, results, commit }: Measured, name: string, fault: Fault, run: string): Promise<boolean> {
   try {
     const samples = await sample(stack, name, fault, Math.floor(Number(values.writers) / stack.paths.length));

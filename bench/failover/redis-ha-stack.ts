@@ -1,5 +1,6 @@
 /**
- * The group of redis-ha: the quickstart's Deployment with one pod per node, so that a fault of a node affects one pod.
+ * Deploys and inspects a Redis group that redis-ha manages. The group is the quickstart's Deployment with one pod per
+ * node, so that a node fault affects only one pod.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -122,7 +123,8 @@ export class RedisHaStack implements Stack {
    */
   async steps(since: string): Promise<Timeline | undefined> {
     return await waitUntil("the timeline", STEPS_MS, async () => {
-      // Read the Service, because each version stores its timelines there. A timeout would give one version more rest.
+      // Read the timelines from the Service, where every version of redis-ha stores them. Otherwise an older version
+      // (--before) could time out here, and its longer pause between runs would distort the comparison.
       const all = await this.group.timelines();
       const found = all.find(({ startedAt }) => startedAt >= since);
       if (found === undefined) throw new Error("the handlers have not stored it yet");

@@ -100,9 +100,9 @@ export function routingTimes(samples: readonly Sample[]): number[] {
 const FIRST_WRITE = "first write";
 
 /**
- * Splits each gap (the time without an acknowledged write) into parts, and returns the mean of each part, in ms. A
- * part is named after the step that ends it. The first part begins at the last acknowledged write, and is negative if
- * the first step came earlier. The last part ends at the next acknowledged write. The parts add up to the mean gap.
+ * A gap is the time without an acknowledged write. Cuts each gap at the failover steps, and
+ * returns the mean length of each part, in ms. Each part is named after the step at its end. The first part is negative
+ * if its step happened before the gap began.
  */
 export function partMeans(samples: readonly Sample[]): { step: string; ms: number }[] {
   const sums = new Map<string, number>();

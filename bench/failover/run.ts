@@ -106,9 +106,9 @@ async function startTraffic(stack: Stack, writers: number): Promise<void> {
 }
 
 /**
- * Empties the database. Retries with a new connection, because about one run in twenty got READONLY after a partition
- * or a stall, although the group had been healthy for seconds. The cause is unknown, so the log names the server that
- * answered.
+ * Empties the database, and retries with a new connection on an error. After a partition or a stall, FLUSHALL got
+ * READONLY in about 1 of 20 runs, although the group was healthy. To help find the unknown cause, this function logs
+ * which server returned the error.
  */
 async function flush(stack: Stack): Promise<void> {
   for (const { client, where } of stack.paths) {

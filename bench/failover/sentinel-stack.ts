@@ -54,7 +54,7 @@ export class SentinelStack implements Stack {
     await this.k8s.kubectl(["-n", this.namespace, "apply", "-f", "-"], { input: text });
   }
 
-  /** The master that at least two sentinels name. */
+  /** Returns the master on which at least two sentinels agree. */
   async master(): Promise<MasterSeen> {
     const named = await Promise.all(
       MEMBERS.map(async (host) => {

@@ -17,7 +17,7 @@ import { buildCommit } from "../earlier.ts";
 export async function installCommit(k8s: K8s, cluster: string, commit: string): Promise<void> {
   say(`building and installing ${commit}`);
   const context = buildCommit(commit);
-  // Both versions use today's Dockerfile. So add the files that it needs and that the earlier commit may lack.
+  // The earlier commit is built with this checkout's Dockerfile. Copy in any missing files that the Dockerfile needs.
   await release();
   cpSync(DIST, join(context, "dist"), { recursive: true, force: false });
   cpSync(join(ROOT, "docker"), join(context, "docker"), { recursive: true, force: false });

@@ -3,13 +3,13 @@ import { messageOf, waitUntil } from "../../test/e2e/lib/wait.ts";
 import { CONVERGED_MS } from "./judge.ts";
 
 /**
- * If a group is not whole in time, wait this much longer, in ms. The verdict stays the same, but the log shows whether
- * the group recovers.
+ * How long to keep waiting after the CONVERGED_MS timeout, in ms. The run has already failed, but the log shows whether
+ * the group recovers later.
  */
 const LATER_MS = 120_000;
 
 /**
- * Returns the time until the group was whole, in ms, or what was missing after CONVERGED_MS.
+ * Returns the time until the group was whole, in ms. On a timeout, returns the error message in `missing` instead.
  * @param check rejects while the group is not whole
  */
 export async function converged(

@@ -2,7 +2,7 @@
 import type { ClientPod } from "../../test/e2e/lib/client-pod.ts";
 import type { RedisHaStack } from "../failover/redis-ha-stack.ts";
 
-/** The group, its master and the client before the fault of a run. */
+/** What a fault acts on. `pod`, `node` and `ip` describe the master before the fault. */
 export interface Scene {
   readonly stack: RedisHaStack;
   readonly client: ClientPod;
@@ -16,9 +16,9 @@ export interface Scene {
 }
 
 /**
- * Which writes a fault may lose. death: writes that a dying master had not sent.
- * isolated: writes of a master without replicas, until min-replicas-max-lag stops them.
- * mute: writes of a master that can receive from its replicas but cannot send to them, until it is demoted.
+ * Which writes a fault may lose. `death`: writes that the master had not replicated when it died.
+ * `isolated`: writes that a master accepts while cut off from its replicas, until min-replicas-max-lag applies.
+ * `mute`: writes that a master accepts while its packets to the replicas are dropped, until it is demoted.
  */
 export type Allowed = "none" | "death" | "isolated" | "mute";
 
@@ -29,7 +29,7 @@ export interface MatrixFault {
   readonly clientWithMaster?: boolean;
   /** the data folder is on a small separate disk */
   readonly smallDisk?: boolean;
-  /** the target of the fault differs between runs. `act` reports it with `note`, and the report lists these notes */
+  /** the fault picks a different target in each run. The report lists the targets that were passed to `Scene.note` */
   readonly varies?: boolean;
   /** Causes the fault and undoes it. Does not have to wait until the group has recovered. */
   act(scene: Scene): Promise<void>;

@@ -22,8 +22,8 @@ export interface Measured {
 
 export interface Verdict {
   /**
-   * the master Service never had two addresses, and two masters took writes at the same time for at most FENCE_MS
-   * (FENCE_REPLICATED_MS with `durability: replicated`)
+   * no split brain: the master Service never had two addresses, and two writable masters overlapped only briefly. The
+   * limit is FENCE_MS or FENCE_REPLICATED_MS
    */
   readonly inv1: boolean;
   /** no acknowledged write was lost, except where asynchronous replication makes it unavoidable */
@@ -36,9 +36,9 @@ export interface Verdict {
 
 /** How long a cut-off master takes writes with the default min-replicas-max-lag, in ms. */
 export const FENCE_MS = maxLagDefaultS(DOWN_AFTER_DEFAULT_MS) * 1000 + COUNTED_LATE_MS;
-/** The time from the end of down-after until the old master is demoted, in ms. */
+/** How long it takes to demote the old master after Sentinel's down-after timeout has expired, in ms. */
 const DEMOTED_MS = 700;
-/** How long a master takes writes if it receives packets, but the packets that it sends are lost, in ms. */
+/** How long a master still accepts writes while its packets to the replicas are dropped, in ms. */
 export const MUTE_MS = DOWN_AFTER_DEFAULT_MS + DEMOTED_MS;
 /**
  * Replaces FENCE_MS for a group with `durability: replicated`. docs/durability.md promises this value, which was
@@ -46,11 +46,11 @@ export const MUTE_MS = DOWN_AFTER_DEFAULT_MS + DEMOTED_MS;
  */
 export const FENCE_REPLICATED_MS = 2500;
 /**
- * A dying master may lose the acknowledged writes of this many ms, because it has not sent them to a replica yet.
- * The limit is generous: Redis sends the reply and the replication data in the same pass of its event loop.
+ * The allowed replication lag, in ms. When a master dies, the writes within this lag may be lost. The limit is
+ * generous: Redis sends the reply and the replication data in the same pass of its event loop.
  */
 export const DEATH_MS = 50;
-/** In this time after a fault a group must be whole again (INV3). */
+/** The time limit for a group to become fully healthy after a fault (INV3). */
 export const CONVERGED_MS = 60_000;
 
 /** @param durable the group has `durability: replicated` and the clients use WAIT: no fault may lose a write */

@@ -1,6 +1,6 @@
 /**
- * Collects the logs of all containers of the group and of the handlers during a run, sorted by time. The files are kept
- * open, because the kubelet deletes them with their pod.
+ * Collects the logs of all containers of the group and of the handlers during a run, sorted by time. Keeps the log
+ * files open, so that they stay readable after the kubelet deletes them with their pod.
  */
 import { closeSync, fstatSync, openSync, readSync, writeFileSync } from "node:fs";
 import { podLogs } from "../../test/cluster/cluster.ts";

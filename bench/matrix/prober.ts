@@ -1,7 +1,7 @@
 /**
- * Checks repeatedly whether the Redis of a pod takes writes. Runs in the pod's network namespace, so it also reaches
- * the Redis during a partition. Prints `TIME 1` when writes begin to succeed, and `TIME 0` when they begin to fail.
- * TIME is in ms since 1970. In a line with 0, TIME is the time of the last successful write.
+ * Checks repeatedly whether a pod's Redis accepts writes. Runs in the pod's network namespace, so it also works during
+ * a partition. Prints two lines for each writable period: `TIME 1` for the first successful write, and `TIME 0` for the
+ * last successful write. TIME is in ms since 1970.
  */
 import { argv, stdin, stdout } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";

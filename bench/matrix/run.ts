@@ -28,7 +28,7 @@ export interface MatrixSample extends Verdict, Seen {
   readonly acked: number;
   readonly lost: number;
   readonly convergedMs: number | undefined;
-  /** what was missing if the group was not whole in time */
+  /** why the group was not fully healthy at the timeout; undefined if it recovered in time */
   readonly missing: string | undefined;
   readonly from: string;
   readonly to: string;

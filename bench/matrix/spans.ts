@@ -31,7 +31,7 @@ export function overlapMs(lists: readonly (readonly Span[])[]): number {
       { at: to, step: -1 },
     ]),
   );
-  // If one span ends when another begins, count the end first.
+  // At equal times, sort an end before a start, so that adjacent spans do not count as overlapping.
   edges.sort((one, other) => one.at - other.at || one.step - other.step);
   let on = 0;
   let since = 0;

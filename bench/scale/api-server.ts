@@ -21,8 +21,9 @@ import { kubernetesVersion } from "../../test/cluster/versions.ts";
 export const etcdFolder = ({ controlPlane }: Layout): string => join(controlPlane.dir, "etcd");
 
 /**
- * Starts the API server, etcd and the EndpointSlice controller. Makes all pod addresses local in the control plane's
- * network namespace, so that simulated Redis servers and sentinels can listen there. Call `down` to remove everything.
+ * Starts the API server, etcd and the EndpointSlice controller. Routes all pod IPs to the control plane's loopback
+ * interface, so that simulated Redis servers and sentinels can listen on these IPs. To clean up, call `down` of
+ * test/cluster/cluster.ts.
  * @param stored a copy of `etcdFolder` to start with
  */
 export async function startApi(name: string, stored?: string): Promise<{ layout: Layout; api: Api }> {

@@ -1,6 +1,6 @@
 /**
- * Makes many groups by copying the objects of one group that redis-ha has set up. So the benchmark can measure how
- * redis-ha starts with 1,000 existing groups. Setting up 1,000 new groups would also need several times as many writes.
+ * Creates many groups by copying the objects of one group that redis-ha has set up. This lets the benchmark measure how
+ * redis-ha starts with 1,000 existing groups. Copying also needs far fewer API writes than setting up each group.
  */
 import { PATH } from "../../kube/paths.ts";
 import type { KubeList, Pod, Service } from "../../kube/types.ts";
@@ -48,7 +48,10 @@ export async function copyGroup(api: Api, plan: GroupPlan, [from = "", ...names]
   return plans;
 }
 
-/** Drops matchLabelKeys. The API server has merged these keys into the selectors, and refuses a pod that has both. */
+/**
+ * Drops matchLabelKeys, so that the API server accepts the copied pod. The API server has already merged these keys
+ * into the original's labelSelector, and rejects a new pod with the same key in both fields.
+ */
 const withoutLabelKeys = (key: string, value: unknown): unknown => (key === "matchLabelKeys" ? undefined : value);
 
 async function objectsOf(api: Api, group: string): Promise<Original[]> {

@@ -10,7 +10,7 @@ import type { Bed } from "./bed.ts";
 import { NAMESPACE } from "./objects.ts";
 import type { Fault } from "./servers.ts";
 
-/** A failover that takes longer counts as this long, in ms. */
+/** The timeout for a failover, in ms. A failover that times out is reported with this duration. */
 const LONGEST_MS = 60_000;
 /** The kubelet restarts a container about this long after its first failure, in ms. */
 const RESTART_MS = 1000;

@@ -8,7 +8,8 @@ import { ROOT, replaceModules } from "../../test/simulation/world/hooks.ts";
 import { replaceRuntime } from "../../test/simulation/world/runtime.ts";
 import type { Growth, Work } from "./simulated.ts";
 
-// V8 counts the calls of each function. Unlike CPU time, that number does not depend on the machine.
+// Measure work as the number of function calls, using V8's coverage counters. Unlike CPU time, that number does not
+// depend on the machine.
 const session = new Session();
 session.connect();
 await session.post("Profiler.enable");

@@ -8,7 +8,7 @@ import { run } from "../../test/cluster/process.ts";
 import type { HandlersProcess } from "./handlers.ts";
 import { counted, type Results, spread, timed } from "./results.ts";
 
-/** Measures CPU, memory and requests of the replicas. */
+/** Measures the CPU use, memory and API requests of each replica of the handlers. */
 export async function measureIdle(
   results: Results,
   layout: Layout,
@@ -37,7 +37,10 @@ export async function measureIdle(
  */
 const SECRETS_MS = 300_000;
 
-/** Waits until 5 minutes after `from` (ms since 1970), and counts the requests that are too rare for `measureIdle`. */
+/**
+ * Counts list requests and Secret requests over 5 minutes. They are too rare for the short period of `measureIdle`.
+ * @param from the start of the 5 minutes, in ms since 1970
+ */
 export async function measureRareRequests(results: Results, layout: Layout, from: number): Promise<void> {
   await sleep(Math.max(0, from + SECRETS_MS - Date.now()));
   const rare = requestsOf(layout, from, from + SECRETS_MS).filter((what) => /^list |secrets$/.test(what));

@@ -29,7 +29,7 @@ const { values } = parseArgs({
 });
 
 const CLUSTER = "scale";
-/** How long to wait before measuring. The handlers poll a group more often until `ROUTINE.calmAfterMs` has passed. */
+/** The wait before measuring, so that the handlers have slowed down to their idle polling rate. */
 const SETTLE_MS = ROUTINE.calmAfterMs + 10_000;
 const PAUSE_MS = 500;
 
@@ -110,7 +110,7 @@ async function measureSingle(failovers: Failovers): Promise<void> {
   results.add("failover of one group, ms", spread(tookMs));
 }
 
-/** Kills the leader and a master at the same moment. */
+/** Kills the leader of the handlers and a Redis master at the same moment, and times the recovery. */
 async function measureChange(leader: HandlersProcess, follower: HandlersProcess, failovers: Failovers): Promise<void> {
   if ((await follower.overview()).replica.leads) throw new Error("the leader has lost the Lease during the run");
   const leadsAll = async (): Promise<true | undefined> => {

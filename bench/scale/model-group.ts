@@ -1,4 +1,4 @@
-/** The servers of one healthy group: a master, its replicas, and a sentinel beside each, as models of the simulator. */
+/** Simulates one healthy group with test/simulation: a master, its replicas, and a sentinel beside each Redis. */
 import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { SENTINELS } from "../../model/timing.ts";
 import { EMPTY } from "../../test/simulation/servers/data.ts";
@@ -65,7 +65,7 @@ export class ModelGroup {
     return master;
   }
 
-  /** Ends all faults. A failed server starts again, as a replica of the master that a sentinel names. */
+  /** Ends all faults. A failed Redis restarts as a replica of the current master. */
   async repair(): Promise<void> {
     const masterIp = this.#sentinels.find(({ proc }) => !proc.frozen)?.master?.failover.currentAddress.ip;
     for (const [at, pod] of this.#plan.pods.entries()) {

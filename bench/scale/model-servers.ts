@@ -12,7 +12,10 @@ import type { GroupPlan } from "./model-group.ts";
 import type { RealReplies } from "./real-replies.ts";
 import type { Order } from "./servers.ts";
 
-/** Many systems limit a process to 20,000 sockets, and each group needs 24 when two redis-ha processes watch it. */
+/**
+ * Keeps each process below 20,000 sockets, a common system limit. A group needs 24 sockets when two redis-ha processes
+ * watch it.
+ */
 const GROUPS_PER_PROCESS = 500;
 
 type Ask = (order: Order) => Promise<void>;

@@ -36,8 +36,8 @@ export async function createGroups(api: Client, names: readonly string[]): Promi
 }
 
 /**
- * Creates the two pod objects by which the command line finds the handlers. api-server.ts routes all pod addresses to
- * the loopback interface, so requests to either pod reach the process that listens on the default admin port.
+ * Creates two Pod objects for the handlers, so that the redis-ha CLI can find them. Both pod IPs lead to the same local
+ * process, because api-server.ts routes all pod IPs to the loopback interface.
  */
 export async function createHandlerPods(api: Client): Promise<void> {
   await api.create(`/api/v1/namespaces/${SYSTEM_NAMESPACE}/serviceaccounts`, { metadata: { name: "default" } });

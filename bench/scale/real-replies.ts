@@ -1,6 +1,6 @@
 /**
- * Long replies of a real server. The simulator's models return only the fields that redis-ha uses. The benchmark adds
- * the other fields, because redis-ha needs CPU time to read them too.
+ * Captures the INFO and CONFIG GET replies of a real Redis. Simulated servers return only the fields that redis-ha
+ * uses. The benchmark adds the other fields, so that parsing a reply costs a realistic amount of CPU time.
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-/** The results of a run. Each one is shown and stored at once, so a run that fails later still has them. */
+/** Collects the results of a run. Prints and saves each result at once, so that a later failure does not lose it. */
 import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { say } from "../../test/cluster/progress.ts";
@@ -30,7 +30,7 @@ export class Results {
 
   /**
    * Prints and stores a result.
-   * @param what the result's name. If the values have a unit, this name or the keys of `figure` state it
+   * @param what the result's name, such as "highest memory, MiB". Put the unit here or in the keys of `figure`
    */
   add(what: string, figure: Figure): void {
     this.#figures[what] = figure;
@@ -53,7 +53,10 @@ export const spread = (all: readonly number[]): Figure => ({
   most: Math.max(...all),
 });
 
-/** How often each name occurs, divided by `per`. */
+/**
+ * Counts how often each name occurs.
+ * @param per divides each count; pass a number of seconds to get a rate
+ */
 export const counted = (names: readonly string[], per = 1): Figure =>
   Object.fromEntries([...Map.groupBy(names, (name) => name)].map(([name, all]) => [name, all.length / per]));
 

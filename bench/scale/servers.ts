@@ -15,7 +15,7 @@ export type Order =
   | { readonly kind: "start"; readonly groups: readonly GroupPlan[]; readonly real: RealReplies }
   | { readonly kind: Fault | "repair"; readonly group: string };
 
-/** How often the models' timers run. */
+/** How often the running simulated clocks advance. */
 const STEP_MS = 10;
 /** The simulated time that the servers of a new or repaired group get to find each other, in ms. */
 const SETTLE_MS = { start: 2500, repair: 12_000 } as const;
@@ -29,8 +29,8 @@ const SENTINEL_FIELDS = [
 /** The groups by name. Each has its own `World`, and so its own simulated clock. */
 const groups = new Map<string, { readonly group: ModelGroup; readonly world: World }>();
 /**
- * The simulated clocks that are running, each with the simulated time at which it stops. Most clocks are stopped,
- * because the pings of 3,000 sentinels would need a whole core. A group with a stopped clock still answers commands.
+ * Maps each running simulated clock to its stop time. A group's clock runs only during a fault and its repair, because
+ * the pings of 3,000 sentinels would need a whole core. A group with a stopped clock still replies to commands.
  */
 const running = new Map<World, number>();
 
@@ -45,8 +45,8 @@ async function live(): Promise<never> {
 }
 
 /**
- * Completes the replies of a model with the fields that a real server also returns. The model's fields come last, so
- * they replace those of the real server.
+ * Pads simulated replies with the fields of a real server, so that they have a realistic size. The simulated fields
+ * come last, so they override real fields with the same name.
  */
 function completion({ info, settings }: RealReplies): Complete {
   const allSettings = new Encoded(settings);

@@ -24,7 +24,7 @@ const SETTLE_MS = ROUTINE.calmAfterMs + 6000;
 const MEASURED_MS = 5000;
 const FAILOVERS = 5;
 
-/** Calls of the product's functions, and rounds of all groups. */
+/** The number of function calls in redis-ha, and the number of reconcile rounds of all groups. */
 export interface Work {
   readonly calls: number;
   readonly rounds: number;
@@ -32,7 +32,7 @@ export interface Work {
 
 export interface Growth {
   readonly groups: number;
-  /** the sum over all groups, measured after `ROUTINE.calmAfterMs` without an event or an action */
+  /** the sum over all groups, measured while they are idle */
   readonly roundsPerSecond: number;
   readonly callsPerRound: number;
   /** from the fault of a master until its Service selects another pod: the median, in simulated ms */

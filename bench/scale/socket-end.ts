@@ -5,7 +5,7 @@ import { type Answers, type Commands, ReplyError } from "../../test/simulation/s
 import type { Server } from "../../test/simulation/servers/server.ts";
 import { End } from "../../test/simulation/world/network.ts";
 
-/** Adds to the reply of a model what a real server also returns. */
+/** Pads a simulated reply with the other fields that a real server returns. */
 export type Complete = (command: readonly string[], reply: unknown) => unknown;
 
 /** Opens the port of a model server at its pod's address. When the server is killed, connections are refused. */
@@ -37,7 +37,7 @@ class SocketEnd extends End {
     socket.on("data", (chunk) => {
       if (server.proc.frozen) return;
       const commands: (readonly string[])[] = [];
-      // A command has the same form as a reply that is an array of strings.
+      // The reply parser can also read commands, because a RESP command is an array of strings.
       for (const { bytes } of reader.read(chunk)) {
         const words = wordsOf(bytes);
         const [name = "", second = ""] = words.map((word) => word.toUpperCase());

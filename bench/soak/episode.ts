@@ -38,8 +38,8 @@ const BETWEEN_MS = { least: 5000, most: 20_000 };
 const WRITERS = { writers: 4, pauseMs: 20 };
 const PROBE_MS = 200;
 /**
- * The shortest time between two faults that each end a Redis of the same group, in ms. `#mayEnd` also checks that all
- * replicas are in sync, but a killed Redis can still look in sync for some seconds.
+ * The minimum time between two kills of a Redis in the same group, in ms. The check for replicas in sync (`#mayEnd`) is
+ * not enough, because a killed Redis can still look in sync for some seconds.
  */
 const DEADLY_APART_MS = 8000;
 
@@ -137,9 +137,7 @@ class FaultRunner {
     this.#running.set(work, fault.scope);
   }
 
-  /**
-   * A fault that may begin now. At most one fault of the scope `network` runs at a time, and at most one of `system`.
-   */
+  /** Picks a random fault by weight. Two `network` faults never run at the same time, nor do two `system` faults. */
   #draw(): SoakFault {
     const running = new Set(this.#running.values());
     const able = SOAK_FAULTS.filter(({ scope }) => scope === "group" || !running.has(scope));
@@ -158,8 +156,8 @@ class FaultRunner {
   }
 
   /**
-   * Whether the fault may end a Redis now: no network fault runs, no fault has ended a Redis within DEADLY_APART_MS,
-   * and all replicas are in sync.
+   * Whether it is safe to kill a Redis now. All replicas must be in sync, and no network fault may be active. The last
+   * kill must be at least DEADLY_APART_MS ago.
    */
   async #mayEnd({ scope }: SoakFault, { group }: Scene): Promise<boolean> {
     if ([...this.#running.values()].includes("network")) return false;
@@ -175,7 +173,7 @@ class FaultRunner {
   }
 }
 
-/** Used instead of a fault that could end the only Redis with the newest data. */
+/** A harmless substitute for a fault that could destroy the only copy of the newest data. */
 const HANDOVER = ((): SoakFault => {
   const found = SOAK_FAULTS.find(({ what }) => what === "a hand-over on request");
   if (found === undefined) throw new Error("the soak has no hand-over");

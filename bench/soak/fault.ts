@@ -14,28 +14,29 @@ export interface Scene {
   readonly nodes: readonly string[];
   /** nodes on which no handler runs */
   readonly nodesWithoutHandlers: readonly string[];
-  /** false in the part of the test that checks the memory of the handlers: no fault may kill them then */
+  /** whether faults may kill the handlers. It is false while the test checks the handlers for memory leaks */
   readonly handlersMayDie: boolean;
 }
 
 /**
- * Which writes a fault may lose. death: writes that a dying master had not sent.
- * isolated: writes of a master without replicas, until min-replicas-max-lag stops them.
- * late: the fault itself loses nothing. It delays replication, so a master that dies meanwhile loses more writes.
+ * Which writes a fault may lose. `death`: writes that the master had not replicated when it died.
+ * `isolated`: writes that a master accepts while cut off from its replicas, until min-replicas-max-lag applies.
+ * `late`: the fault itself loses nothing. It delays replication, so a master that dies meanwhile loses more writes.
  */
 export type Cost = "none" | "death" | "isolated" | "late";
 
 export interface SoakFault {
   readonly what: string;
-  /** what each affected group may lose. With the scope `group` this is one group, otherwise all groups */
+  /** which writes may be lost. A fault with the scope `group` affects one group; other faults affect all groups */
   readonly cost: Cost;
   /**
    * the fault destroys a copy of the data, so it begins only while all replicas are in sync and no network fault runs
    */
   readonly deadly: boolean;
   /**
-   * group: processes or pods of one group. network: a node or its packets. system: the handlers or the API server. At
-   * most one fault of `network` runs at a time, and at most one of `system`.
+   * What the fault targets. `group`: processes or pods of one group. `network`: a node or its packets.
+   * `system`: the handlers or the API server.
+   * Two `network` faults never run at the same time, nor do two `system` faults.
    */
   readonly scope: "group" | "network" | "system";
   readonly weight: number;

@@ -17,9 +17,12 @@ export interface Flat {
   readonly rssFrom: number;
   readonly rssTo: number;
   readonly rssMost: number;
-  /** growth according to a line through the lowest values of the buckets, in MiB per hour */
+  /** the memory growth, in MiB per hour: a linear regression over the minimum of each bucket */
   readonly rssPerHour: number;
-  /** open sockets while there was no fault: the median of the first and of the last third of these measurements */
+  /**
+   * the median number of open sockets in the first third (`socketsFrom`) and the last third (`socketsTo`) of the
+   * samples. Samples taken during faults are ignored
+   */
   readonly socketsFrom: number;
   readonly socketsTo: number;
   readonly memoryFlat: boolean;
@@ -31,8 +34,8 @@ const WARM_UP_MS = 180_000;
 /** The shortest measurement after the warm-up that gives a result, in ms. */
 const LEAST_MS = 300_000;
 /**
- * The length of a bucket, in ms. Garbage collection runs at least once in this time, so the lowest value in it shows
- * the memory in use.
+ * Samples are grouped into buckets of this length, in ms. Garbage collection runs at least once per bucket, so a
+ * bucket's minimum shows the memory that is really in use.
  */
 const BUCKET_MS = 60_000;
 /**

@@ -1,6 +1,6 @@
 /**
- * The three groups of the soak test, all named `cache`, each in its own namespace: a StatefulSet with volumes, one
- * Deployment, three Deployments.
+ * The three groups of the soak test. The first is a StatefulSet with volumes, the second is one Deployment, and the
+ * third consists of three Deployments. Each group is named `cache` and has its own namespace.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -48,8 +48,8 @@ export function manifestsOf({ example }: Kind, image: string): string {
     if (kind === "Service" || spec.template === undefined) continue;
     const { metadata, spec: pod } = spec.template;
     for (const container of pod.containers) container.image = image;
-    // A node runs at most one Redis and one sentinel, because a node can fail as a whole. An additional pod would then
-    // find no node, so a roll-out must delete a pod before it creates the next pod (maxSurge 0).
+    // Spread the pods, so that a node failure hits at most one Redis and one sentinel of the group. This leaves no node
+    // for a surge pod during a roll-out, so also set maxSurge to 0.
     const labelSelector = metadata.annotations[ANNOTATION.role] === "sentinel" ? spec.selector : REDIS;
     const term = { labelSelector, topologyKey: "kubernetes.io/hostname" };
     pod.affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };

@@ -26,7 +26,7 @@ export interface Measured {
   readonly writable: Readonly<Record<string, readonly Span[]>>;
   /** from the end of the last fault until the group was whole; undefined: it took too long */
   readonly convergedMs: number | undefined;
-  /** why the group was not whole in time; undefined: it was */
+  /** why the group was not fully healthy at the timeout; undefined if it recovered in time */
   readonly missing: string | undefined;
   /** the faults that affected this group */
   readonly faults: readonly CausedFault[];
@@ -43,8 +43,8 @@ export interface GroupVerdict extends Omit<Measured, "faults" | "writable"> {
 }
 
 /**
- * Replaces DEATH_MS in an episode with lost or delayed packets. Replication then lags more, so a dying master may lose
- * the writes of this many ms.
+ * The allowed replication lag in an episode with lost or delayed packets, in ms. Other episodes use DEATH_MS. When a
+ * master dies, the writes within this lag may be lost.
  */
 const LATE_MS = 2000;
 

@@ -26,8 +26,8 @@ import { report, type SoakResults, whatBroke, writeReport } from "./report.ts";
 const NODES = 4;
 const WHOLE_MS = 120_000;
 /**
- * The share of the test's time, from the start, in which faults may kill handlers. After that the same processes must
- * keep running, so that their memory can be measured.
+ * Faults may kill handlers only in this first fraction of the test. The check for memory leaks needs processes that
+ * keep running for the rest of the test.
  */
 const HANDLER_KILL_FRACTION = 0.35;
 

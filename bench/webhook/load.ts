@@ -85,7 +85,7 @@ export interface Run {
   readonly seconds: number;
   readonly rate: number | undefined;
   readonly latenciesMs: readonly number[];
-  /** the send delay that this process caused, in ms, for each request that did not have to wait for a connection */
+  /** how late this process sent each request, in ms. Requests that waited for a free connection are left out */
   readonly lateMs: readonly number[];
   readonly patchBytes: number;
 }
@@ -105,8 +105,8 @@ const headOf = (body: Buffer): Buffer =>
   );
 
 /**
- * Sends one AdmissionReview again and again, and returns the latencies. A latency counts from the time of sending. With
- * a `rate`, it counts from the planned time if no connection was free at that time.
+ * Sends one AdmissionReview repeatedly, and returns the latencies. If `rate` is set, a latency includes the time that
+ * the request waited for a free connection.
  */
 export async function drive(target: Target, body: Buffer, { connections, forMs, rate }: Drive): Promise<Run> {
   const pool = await Promise.all(Array.from({ length: connections }, async () => await Connection.open(target)));
@@ -135,8 +135,8 @@ export async function drive(target: Target, body: Buffer, { connections, forMs, 
           connection = await Connection.open(target);
         }
         const answer = await connection.send(head, body);
-        // Count from `dueAt` only if the request had to wait for a connection. Otherwise a late timer of this process
-        // would count as latency of the server.
+        // If the connection was idle, measure from the actual send time, so that a late timer does not count as
+        // latency. If it was busy, measure from the scheduled time, to include the wait for the connection.
         latenciesMs.push(performance.now() - (idle ? sentAt : dueAt));
         if (patchBytes === 0) patchBytes = patchLength(answer);
       }

@@ -133,8 +133,8 @@ async function compare(servers: readonly Server[], { name, body }: Review): Prom
       part.floods.push(await drive(part.target, body, { connections: FLOOD_CONNECTIONS, forMs: FLOOD_MS }));
       part.cpuUs += (part.server.cpuMs() - before) * 1000;
     }
-    // Both servers get the same rate, which must need at most 70 % of a core. Otherwise the latency would mostly be
-    // waiting time in the queue.
+    // Pick one request rate for both servers, at which the slower server needs at most 70 % of a core. A higher rate
+    // would mostly measure queueing time.
     const slowestUs = Math.max(...parts.map(({ cpuUs, floods }) => cpuUs / countOf(floods)));
     const rate = [RATE, RATE / 10].find((perSecond) => slowestUs * perSecond <= 700_000) ?? RATE / 50;
     for (const part of parts) {
@@ -169,7 +169,7 @@ function countOf(runs: readonly Run[]): number {
   return runs.reduce((sum, { latenciesMs }) => sum + latenciesMs.length, 0);
 }
 
-/** Returns the CPU time to decode the body and parse its JSON, in µs. No webhook in JavaScript can need less. */
+/** Returns the CPU time to decode and parse the JSON body, in µs. This is a lower bound for any JavaScript webhook. */
 function parseUs(body: Buffer): number {
   const rounds = Math.max(20, Math.min(5000, Math.round(20_000_000 / body.length)));
   const timesUs: number[] = [];

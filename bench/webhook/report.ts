@@ -34,7 +34,7 @@ export interface Memory {
 
 export interface Report {
   readonly rows: readonly Row[];
-  /** by review: the CPU time to decode and parse its JSON, in µs, which every webhook in JavaScript needs */
+  /** the CPU time to decode and parse each AdmissionReview, in µs. This is a lower bound for any JavaScript webhook */
   readonly parseUs: Readonly<Record<string, number>>;
   readonly startsMs: Readonly<Record<string, readonly number[]>>;
   readonly memory: readonly Memory[];

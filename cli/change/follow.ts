@@ -52,7 +52,7 @@ export interface Following {
   readonly before: GroupStatus;
   readonly withinMs: number;
   readonly say: (line: string) => void;
-  /** the new master's name once the requested change is done; undefined before */
+  /** returns the new master's name if the requested change is done, otherwise undefined */
   readonly reached: (status: GroupStatus) => string | undefined;
 }
 
@@ -71,7 +71,7 @@ const REFUSALS: ReadonlySet<string> = new Set([REASON.RequestRefused, REASON.Han
 export async function follow(following: Following): Promise<Followed> {
   const { target, group, service, request, before, withinMs, say, reached } = following;
   const earlierChanges = new Set(before.changes.map(startOf));
-  // Read the old Events first, because the handlers can refuse the request at once.
+  // List the existing Events before sending the request. Otherwise an immediate refusal could be skipped as old.
   const seen = new Set((await events(target, group, service)).map(identity));
   await target.kube.mergePatch(PATH.services(group.namespace, service), { metadata: { annotations: request } });
   const reported: { reason: string; message: string }[] = [];

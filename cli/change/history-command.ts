@@ -59,7 +59,7 @@ async function read(target: Target, text: string): Promise<{ found: Change[]; pr
   return { found: changes(timelines, records), problem: answer.ok ? undefined : answer.why };
 }
 
-/** The timelines on a master Service. Their JSON can contain escaped control characters, so the result is cleaned. */
+/** Reads the timelines from the master Service's annotation, and makes any control characters safe to print. */
 export const storedTimelines = (service: Service | undefined): Timeline[] =>
   harmlessValue(unpackTimelines(service?.metadata?.annotations?.[MARK.timelines]));
 

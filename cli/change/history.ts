@@ -1,6 +1,6 @@
 /**
- * The changes of master of a group, newest first. Recent changes have a timeline, with the time of each step. For older
- * changes only the master records remain: the entries on the master Service that say which pod became master. Pure.
+ * Lists a group's changes of master, newest first. Recent changes have a timeline, with the time of each step.
+ * Older changes have only a master record: an entry on the master Service with the name of the new master. Pure.
  */
 import { changeOf, reasonOfChange } from "../../model/change-reason.ts";
 import type { MasterRecord } from "../../model/facts.ts";

@@ -15,13 +15,13 @@ export interface SwitchoverPlan {
   readonly lines: readonly string[];
 }
 
-/** The handlers read any value that is not a pod's name as "choose one". */
+/** Lets the handlers choose the new master. Any value other than a pod's name has this effect. */
 const ANY = "any";
 
 /**
- * Returns a sentence instead of a plan if the handlers would refuse. With the setting `promotion: sentinel` they also
- * refuse if the request names a pod, or if a replica that Sentinel may choose is not in sync. This function cannot
- * predict these two cases, because the status does not show that setting.
+ * Returns the plan, or an error message if the handlers would refuse.
+ * With `promotion: sentinel`, the handlers also refuse `--to`, and refuse while an eligible replica is out of sync.
+ * These two cases are not detected here, because the status does not include that setting.
  */
 export function planSwitchover(status: GroupStatus, to: string | undefined): SwitchoverPlan | string {
   const { master: from, service, members, successors } = status;

@@ -11,7 +11,7 @@ const INSTALL = "redis-ha install";
 /** Since Kubernetes 1.30, `sleep` preStop hooks and native sidecars are on by default. */
 export const OLDEST_MINOR = 30;
 const DAY_MS = 86_400_000;
-/** The largest clock difference that doctor accepts, in ms. Events and timelines mix the times of several machines. */
+/** The tolerated clock skew, in ms. Skew matters because Events and timelines mix timestamps of several machines. */
 const SKEW_MS = 2000;
 /** A kubelet renews its lease every 10 s. */
 const NODE_RENEW_MS = 10_000;

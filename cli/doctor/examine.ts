@@ -38,8 +38,8 @@ const CHECKS: readonly Check[] = [
 export const examine = (facts: Facts): Finding[] => CHECKS.flatMap((check) => check(facts)).sort(bySeverity);
 
 /**
- * Returns 2 if something is broken, else 1 if there is a warning, else 3 if some parts could not be checked, else 0.
- * Hints do not change the exit code.
+ * Returns the exit code of the first case that applies: 2 (something is broken), 1 (a warning), 3 (some parts could not
+ * be checked), 0 (all is well). Hints do not change the exit code.
  */
 export function exitCode(findings: readonly Finding[], isComplete: boolean): number {
   if (findings.some(({ level }) => level === "broken")) return EXIT.broken;

@@ -24,7 +24,7 @@ export interface RightSeen {
   readonly allowed: boolean;
   /** the right applies to many namespaces, and an administrator may want to limit it to chosen ones */
   readonly isWide?: boolean;
-  /** a command that grants the right; absent if installing redis-ha again grants it */
+  /** a command that grants the right; absent if the fix is to run `redis-ha install` again */
   readonly mend?: string;
 }
 
@@ -66,7 +66,7 @@ export interface Facts {
   readonly serverNow: number | undefined;
   readonly nodeLeases: readonly NodeLease[] | undefined;
   readonly deployments: Readonly<Record<keyof typeof DEPLOYMENT, Deployment | typeof MISSING | undefined>>;
-  /** the Deployments of the separate handlers of namespaces; empty if all namespaces share the handlers */
+  /** the handlers Deployments that each manage one namespace; empty if all namespaces share one Deployment */
   readonly separateHandlers: readonly Deployment[];
   readonly ownPods: readonly Pod[];
   /** by pod: the answer of /readyz; "ok" if the pod is ready */
@@ -77,7 +77,7 @@ export interface Facts {
   /** the labels of the namespaces that were read, by name */
   readonly namespaceLabels: ReadonlyMap<string, Labels> | undefined;
   readonly policies: readonly NetworkPolicy[] | undefined;
-  /** the pods that ask for redis-ha, in the namespaces that were read */
+  /** the pods with the annotation or label `redis-ha.io/cluster`, in the namespaces that were read */
   readonly pods: readonly Pod[];
   readonly services: readonly Service[];
   readonly budgets: readonly BudgetSeen[] | undefined;

@@ -1,6 +1,6 @@
 /**
- * Reads everything that doctor checks. `unread` lists the reads that failed. A 404 answer does not count as a failure.
- * Errors of /readyz go to `readiness` instead.
+ * Reads everything that doctor checks. Failed reads, other than a 404, are listed in `Facts.unread`.
+ * Errors from a pod's /readyz are stored in `Facts.readiness`.
  */
 
 import { managedNamespaceOf } from "../../handlers/other-handlers.ts";
@@ -175,8 +175,8 @@ async function readyz({ kube, system }: Target, pods: readonly Pod[]): Promise<R
   const answers = await Promise.all(
     pods.map(async ({ metadata }): Promise<[string, string]> => {
       const name = metadata?.name ?? "";
-      // kube.get() parses only a successful answer as JSON, and /readyz answers with plain text. So a SyntaxError means
-      // that the pod is ready.
+      // A SyntaxError means that the pod is ready: the request succeeded, and kube.get() then failed to parse the plain
+      // text "ok" as JSON.
       const says = await kube.get(proxyPath(system, name, "readyz"), POD_ANSWER).then(
         () => "ok",
         (error: unknown) => (error instanceof SyntaxError ? "ok" : (error as Error).message),

@@ -65,7 +65,7 @@ export const annotations: Check = (facts) => {
 
 const OF_PASSWORDS: ReadonlySet<string> = new Set([REASON.PasswordChanging, REASON.PasswordNotChanged]);
 
-/** A former password that is still valid, or a new password that cannot be used. */
+/** Warns about an unfinished password change: the old password is still valid, or the new password cannot be used. */
 export const passwords: Check = ({ groups }) =>
   groups.flatMap(({ namespace, cluster, notices }) =>
     notices
@@ -86,18 +86,18 @@ export const injection: Check = ({ pods }) =>
   );
 
 /**
- * Doctor warns if a SelectorRepaired Event has at least this count: another program keeps changing the selector. The
- * counts of several Events are not added up, because both pods of the handlers may report the same repair.
+ * Warn after this many repairs of a Service's selector: another program keeps changing the selector.
+ * The check uses the highest Event count, not the sum, because two handlers pods may report the same repair.
  */
 const OFTEN = 3;
 
 export const selectors: Check = ({ events, groups, services, now }) => {
-  // A tenant can write an Event about any name.
+  // Report only Services that exist and belong to a group, because a tenant can forge an Event with any Service name.
   const existing = new Set(services.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`));
   const ofGroups = new Set(groups.map(({ namespace, service }) => `${namespace}/${service}`));
   const count = new Map<string, number>();
   for (const event of events) {
-    // Count only the Event on the Service, because the workload gets a copy.
+    // Each repair is reported on both the Service and the workload. Count only the Event on the Service.
     if (event.reason !== REASON.SelectorRepaired || event.involvedObject.kind !== "Service") continue;
     if (now - Date.parse(event.lastTimestamp ?? "") > 3_600_000) continue;
     const key = `${event.metadata?.namespace}/${event.involvedObject.name}`;

@@ -19,7 +19,7 @@ export interface GroupPods {
   readonly sentinels: readonly Pod[];
 }
 
-/** The groups of these pods. Several checks need them, so the pods are read once. */
+/** Sorts the pods into their groups. The result is cached, because several checks need it. */
 export const groupsOf = ({ pods }: Pick<Facts, "pods">): readonly GroupPods[] => readGroups(pods);
 
 const readGroups = readOnce((pods: Facts["pods"]): GroupPods[] => {
@@ -59,8 +59,8 @@ export const scale = (pod: Pod | undefined, replicas: number): string =>
   `${kubectlFor(pod)} scale ${workloadOf(pod)} --replicas=${replicas}`;
 
 /**
- * The command that sets an annotation in the pod template. `kubectl annotate` on the workload has no effect if the
- * template has its own value (`toCopy` in webhook/inject/workload.ts).
+ * Returns a `kubectl patch` command that sets an annotation in the pod template. `kubectl annotate` is not enough: a
+ * value in the template overrides the workload's annotation (`toCopy` in webhook/inject/workload.ts).
  */
 export function annotate(pod: Pod | undefined, key: string, value: string): string {
   const patch = { spec: { template: { metadata: { annotations: { [key]: value } } } } };

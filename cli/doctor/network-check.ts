@@ -46,7 +46,7 @@ export const networks: Check = (facts) => {
       ...found("broken", ingress, letIn(group, system)),
       ...found("broken", egress, letOut(group, handlers)),
       ...found("broken", between, letBetween(group)),
-      // Skip the guard warning if there is an ingress finding. The fix for that finding also opens the guard's port.
+      // Warn about a blocked GUARD_PORT only if there is no ingress finding. Both have the same fix (`letIn`).
       ...(ingress.size === 0 ? found("warning", guard, letIn(group, system)) : []),
     ];
   });
@@ -81,12 +81,12 @@ function letIn(group: GroupPods, system: string): string {
 
 /**
  * Returns a command that creates a NetworkPolicy for egress from the handlers to the group. The policy selects only the
- * group's own handlers, because it would block all other egress of pods that have no egress policy yet.
+ * handlers of this group. Selecting more pods could cut them off: a pod's first egress policy denies all other egress.
  */
 function letOut(group: GroupPods, handlers: End): string {
   const members = { ...inNamespace(group.namespace), ...podsOf(group) };
   return apply({
-    // A namespace's name has no dot, so the groups of two namespaces never get the same name.
+    // The dot keeps the policy name unique, because a namespace name cannot contain a dot.
     metadata: { namespace: handlers.namespace, name: `redis-ha-to-${group.namespace}.${group.cluster}` },
     spec: {
       podSelector: { matchLabels: handlers.labels },

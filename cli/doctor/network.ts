@@ -41,14 +41,14 @@ export interface End {
 }
 
 /**
- * @returns the ingress policies of `to` that block connections from `from` to `port`; empty if the connection is
- * allowed
+ * Returns the names of the ingress policies that block a connection to `port`, or [] if the connection is allowed.
+ * `from` is the source pod, and `to` is the destination pod.
  */
 export function blocking(policies: readonly NetworkPolicy[], from: End, to: End, port: number): string[] {
   return blocked(policies, "Ingress", to, from, port);
 }
 
-/** Like `blocking`, for the egress policies of `from`. */
+/** Like `blocking`, but checks the egress policies of the source pod. */
 export function blockingEgress(policies: readonly NetworkPolicy[], from: End, to: End, port: number): string[] {
   return blocked(policies, "Egress", from, to, port);
 }
@@ -75,14 +75,14 @@ function typesOf(spec: NetworkPolicy["spec"]): readonly string[] {
   return spec?.policyTypes ?? ["Ingress", ...(spec?.egress === undefined ? [] : ["Egress"])];
 }
 
-/** A named port cannot be resolved here, so it counts as a match. */
+/** Whether a rule's port or port range includes the wanted port. A named port is assumed to match. */
 function covers({ port, endPort, protocol = "TCP" }: Port, wanted: number): boolean {
   if (protocol !== "TCP") return false;
   if (typeof port !== "number") return true;
   return wanted >= port && wanted <= (endPort ?? port);
 }
 
-/** An address block cannot be compared here, so it counts as a match. */
+/** Whether the rule allows `peer`. An `ipBlock` is assumed to match, because the pod's IP address is not known here. */
 function hasPeer(rule: Rule, peer: End, pod: End): boolean {
   const peers = rule.from ?? rule.to;
   if (peers === undefined || peers.length === 0) return true;

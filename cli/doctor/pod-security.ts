@@ -1,5 +1,6 @@
 /**
- * Doctor's checks that namespaces with groups enforce a Pod Security standard (ADR 0094) and are dedicated (ADR 0104).
+ * Doctor's checks of namespaces with groups. Each should enforce a Pod Security standard (ADR 0094). On a shared
+ * cluster, each should also be "dedicated": a label makes an admission policy restrict its pods (ADR 0104).
  */
 import type { Kube } from "../../kube/client.ts";
 import type { Labels } from "../../kube/selector.ts";

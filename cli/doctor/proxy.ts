@@ -1,6 +1,4 @@
-/**
- * Finds what routes Service traffic in this cluster (kube-proxy or a replacement), and checks whether it was tested.
- */
+/** Detects what routes Service traffic (kube-proxy or a replacement), and whether redis-ha was tested with it. */
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import type { Pod } from "../../kube/types.ts";
@@ -21,8 +19,8 @@ const TESTED: readonly string[] = ["iptables", "nftables"];
  */
 export async function readProxy(kube: Kube): Promise<string | undefined> {
   const failures: unknown[] = [];
-  // Use `request`, because `get` replaces line breaks (target.ts), and the search for the mode needs them. The
-  // unfiltered text is safe here, because only the mode, a single word, is printed.
+  // Use `kube.request`, because the regex below needs line breaks. `kube.get` replaces them when it sanitizes text for
+  // the terminal (target.ts). The raw text is safe here, because only one word of it, the mode, is printed.
   const dataOf = async (name: string): Promise<ConfigMap["data"]> =>
     await kube.request<ConfigMap>({ method: "GET", path: `/api/v1/namespaces/kube-system/configmaps/${name}` }).then(
       ({ data }) => data ?? {},

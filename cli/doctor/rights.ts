@@ -18,7 +18,7 @@ const OF_CLUSTER: readonly Right[] = [
   ["watch", "policy", "poddisruptionbudgets"],
 ];
 
-/** The ClusterRole redis-ha-groups, which can be bound in chosen namespaces only (docs/security.md) */
+/** Rights from the ClusterRole redis-ha-groups. It is bound cluster-wide, or per namespace (docs/security.md). */
 const OF_GROUPS: readonly Right[] = [
   ["patch", "", "pods", "status"],
   ["create", "", "services"],
@@ -42,7 +42,10 @@ export async function askRights(
   return (await Promise.all([askShared(target, groups), ...ofSeparate])).flat();
 }
 
-/** Asks for the shared account. With separate handlers, its rights still decide where the webhook is called. */
+/**
+ * Checks the ServiceAccount of the shared handlers. This account matters even if each namespace has its own handlers:
+ * the API server calls the webhook only in namespaces where this account has rights (`CHOSEN_RULE`).
+ */
 async function askShared(target: Target, groups: readonly string[]): Promise<RightSeen[]> {
   const { namespace } = target;
   const [ofCluster, ofGroups] = await Promise.all([ask(target, OF_CLUSTER, namespace), ask(target, OF_GROUPS, namespace)]);
@@ -53,8 +56,8 @@ async function askShared(target: Target, groups: readonly string[]): Promise<Rig
 }
 
 /**
- * Returns an entry for doctor's hint if the handlers can read Secrets in all namespaces, or can give themselves that
- * right in any namespace that gets a group. Otherwise returns [].
+ * Returns one entry if the handlers have broad access to Secrets, otherwise []. Doctor prints the entry as a hint.
+ * The access is broad if the handlers can read Secrets cluster-wide, or can create RoleBindings to get that right.
  */
 async function wideRights(target: Target): Promise<RightSeen[]> {
   const rights: Right[] = [
@@ -62,16 +65,16 @@ async function wideRights(target: Target): Promise<RightSeen[]> {
     ["create", "rbac.authorization.k8s.io", "rolebindings"],
   ];
   const [all, withGroups] = await ask(target, rights, undefined);
-  // An installation that is limited to named Secrets has no wide rights. If the user may not read the role that shows
-  // this limit, assume that there is no limit.
+  // Give no hint if redis-ha was installed with `--only-named-secrets`. If this lookup fails, assume that the flag was
+  // not used.
   if (!all?.allowed && (await hasOnlyNamedSecrets(target.kube).catch(() => false))) return [];
   const where = all?.allowed ? "all namespaces" : "each namespace that gets a group";
   return all?.allowed || withGroups?.allowed ? [{ what: `read Secrets in ${where}`, allowed: true, isWide: true }] : [];
 }
 
 /**
- * If the handlers have none of the rights of the ClusterRole redis-ha-groups in this namespace, adds the command that
- * binds the role there. If only some rights are missing, the role itself is incomplete, and the command would not help.
+ * Adds a suggested fix: the command that binds the ClusterRole redis-ha-groups in this namespace. The fix applies only
+ * if all rights are missing. If only some are missing, the role is already bound but incomplete.
  */
 function withMend(seen: readonly RightSeen[], namespace: string, system: string): readonly RightSeen[] {
   if (seen.some(({ allowed }) => allowed)) return seen;

@@ -162,7 +162,7 @@ function settings({ name, redis }: GroupPods): Finding[] {
 
 function disruption({ name, namespace, cluster, redis }: GroupPods, { budgets }: Facts): Finding[] {
   if (budgets === undefined) return [];
-  // For speed, first drop the budgets that name another group. With many groups, these are most of the budgets.
+  // For speed, first drop the PodDisruptionBudgets that select another group. A namespace can have many of them.
   const near = budgets.filter(
     (one) => one.namespace === namespace && (one.selector?.matchLabels?.[LABEL.cluster] ?? cluster) === cluster,
   );

@@ -7,8 +7,8 @@ import { type Check, finding } from "./findings.ts";
 import { annotate, groupsOf } from "./group-pods.ts";
 
 /**
- * Finds the user's Services that select Redis pods whatever their role is, as many charts' Services do. Their clients
- * can reach replicas, which refuse writes. The finding is only a hint, because such a Service suits read-only clients.
+ * Finds the user's Services that select both the master and replicas, as in many Helm charts. Writes that reach a
+ * replica fail. The finding is only a hint, because read-only clients are not affected.
  * Headless Services are skipped, because a StatefulSet needs one for the DNS names of its pods.
  */
 export const clientServices: Check = (facts) => {

@@ -31,8 +31,8 @@ export function tlsSecretsOf(pods: readonly Pod[]): Wanted[] {
 }
 
 /**
- * Reads the TLS Secrets that the pods name. `tried` wraps each read: after a failure it records the Secret as unread,
- * and returns undefined.
+ * Reads the TLS Secrets that the pods refer to. Skips Secrets that cannot be read.
+ * @param tried wraps each read; it records a failure for doctor's report, and returns undefined instead of throwing
  */
 export async function readTlsSecrets(
   { kube }: Pick<Target, "kube">,

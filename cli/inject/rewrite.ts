@@ -1,6 +1,6 @@
 /**
- * `inject` and `uninject` for text, with the checks and operations of the webhook. Pure except for the clock and the
- * random numbers of the context.
+ * Implements `inject` and `uninject` on YAML text, with the webhook's own validation and patches.
+ * Pure except for `context.now` and `context.random`.
  */
 import { ANNOTATION, LABEL, MARK, PREFIX } from "../../model/names.ts";
 import { nearestName } from "../../model/nearest.ts";
@@ -121,7 +121,7 @@ function fullOperations(object: JsonObject, podPath: readonly string[], context:
   return operations.filter(({ path }) => !perPod.some((key) => path.endsWith(`/${key}`)));
 }
 
-/** Unchanged documents stay as they are, byte for byte, each with its own `---`. */
+/** Applies `change` to each YAML document. Unchanged documents are copied byte for byte, including their `---`. */
 function rewrite(source: Source, change: (item: Item) => Outcome): Rewritten {
   const layout = layoutOf(source.text);
   let from = 0;

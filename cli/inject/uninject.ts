@@ -1,5 +1,5 @@
 /**
- * Computes the operations that remove the injected parts, found by name, from a file, a template or a pod. Pure.
+ * Computes the JSON Patch that removes the injected parts from a pod or pod template. Finds the parts by name. Pure.
  * Added image pull Secrets stay, because their names depend on the installation. Overwritten values are not restored:
  * `timeoutSeconds` of exec probes, `terminationMessagePolicy`, and the command of a container with the role sentinel.
  */
@@ -41,7 +41,7 @@ export interface Uninjected {
 
 const VOLUMES: readonly unknown[] = [INJECTED.volume, INJECTED.podInfoVolume, INJECTED.tlsVolume, INJECTED.usersVolume];
 const CONTAINERS: readonly unknown[] = [INJECTED.bootContainer, INJECTED.sentinelContainer];
-/** The labels that a user may write instead of an annotation, and that the webhook does not write. */
+/** The labels that `keepSettings` preserves. Users may set them instead of an annotation; the webhook never does. */
 const USER_LABELS: readonly string[] = [LABEL.role];
 
 /** @param pod a pod, or the template of a workload */
@@ -85,8 +85,8 @@ function container(work: Work, object: JsonObject, index: number, port: number):
     );
     work.remove([...path, "command"]);
   } else if (given && args !== undefined) {
-    // The injected pod does not record where `command` ended and `args` began. So put all words into `command`, which
-    // runs the same command line.
+    // The webhook merged the user's `command` and `args` into `args`, and the original split is lost.
+    // Move the whole list to `command`, which runs the same command line.
     work.replace([...path, "command"], args);
     work.remove([...path, "args"]);
   } else work.remove([...path, "command"]);
@@ -94,7 +94,7 @@ function container(work: Work, object: JsonObject, index: number, port: number):
   if (field(object, "terminationMessagePolicy") === END_OF_LOG) work.remove([...path, "terminationMessagePolicy"]);
   work.items(object, ["env"], (item) => isOurVariable(asString(field(item, "name")) ?? "") && !isUsersPassword(item), path);
   work.items(object, ["volumeMounts"], (item) => VOLUMES.includes(field(item, "name")), path);
-  // A TCP probe counts as injected only if its period and thresholds also equal those that the webhook sets.
+  // Remove a TCP probe only if its port, period and thresholds match the webhook's probe. Otherwise the user wrote it.
   for (const [name, probe] of Object.entries(tcpProbes(port))) {
     const [program, , ...own] = strings(at(object, name, "exec", "command")) ?? [];
     const injected = name === "readinessProbe" ? [probe, SENTINEL_PROBE] : [probe];

@@ -45,7 +45,7 @@ export function layoutOf(text: string): ToStringOptions {
   return {
     lineWidth: 0,
     indent,
-    // The library can write lists at the column of their key only if the indent is 2.
+    // Keep unindented lists (`-` directly below the key). The yaml library supports this only with an indent of 2.
     indentSeq: indent !== 2 || list === null || (list[2] ?? "").length > (list[1] ?? "").length,
     // One setting controls the spaces inside both `{ a: b }` and `[ c ]`. If the text has brackets with and without
     // spaces, use the more frequent style.

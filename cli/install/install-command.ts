@@ -87,8 +87,8 @@ async function removeIfPresent(target: Target, object: KubeObject): Promise<void
 }
 
 /**
- * Whether redis-ha is installed for chosen namespaces only: its ClusterRole exists without the ClusterRoleBinding. An
- * upgrade must not widen these rights.
+ * Whether redis-ha was installed with `--only-namespaces`, a limit that an upgrade must keep. In that case the
+ * ClusterRole redis-ha-groups exists, but its ClusterRoleBinding does not.
  */
 async function isLimited(target: Target): Promise<boolean> {
   return (
@@ -107,11 +107,11 @@ function checked(options: InstallOptions): InstallOptions {
   throw new Problem("separate handlers need chosen namespaces: use --only-namespaces=NAMES, or --no-separate-handlers");
 }
 
-/** Completes the flags with the limits of the present installation, so that an upgrade keeps these limits. */
+/** Fills in omitted flags from the current installation, so that an upgrade keeps its restrictions. */
 async function optionsOf(target: Target, flags: Flags, hasSeparateHandlers: boolean): Promise<InstallOptions> {
   const given = flags.onlyNamespaces ?? (flags.allNamespaces !== true && (await isLimited(target)) ? [] : undefined);
   const separateHandlers = flags.separateHandlers ?? hasSeparateHandlers;
-  // The command deletes no binding, so the namespaces that were chosen earlier need handlers too.
+  // Namespaces from an earlier `--only-namespaces` keep their RoleBinding and stay enabled. Give them handlers too.
   const earlier = separateHandlers ? await listChosenNamespaces(target.kube) : [];
   return checked({
     ...flags,

@@ -23,7 +23,7 @@ export interface NamespaceRule {
   readonly label?: { readonly key: string; readonly operator: "In"; readonly values: string[] };
   /** added to the matchConditions of each webhook */
   readonly condition?: { readonly name: string; readonly expression: string };
-  /** the text of a refusal, with the command that solves it; NAMESPACE stands for the namespace */
+  /** the error for a refused request, with a command that fixes the cause; NAMESPACE is a placeholder */
   readonly message: string;
 }
 
@@ -86,9 +86,9 @@ const LABELLING = {
 };
 
 /**
- * A CEL expression for requests that add or change the cluster or instance label of a pod or Service. The handlers
- * watch objects with these labels. Their own requests are exempt, because they still maintain the Services of groups
- * that existed before the rule was installed.
+ * A CEL expression that matches requests that add or change the cluster or instance label of a pod or Service.
+ * These labels make the handlers watch the object. Requests from the handlers are exempt, so that the handlers can
+ * still update the Services of groups that are older than the rule.
  */
 const SETS_WATCHED_LABEL = [
   "request.resource.resource in ['pods', 'services']",
@@ -104,8 +104,8 @@ const SETS_WATCHED_LABEL = [
  * @param configuration the webhooks without any rule
  */
 export function refusalOf(configuration: MutatingWebhookConfiguration, rule: NamespaceRule): KubeObject[] {
-  // Leave out the webhook for Services, the only one whose failurePolicy is not Fail. Its requests need no refusal: if
-  // a selector is changed without that webhook, the handlers restore the selector.
+  // The filter skips the webhook for Services, whose failurePolicy is not Fail. Service updates can safely bypass that
+  // webhook, because the handlers restore a changed selector.
   const webhooks = (configuration.webhooks ?? []).filter(({ failurePolicy }) => failurePolicy === "Fail");
   const name = `redis-ha-${rule.name}`;
   const otherNamespaces = rule.label === undefined ? undefined : { ...rule.label, operator: "NotIn" };

@@ -19,8 +19,9 @@ import { separateAccount } from "./separate-account.ts";
 const KINDS = ["Deployment", "PodDisruptionBudget"];
 
 /**
- * Returns the objects that replace this object of the default installation. The shared Deployment stays with 0
- * replicas, so that `kubectl apply` stops its pods too. Pure.
+ * Copies the handlers' Deployment or PodDisruptionBudget for each namespace, and adds the ServiceAccounts and roles.
+ * Other objects are returned unchanged. The shared Deployment is scaled to 0 instead of omitted, because
+ * `kubectl apply` would leave an omitted Deployment running. Pure.
  */
 export function withSeparateHandlers(object: KubeObject, namespaces: readonly string[]): KubeObject[] {
   if (!KINDS.includes(object.kind ?? "") || object.metadata?.name !== DEPLOYMENT.handlers) return [object];
@@ -35,9 +36,9 @@ function copyFor(shared: KubeObject, namespace: string): KubeObject {
   const copy: KubeObject = JSON.parse(JSON.stringify(shared), (key, value) => {
     if (key === "args") return [...value, `--handlers-for=${namespace}`];
     if (key === "serviceAccountName") return handlersAccount(namespace);
-    // Drop the expression with which the shared budget excludes separate handlers.
+    // Drop matchExpressions from the copied PodDisruptionBudget, because they exclude the per-namespace handlers.
     if (key === "matchExpressions" && shared.kind === "PodDisruptionBudget") return undefined;
-    // Add the label to each set of labels and to each selector.
+    // Add the HANDLERS_FOR label to every label map and selector that has the handlers' component label.
     return value?.[component] === HANDLERS_LABELS[component] ? { ...value, [HANDLERS_FOR]: namespace } : value;
   });
   return { ...copy, metadata: { ...copy.metadata, name: handlersName(namespace) } };

@@ -69,9 +69,9 @@ export function consequences(groups: readonly PrintedGroup[]): string[] {
 }
 
 /**
- * The order of removal; other kinds, such as roles, have the rank 2. The webhook configuration is first, because
- * requests would fail without the webhook pods. The Deployments go before the roles, because the handlers need their
- * rights to release the Lease. The admission policies limit those rights, so they go after the roles.
+ * The order of deletion. Unlisted kinds, such as roles, have rank 2. Delete the webhook configuration first, or the API
+ * server would call stopped pods. Delete the roles after the Deployments: the handlers need them to release the Lease.
+ * Delete the admission policies after the roles, because the policies restrict what the roles allow.
  */
 const ORDER: Readonly<Record<string, number>> = {
   MutatingWebhookConfiguration: 0,

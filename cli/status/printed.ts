@@ -24,8 +24,8 @@ export interface PrintedPod {
   /** `ok`, `tilt`, `names POD`, `idle`, `refused` …; "" if the pod has no sentinel */
   readonly sentinel: string;
   /**
-   * Whether the readiness gate of redis-ha is true. With the source `kubernetes`, a pod without the gate uses its
-   * condition Ready instead. With that source, the value is also false while the containers are not ready.
+   * Whether the readiness gate of redis-ha is true. If `source` is "kubernetes", the containers must also be ready, and
+   * the Ready condition is the fallback for a pod without the gate.
    */
   readonly ready: boolean | undefined;
   /** remarks such as `terminating` or `not injected`, separated by commas; "" if there are none */
@@ -49,13 +49,16 @@ export interface PrintedGroup {
   readonly halted: string | undefined;
   /** current problems, in the order in which the handlers found them */
   readonly notices: readonly Pick<Note, "reason" | "message">[];
-  /** the confirmed master; from Kubernetes alone: the pod that the master Service selects; undefined: none */
+  /** the confirmed master, if any. If `source` is "kubernetes", this is the pod that the master Service selects */
   readonly master: string | undefined;
   /** the running server with the freshest data; undefined while there is a master, or if it is not known */
   readonly freshest: string | undefined;
-  /** `attached`: the replicas whose link to the master is up; from Kubernetes alone: those whose pods are `ready` */
+  /** `attached` is the number of replicas whose link is up, or of ready replicas if `source` is "kubernetes" */
   readonly replicas: { readonly attached: number; readonly all: number };
-  /** from the master record on the Service; with the source `kubernetes`, it can be set while `master` is undefined */
+  /**
+   * When the master took over, according to the annotation on the master Service. If `source` is "kubernetes", this can
+   * be set even though `master` is undefined.
+   */
   readonly masterSince: string | undefined;
   readonly masterReason: string | undefined;
   readonly service: string;

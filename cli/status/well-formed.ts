@@ -1,11 +1,14 @@
-/** Checks the fields of a status that commands read for all groups. A compromised pod can send any JSON. */
+/**
+ * Validates the group status that a handlers pod sends, because a compromised pod can send any JSON. The schema covers
+ * the fields that commands read for every group.
+ */
 import { Compile } from "typebox/schema";
 import type { GroupStatus } from "../../model/status.ts";
 
 const text = { type: "string" };
-/** Limited, because the longest cell of a table widens each row. */
+/** The length is limited, because one very long name would widen every row of a printed table. */
 const name = { ...text, maxLength: 253 };
-/** JSON has null for a number that is not finite. */
+/** Allows null, because JSON.stringify turns NaN and Infinity into null. */
 const number = { type: ["number", "null"] };
 const list = (items: object): object => ({ type: "array", items });
 const object = (required: object, optional: object = {}): object => ({

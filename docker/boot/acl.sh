@@ -3,9 +3,9 @@
 # Checks the Redis user `default`, with which Sentinel, the replicas and redis-ha log in. The checks find the setting
 # that defines the user, and whether the user has the group's password and the needed rights.
 
-# default_user: sets `decides`, the setting that defines the user: `aclfile`, `config` (a line `user default` in the
-# configuration) or `requirepass` (redis-ha's own lines). An aclfile makes the server ignore requirepass (acl.c:
-# ACLLoadUsersAtStartup); a line `user default` replaces requirepass.
+# default_user: finds where the user `default` is defined, and sets the variable `decides` to one of three values.
+# `aclfile`: in an ACL file. `config`: in a line `user default` of the configuration. `requirepass`: in the lines that
+# redis-ha adds. The first two override requirepass (acl.c: ACLLoadUsersAtStartup).
 default_user() {
   decides=requirepass
   setting user:default
@@ -78,9 +78,8 @@ check_default_user() {
     tries=$((tries + 1))
     blink
   done
-  # The words LOGIN and ANONYMOUS mark places in the output. The reply to the group's password follows LOGIN, and the
-  # reply to a wrong password follows ANONYMOUS. The server accepts a wrong password only if the user `default` needs
-  # none.
+  # Log in twice: with the group's password, and with a wrong password. The second login succeeds only if the user
+  # `default` needs no password. The markers LOGIN and ANONYMOUS let check_replies find the two replies in the output.
   answer=$(
     {
       echo "auth $checker x"

@@ -210,7 +210,7 @@ our_lines() {
     echo "replica-announce-port $HA_PORT"
   fi
   echo "replica-read-only yes"
-  # `replica-announced no` hides a replica from SENTINEL REPLICAS, which the boot scripts and the handlers read.
+  # Override `replica-announced no`. The boot scripts and the handlers must see every replica in SENTINEL REPLICAS.
   setting replica-announced yes
   [ "$(yes_or_no "$value")" = yes ] || echo "replica-announced yes"
   [ -z "${REDIS_HA_MIN_REPLICAS_TO_WRITE:-}" ] || echo "min-replicas-to-write $REDIS_HA_MIN_REPLICAS_TO_WRITE"
@@ -224,13 +224,13 @@ our_lines() {
   line "include $(quote "$first")"
 }
 
-# first_lines IP PORT: prints the lines that start the server as a replica. They go into an included file, where CONFIG
-# REWRITE cannot remove them. Sentinel sends that command in a failover, and it would remove `replicaof` from the main
-# file. After DEBUG RESTART the server would then start as a master.
+# first_lines IP PORT: prints the lines that start the server as a replica. They go into an included file, because
+# CONFIG REWRITE changes only the main file. When Sentinel promotes the server, CONFIG REWRITE removes `replicaof` from
+# the main file. Without the included file, the server would start as a master after DEBUG RESTART.
 first_lines() {
   echo "replica-serve-stale-data no"
-  # Sentinel does not check whether a replica has the group's data. Priority 0 prevents a promotion until this server
-  # has followed a master (watch.sh: settle).
+  # Start with priority 0, because Sentinel could otherwise promote this server before it has the group's data. The
+  # priority is restored once the server has synced with a master (watch.sh: settle).
   [ -z "$priority" ] || echo "replica-priority 0"
   line "replicaof $1 $2"
 }

@@ -36,9 +36,9 @@ another_is_master() {
   [ $# -eq 5 ] && [ $(($4 * 2)) -gt "$5" ] && [ "$1" != "$HA_POD_IP" ] && [ "$(role_of "$1" "$2")" = master ]
 }
 
-# Moves damaged data files aside if another pod is the master. The check reads all data, so it runs only after a start
-# that did not complete. The file `unsettled` marks such a start: it remains until the server follows a master or
-# becomes the master (watch.sh: settle).
+# Moves damaged data files aside if another pod is the master. Checking the files is slow, so it happens only if the
+# previous start did not complete. Each start creates the marker file `unsettled`, and watch.sh removes the marker once
+# the server has synced with a master or is the master.
 move_damaged_files() {
   [ -e "$folder/unsettled" ] && another_is_master && ! files_are_intact || return 0
   aside=$dir/damaged-$(now)

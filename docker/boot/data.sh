@@ -96,15 +96,15 @@ file_times() {
     END { printf "%s:%.0f", newest == "" ? 0 : newest, bytes }'
 }
 
-# snapshot_began SECONDS: prints when the save of $rdb began, in ms since 1970. SECONDS is that time from the RDB header
-# (0: unknown). SECONDS has no fraction and may come from another node's clock. So this function prefers the creation
-# time of the file, or else its modification time, if that time is consistent with SECONDS.
+# snapshot_began SECONDS: prints when the save of $rdb began, in ms since 1970. SECONDS is the timestamp in the RDB
+# header (0: unknown), which is imprecise and may come from another node's clock. So the file's own timestamps are
+# preferred where they are plausible.
 snapshot_began() {
   changed=$(file_times "$rdb")
   changed=${changed%:*}
   made=$(stat -c '%w' "$rdb" 2>/dev/null | sed -nE 's/^.*:[0-9]{2}\.([0-9]{3}).*$/\1/p')
   made_s=$(stat -c '%W' "$rdb" 2>/dev/null)
-  # The server creates the file just before it records the time. So a creation time close to SECONDS is the start.
+  # Use the file's creation time if it matches SECONDS. The server creates the file just before it writes the header.
   if [ -n "$made" ] && { [ "$made_s" = "$1" ] || [ "$made_s" = $(($1 - 1)) ]; }; then
     echo "$made_s$made"
   elif [ "$1" = 0 ] || [ "$changed" -lt $(($1 * 1000 + 1000)) ]; then
@@ -123,9 +123,9 @@ aof_files() {
   fi
 }
 
-# find_newest_data: sets `newest` to `aof`, `rdb`, `none`, or `damaged` (an incomplete AOF, which the server refuses).
-# It prefers a file with data to a file without data. It sets `certain` to yes only if it chooses a snapshot with keys.
-# An AOF does not prove that keys exist, because its last commands might delete them all.
+# find_newest_data: sets `newest` to `aof`, `rdb`, `none`, or `damaged` (an incomplete AOF, which the server refuses). A
+# file with data wins over a file without data. Sets `certain` to yes if the chosen file is known to contain keys. Only
+# a snapshot can prove that, because the last commands of an AOF might delete all keys.
 find_newest_data() {
   newest=none certain=no in_aof=nothing aof_changed=0
   while IFS= read -r name; do
@@ -185,7 +185,7 @@ snapshot_to_aof() {
     return 0
   fi
   manifest=$aof_dir/$aof.manifest
-  # The server deletes files of type h (history) after its start.
+  # Mark the old AOF files as type h (history), so that the server deletes them after its start.
   former=$(sed -E 's/ type [bi]/ type h/' "$manifest" 2>/dev/null)
   seq=1
   while [ -n "$(find "$aof_dir" -name "*.$seq.*" 2>/dev/null)" ]; do seq=$((seq + 1)); done

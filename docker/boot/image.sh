@@ -7,7 +7,7 @@
 # CMD) and `setup_script` (the ENTRYPOINT that runs before `start_script`). Each may be empty.
 find_image_start() {
   root=${REDIS_HA_IMAGE_ROOT:-} entrypoint='' start_script='' setup_script=''
-  # valkey-bundle has both programs, and only bundle-docker-entrypoint.sh loads its modules.
+  # The last match wins. The image valkey-bundle has both entrypoints, and only the second one loads its modules.
   for name in docker-entrypoint.sh bundle-docker-entrypoint.sh; do
     if command -v $name >/dev/null; then entrypoint=$name; fi
   done

@@ -6,7 +6,8 @@
 HA_HOME=${REDIS_HA_HOME:-/redis-ha}
 HA_BIN=$HA_HOME/bin
 HA_POD_INFO=${REDIS_HA_POD_INFO:-/redis-ha-pod}
-# The unique name of this group, and its name in Sentinel (`redis-ha.io/master-name`). By default they are the same.
+# HA_GROUP is the unique name of this group. HA_NAME is its master name in Sentinel, which the annotation
+# `redis-ha.io/master-name` can change.
 HA_GROUP=${REDIS_HA_MASTER_NAME:-}
 HA_NAME=${REDIS_HA_CHOSEN_MASTER_NAME:-$HA_GROUP}
 HA_PORT=${REDIS_HA_PORT:-6379}
@@ -81,11 +82,11 @@ find_cli() { real_program redis-cli || real_program valkey-cli; }
 
 HA_CLI=$(find_cli) || HA_CLI=
 
-# TLS options of the command line tool. The tool checks the certificate chain but no host names, so it can connect to an
-# IP address. It presents the pod's certificate if a server asks for one. Each container has its own file of trusted CAs
-# (tls.sh: trust). HA_PART names the container's folder: `sentinel`, or by default `redis`.
+# TLS options of redis-cli or valkey-cli. These tools do not verify host names, so they can connect to an IP address.
+# They send the pod's certificate if a server requires a client certificate.
 HA_CLI_TLS=
 use_tls() {
+  # Each container has its own file of trusted CAs (tls.sh: trust). HA_PART is `sentinel` in the sentinel's container.
   authority=$HA_HOME/${HA_PART:-redis}/ca.crt
   [ -r "$authority" ] || authority=$HA_TLS/ca.crt
   HA_CLI_TLS="--tls --cacert $authority --cert $HA_TLS/tls.crt --key $HA_TLS/tls.key"
@@ -207,9 +208,9 @@ failover_is_on() {
   return 1
 }
 
-# best_answer: reads the lines of ask_sentinel, and prints `IP PORT EPOCH AGREEING VOTERS`, or nothing if no line names
-# a master. Only answers with the highest config-epoch count, and the most frequent address wins. AGREEING is how many
-# of these answers name that address. VOTERS is the largest total of sentinels that these answers report.
+# best_answer: picks the master from the lines of ask_sentinel: the most frequent address in the highest config-epoch.
+# Prints `IP PORT EPOCH AGREEING VOTERS`, or nothing if no sentinel knows a master. AGREEING is how many sentinels gave
+# this answer. VOTERS is the total number of sentinels (the largest number reported in that epoch).
 best_answer() {
   awk '
     $1 == "none" || NF < 5 { next }
@@ -269,8 +270,8 @@ records() {
     END { put() }'
 }
 
-# Refuses an empty password, with which every client could log in. REDIS_HA_PASSWORD has the value of the group's
-# Secret. The variable is not set if the group has no password.
+# Exits if the password from the group's Secret is empty, because every client could then log in. An unset
+# REDIS_HA_PASSWORD is accepted: it means that the group deliberately has no password.
 check_password() {
   [ -n "${REDIS_HA_PASSWORD-none}" ] ||
     die "refused: the password in the group's Secret is empty; put a password there, and the pod starts"

@@ -15,7 +15,7 @@ apply_users() {
   [ -n "$HA_USERS" ] && [ -r "$HA_USERS/users.acl" ] || return 0
   wanted=$(cat "$HA_USERS/users.acl")
   [ "=$wanted" != "${applied:-}" ] || return 0
-  # A pass that fails can leave some changes, so no version of the file counts as applied until a pass succeeds.
+  # Clear `applied` until this attempt succeeds, because a failed attempt can leave the users partly changed.
   applied='' pending=yes
   [ -n "$(cli 1 "$HA_LOCAL" "$HA_PORT" ping)" ] || return 0
   pending=no problem='' present=' '
@@ -49,8 +49,6 @@ delete_former_users() {
 }
 
 # set_user user NAME RULE…: replaces all rules of one user. If the server refuses a rule, the former rules stay.
-# `resetchannels` is needed because in Redis 6.2 a new user may use all channels. The user could then publish a forged
-# Sentinel hello message that names another master.
 set_user() {
   if [ "$1" != user ] || [ $# -lt 3 ]; then
     log "error: a line of $HA_USERS/users.acl does not have the form 'user NAME RULES', and is ignored"
@@ -74,12 +72,14 @@ set_user() {
     shift
     count=$((count - 1))
   done
+  # Without `resetchannels`, Redis 6.2 lets a new user publish on all channels. The user could then forge a Sentinel
+  # hello message that announces another master.
   reply=$(cli 5 "$HA_LOCAL" "$HA_PORT" acl setuser "$name" reset resetchannels "$@")
   case $reply in
   OK) ;;
   *'ACL SETUSER'*)
-    # The error quotes the refused word, which may be a password that lacks its `>`. So log the error only if the word
-    # begins like a rule.
+    # Keep passwords out of the log. The error quotes the invalid word, which may be a password without its `>` prefix.
+    # So log the server's error only if that word begins like an ACL rule.
     case ${reply#*modifier \'} in
     [-+~\&%@\(]*) ;;
     *) reply="a word is no rule; a password needs '>' before it" ;;

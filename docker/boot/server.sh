@@ -122,8 +122,8 @@ elif [ "$(role_of "$1" "$2")" != master ]; then
   # The named server is down, is a replica, or now belongs to a group with another password. Do not copy from it.
   log "starting as a waiting replica: the sentinels name $1:$2 as the master of $HA_NAME, but it does not report the role master"
 elif ! printf '%s\n' "$answers" | is_reached "$1" "$2"; then
-  # The master may be cut off, and min-replicas-to-write then stops its writes. A new replica would let the master take
-  # writes again, and a failover would discard those writes (ADR 0099).
+  # Do not attach to a master that may be cut off. A new replica could satisfy its min-replicas-to-write, so the master
+  # would accept writes again. A failover would then discard those writes (ADR 0099).
   log "starting as a waiting replica: too few sentinels confirm that they reach $1:$2, the master of $HA_NAME"
 else
   master_ip=$1 master_port=$2
@@ -148,8 +148,8 @@ if [ -n "${REDIS_HA_GUARD_PORT:-}" ] && [ -n "$HA_CLI" ]; then
   "$HA_BIN/guard" $$ "$HA_POD_IP" "$REDIS_HA_GUARD_PORT" "$HA_BIN/guard-task" </dev/null &
 fi
 watch_server $$ </dev/null &
-# Wait up to 1 s until the watcher has opened the placeholder port, to which a server without a master connects.
-# Otherwise the server logs failed connections.
+# Wait up to 1 s for the watcher to start the placeholder: a dummy master for a server that has no real master yet.
+# Without the placeholder, the server would log failed connections.
 tries=0
 while [ ! -e "$folder/watched" ] && [ $tries -lt 50 ]; do
   tries=$((tries + 1))

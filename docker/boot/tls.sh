@@ -64,9 +64,9 @@ begin_tls() {
   sealed=$(tls_seal)
 }
 
-# to_own SECONDS PORT COMMAND…: sends a command to the server of this pod. Without an answer, it sends the command again
-# with --insecure: the certificate may have expired, and the command may be needed to load the new certificate.
-# --insecure is safe here, because the connection never leaves the pod.
+# to_own SECONDS PORT COMMAND…: sends a command to the server of this pod. Retries with --insecure if no answer comes.
+# So even a server with an expired certificate gets the command to load the new certificate. --insecure is safe here,
+# because the connection never leaves the pod.
 to_own() {
   own_seconds=$1 own_port=$2
   shift 2
@@ -75,7 +75,7 @@ to_own() {
   printf '%s' "$own_reply"
 }
 
-# renewed: true if the files have changed since the checksum `sealed`; sets `seal` to their present checksum
+# renewed: true if the TLS files have changed since the server loaded them. Sets `seal` to their current checksum.
 renewed() {
   [ -n "$HA_TLS" ] && trust || return 1
   seal=$(tls_seal)

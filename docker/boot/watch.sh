@@ -4,9 +4,9 @@
 # failed connections. If redis-ha-handlers does not attach the server to a master, the watcher does. It never makes the
 # server a master. It also applies changed users and certificates.
 
-# A server without a master replicates from a placeholder server. This function starts the placeholder and stops it with
-# SIGSTOP. The kernel accepts the connection but no reply comes, so the replica waits for repl-timeout instead of
-# logging three lines a second. The placeholder can never serve data: it has a random password and no PSYNC command.
+# Starts the placeholder: a dummy master for a server that has no real master yet. Without the placeholder, the server
+# would log three lines a second about failed connections. The placeholder can never serve data: it has a random
+# password and no PSYNC command.
 start_placeholder() {
   [ -z "$placeholder" ] || return 0
   secret=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
@@ -20,6 +20,7 @@ start_placeholder() {
     tries=$((tries + 1))
     blink
   done
+  # Suspend the placeholder. The kernel still accepts connections, so the replica waits quietly until repl-timeout.
   kill -STOP "$placeholder" 2>/dev/null
 }
 
@@ -67,8 +68,8 @@ reload_certificate() {
   fi
 }
 
-# hold TEXT: sets `held` to the number of seconds for which every call has passed this same TEXT. Callers use `held` to
-# wait until an observation is stable. Clearing `fact` restarts the count.
+# hold TEXT: debounces an observation. Sets `held` to the seconds since TEXT last changed. To reset the timer, clear the
+# variable `fact`.
 hold() {
   if [ "$fact" != "$1" ]; then
     fact=$1
@@ -101,9 +102,8 @@ attach() {
   fact=
 }
 
-# failover_is_safe SENTINEL: true if a failover cannot promote an empty server over a server with data. At least one
-# replica must be up. Then either every replica that is up has keys, or all replicas are up and no server has keys,
-# including this server.
+# failover_is_safe SENTINEL: true if a failover cannot promote an empty replica while another server has data. False if
+# no replica is up.
 failover_is_safe() {
   with=0 without=0 absent=0
   while read -r ip port _ flags; do
@@ -116,8 +116,10 @@ failover_is_safe() {
 $(cli 2 "$1" "$HA_SENTINEL_PORT" sentinel replicas "$HA_NAME" | records)
 END
   if [ $with -gt 0 ]; then
+    # The group has data. Sentinel may promote any replica that is up, so none of them may be empty.
     [ $without -eq 0 ]
   else
+    # No replica showed keys. Make sure that the whole group is empty: a replica that is down could have data.
     [ $without -gt 0 ] && [ $absent -eq 0 ] && ! has_keys "$HA_LOCAL" "$HA_PORT"
   fi
 }
@@ -138,8 +140,8 @@ ask_failover() {
     say "waiting: the sentinels name this restarted pod as the master of $HA_NAME, and it is not certain which replica has the data: not asking for a failover"
     return 0
   fi
-  # The checks took a while. If Sentinel's own election has begun or ended, a second failover would replace its new
-  # master.
+  # Check again that Sentinel has not started or finished its own failover meanwhile. A second failover would replace
+  # the new master.
   if failover_is_on; then return 0; fi
   case $(ask_sentinel "$sentinel") in
   "$epoch $HA_POD_IP $HA_PORT "*) ;;

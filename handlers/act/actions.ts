@@ -25,15 +25,15 @@ export interface ActionKind<A extends Action> {
    */
   readonly phase: "first" | "parallel" | "background";
   /**
-   * Whether another round starts at once after a success, because the new roles need more actions. False for `route`
-   * and `claim`: the watch of the Service starts their next round. A round before the watch event could see the old
-   * Service and repeat the action.
+   * If true, the next round starts immediately after a success, because changed roles need follow-up actions. `route`
+   * and `claim` wait for the watch event of the Service instead. An earlier round could see a stale Service and repeat
+   * the action.
    */
   readonly changesRoles: boolean;
   /**
-   * When the action may be tried again. `next-round`: as soon as a round plans it. `handover`, `promotion`: after a
-   * wait, if the action failed or was refused (group/carry-out.ts). `election`: after a wait even if the action
-   * succeeded, because a sentinel that accepted the command may still lose the election.
+   * `next-round`: the action may be retried without a delay. `handover`, `promotion`: a delay follows a failure or a
+   * refusal (group/carry-out.ts). `election`: a delay follows even a success, because a sentinel can accept the command
+   * and still lose the election.
    */
   readonly retry: "next-round" | "handover" | "promotion" | "election";
 }
@@ -69,7 +69,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   "mark-service": { run: markService, phase: "background", changesRoles: false, retry: "next-round" },
 };
 
-/** Carries out one action. Failures of servers and of the API server are results. Rejects only because of a bug. */
+/** Carries out one action. Returns errors of Redis, Sentinel and Kubernetes as a result. Rejects only on a bug. */
 export function act<K extends Kind>(context: ActContext, action: ActionOf<K>): Promise<ActResult> {
   return ACTIONS[action.kind].run(context, action);
 }

@@ -38,8 +38,8 @@ export async function adopt(context: ActContext, { member, outsider, epoch }: Ad
   // the plain server again. That server may have no password, and would then refuse the login.
   await copy.link.call(setMasterauth).catch(() => undefined);
   if (end.routed.outcome !== "done") {
-    // The policies `bootstrap` and `route` move the Service later, but they do not disconnect the clients of a plain
-    // server. So disconnect these clients here.
+    // The Service could not be updated. A later round retries that (policies `bootstrap` and `route`), but does not
+    // disconnect the plain server's clients. So wait for the update in the background, and disconnect them afterwards.
     context.background(cutLate(context, { link, from: outsider.address.ip, to: copy.address.ip }));
     return failed(
       `${copy.name} has the data of ${outsider.pod}, but the selector of the Service could not be changed yet: ${end.routed.why}`,

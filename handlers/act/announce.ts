@@ -10,9 +10,8 @@ import { makeAgree } from "./hello.ts";
 import { monitor } from "./sentinel-commands.ts";
 
 /**
- * Announces the master, and waits up to FAILOVER.agreeMs until `needed` sentinels agree. Returns how many agree.
- * A hello must name a known peer as its sender, so a sentinel without peers gets REMOVE and MONITOR instead. That is
- * safe, because no peer can tell that sentinel the old master.
+ * Announces the master, and waits up to FAILOVER.agreeMs until enough sentinels (`needed`) agree. Returns how many
+ * agree.
  */
 export async function announceMaster(
   context: ActContext,
@@ -21,6 +20,8 @@ export async function announceMaster(
   epoch: number,
   needed: number,
 ): Promise<number> {
+  // A sentinel without peers gets SENTINEL REMOVE and MONITOR, because a hello message needs a known peer as its
+  // sender. MONITOR is safe here: no peer can switch this sentinel back to the old master.
   const alone = sentinels.filter(({ sentinel }) => sentinel?.state === "up" && sentinel.master?.sentinels.length === 0);
   const others = sentinels.filter((member) => !alone.includes(member));
   const [byHello, byMonitor] = await Promise.all([
@@ -31,9 +32,9 @@ export async function announceMaster(
 }
 
 /**
- * Sends REMOVE and MONITOR, and returns how many of these sentinels watch the master now. MONITOR resets the epoch
- * to 0. So `sentinels` must include every sentinel that could still send a hello for the old master: that hello has a
- * higher epoch, and would restore the old master (sentinel.c, sentinelProcessHelloMessage; ADR 0018).
+ * Sends SENTINEL REMOVE and MONITOR, and returns how many of these sentinels watch the master now. Pass every sentinel
+ * that still knows the old master. MONITOR resets the epoch to 0, so an omitted sentinel would have a higher epoch. Its
+ * hello would restore the old master (sentinel.c, sentinelProcessHelloMessage; ADR 0018).
  */
 export async function remonitor(context: ActContext, sentinels: readonly MemberFact[], master: Address): Promise<number> {
   const settings = wantedSettings(context.facts);
@@ -46,11 +47,7 @@ export async function remonitor(context: ActContext, sentinels: readonly MemberF
   return results.filter(({ outcome }) => outcome === "done").length;
 }
 
-/**
- * After a recovery, sends MONITOR to each sentinel that would ignore a hello: it has no master, it has no peer, or its
- * config epoch is `epoch` or higher. A sentinel that reports the new master as down gets MONITOR too. That sentinel
- * might not reconnect for another 8 s, and could start an election meanwhile.
- */
+/** Runs after a promotion without votes. Sends MONITOR to the sentinels for which a hello message is not enough. */
 export async function announceRecoveredMaster(
   context: ActContext,
   action: PromoteAction,
@@ -59,7 +56,10 @@ export async function announceRecoveredMaster(
 ): Promise<void> {
   const needsMonitor = ({ sentinel }: MemberFact): boolean => {
     const watched = sentinel?.state === "up" ? sentinel.master : undefined;
+    // A sentinel ignores the hello if it has no master, no peer, or an equal or higher epoch.
     if (watched === undefined || watched.sentinels.length === 0 || watched.configEpoch >= epoch) return true;
+    // Also reset a sentinel that reports the new master as down. It might not reconnect for another 8 s, and could
+    // start an election meanwhile.
     return watched.flags.includes("s_down") && sameAddress(watched.address, master);
   };
   await remonitor(context, action.sentinels.filter(needsMonitor), master);

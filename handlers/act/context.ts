@@ -29,8 +29,8 @@ export interface ActContext {
   /** lets `work` continue after the action has returned, and logs its errors; `work` must limit its own time */
   background(work: Promise<unknown>): void;
   /**
-   * The facts of the newest round, which may be later than the round that started the action. So work in the background
-   * sees current facts, and does not keep old facts in memory.
+   * The group's state, as read in the newest round. The value can change while an action runs. So background work never
+   * reads the facts of an old round, or keeps them in memory.
    */
   readonly facts: GroupFacts;
 }
@@ -55,7 +55,7 @@ export const redisLink = (context: ActContext, member: MemberFact): Link | undef
 export const sentinelLink = (context: ActContext, member: MemberFact): Link | undefined =>
   context.links.sentinelLink(member.pod.uid);
 
-/** The address of a member's Redis. The policies plan actions that need an address only for pods that have an IP. */
+/** The address of a member's Redis. Assumes that the pod has an IP, which is checked when the action is planned. */
 export function addressOf(member: MemberFact): Address {
   return { ip: member.pod.ip ?? "", port: member.pod.port };
 }
@@ -65,7 +65,7 @@ export interface Server {
   /** the pod's name */
   readonly name: string;
   readonly address: Address;
-  /** undefined while there is none */
+  /** the connection to the server; undefined while there is none */
   readonly link: Link | undefined;
 }
 

@@ -31,7 +31,8 @@ export async function copy(context: ActContext, action: CopyAction): Promise<Act
         return refused(source === undefined ? `redis-ha is not connected to ${action.from.ip}` : NOT_LEADING);
       await source.call(["REPLICAOF", "NO", "ONE"]);
     }
-    // A plain server has only the user `default`. After the adoption, group/users.ts sets `masteruser` again.
+    // Clear `masteruser`, because a plain server has only the user `default`. After the adoption, group/users.ts
+    // restores the setting.
     if (member?.settings.users !== undefined) await link.call(["CONFIG", "SET", "masteruser", ""]);
     await link.call(["CONFIG", "SET", "masterauth", withoutPassword ? "" : (context.links.password ?? "")]);
     // A plain server has no TLS, so replicate without TLS. `configure` (policies/attach.ts) turns TLS on again when the
@@ -48,8 +49,8 @@ const memberAt = ({ facts }: ActContext, { ip, port }: Address): MemberFact | un
   facts.members.find(({ pod }) => pod.ip === ip && pod.port === port);
 
 /**
- * Promotes the copy when it has every byte of the paused server. Needs no votes: before an adoption no sentinel watches
- * the group, and after a release no sentinel is left.
+ * Promotes the replica `copy` once it has caught up with the paused old master. No sentinel has to vote: before an
+ * adoption no sentinel watches the group, and after a release no sentinel is left.
  */
 export async function promoteCopy(copy: Server, { old, stopwatch, objection }: Paused): Promise<Promoted | NotPromoted> {
   if (copy.link === undefined || !(await untilEqual(old, copy.link)))
@@ -59,7 +60,7 @@ export async function promoteCopy(copy: Server, { old, stopwatch, objection }: P
   const why = objection();
   if (why !== undefined) return { done: false, why };
   const problem = await makeMaster(copy);
-  // After an error the copy may still be a master: perhaps only its answer was late.
+  // Report the replica as changed even after an error. The promotion may have succeeded although its reply timed out.
   if (problem !== undefined) return { done: false, why: problem, changed: [copy] };
   stopwatch.mark("promoted");
   return { done: true, master: copy, isFinal: false };

@@ -23,9 +23,10 @@ interface WaitLimits {
 }
 
 /**
- * Waits until the EndpointSlices of the master Service have the address `to` and no longer `from`. Then waits the time
- * that kube-proxy usually needs, and returns true. Returns false after `withinMs`. Every `askMs` it also asks the API
- * server, in case the watch is late.
+ * Waits until the master Service routes to the new master: first for the EndpointSlices, then briefly for kube-proxy.
+ * Returns false on timeout (`withinMs`). Also polls the API server every `askMs`, in case the watch is late.
+ * @param to the new master's IP, which must appear in the EndpointSlices
+ * @param from the old master's IP, which must disappear, unless both IPs are equal
  */
 export async function untilRouted(context: ActContext, to: string, from: string, limits: WaitLimits = {}): Promise<boolean> {
   const leads = (addresses: ReadonlySet<string>): boolean => addresses.has(to) && (from === to || !addresses.has(from));
@@ -58,7 +59,7 @@ async function askedAddresses(context: ActContext): Promise<ReadonlySet<string>>
 /** A former master. */
 export interface Former {
   readonly link: Link;
-  /** the address of this server, and the address of the present master */
+  /** `from` is the IP of this former master. `to` is the IP of the current master. */
   readonly from: string;
   readonly to: string;
   /**
@@ -82,13 +83,14 @@ export async function disconnectAndUnpause(context: ActContext, former: Former, 
 }
 
 /**
- * Waits, for minutes if necessary, until the Service leads to any server other than `from`: the master may change again
- * meanwhile. If `from` equals `to`, waits instead until the Service leads to that address. Then disconnects the
- * clients, and returns the number of closed connections.
+ * Waits, for minutes if necessary, until the Service no longer routes to the former master. Then disconnects the former
+ * master's clients, and returns the number of closed connections.
  */
 export async function cutLate(context: ActContext, former: Former): Promise<number> {
   const { link, from, to, returned = false } = former;
   const goesOn = newestLoop(link, `late ${returned} ${from === to}`);
+  // Accept any other address, because the master may change again during the wait. If the old and the new master have
+  // the same IP, wait for that IP instead.
   const leads = (addresses: ReadonlySet<string>): boolean =>
     from === to ? addresses.has(to) : addresses.size > 0 && !addresses.has(from);
   return (await untilAddresses(context, leads, { withinMs: ROUTING.waitLateMs, goesOn }))
@@ -109,8 +111,9 @@ async function killClients(link: Link): Promise<number> {
 }
 
 /**
- * Disconnects the clients several times, unless the server is master again. Returns the number of connections that were
- * closed at once or after the waits in ROUTING.disconnectAgainMs. Further repetitions run in the background.
+ * Disconnects the clients several times, because a slow kube-proxy still sends new connections to the former master.
+ * Does nothing if the server is master again. Returns the number of closed connections. The last repetitions run in the
+ * background and are not counted.
  */
 async function cutUnlessMaster(context: ActContext, { link, returned = false }: Former): Promise<number> {
   if (await isMaster(link)) return 0;

@@ -28,9 +28,8 @@ interface Demoted {
 export const isDemoted = (demotion: Demotion): demotion is Demoted => demotion.end === "replica" || demotion.end === "ended";
 
 /**
- * Repeats `REPLICAOF master` and `ROLE` until the server reports the role of a replica or has ended, for up to
- * `withinMs`. Writes stay paused. Stops early if this process no longer leads: another leader may want that server as
- * master.
+ * Sends REPLICAOF, and retries for up to `withinMs` until ROLE confirms the change or the server has exited. Writes
+ * stay paused. Stops early if this process loses the Lease, because the new leader may want that server as master.
  */
 export async function demote(context: ActContext, link: Link, master: Address, withinMs: number): Promise<Demotion> {
   const deadline = performance.now() + withinMs;
@@ -44,7 +43,7 @@ export async function demote(context: ActContext, link: Link, master: Address, w
 }
 
 async function tryOnce(link: Link, { ip, port }: Address, again: boolean): Promise<Demotion> {
-  // TCP delivers the earlier command as long as the connection is open. So do not repeat it while the server is silent.
+  // Do not resend while the server is unresponsive. TCP still delivers the earlier command if the connection is open.
   if (again && link.state !== "up") return link.state === "refused" ? { end: "ended" } : { end: "silent", why: "no answer" };
   // A server answers the commands of one connection in order, so ROLE shows the role after REPLICAOF.
   const paused = again ? link.call(PAUSE, TRANSFER.answerMs) : undefined;

@@ -1,6 +1,6 @@
 /**
- * Checks whether a sentinel has won an election since the facts were read. On a busy machine the facts can be hundreds
- * of ms old. A sentinel that has won promotes a replica, so a promotion by redis-ha would make a second master.
+ * Checks whether a sentinel has just won an election. The winner promotes a replica, so a promotion by redis-ha would
+ * make a second master. The state read at the start of the round is not enough: it can be hundreds of ms old.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";
@@ -17,9 +17,8 @@ const COUNTS = 2;
 const WAITS = "wait_start";
 
 /**
- * Whether a sentinel was elected to lead a failover. Asks again while a sentinel is still counting its votes. The
- * result `false` is final only if a majority has voted for redis-ha before this call; otherwise a sentinel can still
- * win.
+ * Whether a sentinel was elected to lead a failover. Asks again while a sentinel is still counting its votes. After the
+ * result `false`, a sentinel can still win, unless redis-ha had a majority of the votes before this call.
  */
 export async function sentinelWasElected(context: ActContext, sentinels: readonly MemberFact[]): Promise<boolean> {
   for (let count = 0; ; count += 1) {

@@ -56,9 +56,8 @@ async function cutFenced(context: ActContext, former: Former): Promise<void> {
 }
 
 /**
- * Returns how many bytes are lost; 0 if none, or if the offsets cannot be compared. second_repl_offset of the new
- * master is one byte past the last offset that both servers share. What the demoted server wrote after that offset is
- * lost.
+ * Returns how many bytes the old master wrote after the two servers diverged. These bytes are lost. Returns 0 if the
+ * offsets cannot be compared. The last shared offset is the new master's `second_repl_offset - 1`.
  */
 export function lostBytes(oldMaster: Replication, newMaster: Replication): number {
   const common = newMaster.get("master_replid2") === oldMaster.get("master_replid");

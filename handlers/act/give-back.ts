@@ -10,14 +10,16 @@ import { TRANSFER } from "../../model/timing.ts";
 import { serviceFact } from "../service/service-fact.ts";
 import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
 
-/** The wait after the first failed try, in ms. Each further wait is longer by the same time. */
+/** The step of the linear backoff between retries, in ms. */
 const WAIT_MS = 50;
-/** The API server allows this annotation only on a LoadBalancer. */
+/**
+ * This annotation must be removed when a Service becomes ClusterIP. The API server allows it only on a LoadBalancer.
+ */
 const SOURCE_RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
 /**
- * Points the Service at the workload's pods, and removes the marks and requests of redis-ha. An adopted Service also
- * loses the group's label. Returns why that failed, or undefined.
+ * Points the Service at the workload's pods, and removes redis-ha's status and request annotations. If the user created
+ * the Service, also removes the group's label. Returns an error message, or undefined on success.
  * @param deadline a time by performance.now(); no retry starts if the retry could end after this time
  */
 export async function giveBack({ kube, group, facts, leading }: ActContext, deadline: number): Promise<string | undefined> {
@@ -30,7 +32,8 @@ export async function giveBack({ kube, group, facts, leading }: ActContext, dead
   for (let attempt = 1; ; attempt += 1) {
     try {
       const service = await kube.get<Service>(path, { timeoutMs });
-      // Keep the values from the first try. If a patch succeeded but its answer was lost, the annotations are gone now.
+      // Read the original settings only once. The patch deletes the annotations that store them, and a patch may have
+      // succeeded even if its request timed out.
       original ??= originalOf(service);
       // The patch sends clients to the Redis that runs without redis-ha. Stop if this process has lost the Lease,
       // because a new leader may have made that Redis a replica again.
@@ -59,9 +62,9 @@ export function originalOf(service: Service): Original {
 }
 
 /**
- * The merge patch that gives a Service back. A Service that redis-ha created then selects the pods of the workload. It
- * also becomes ClusterIP, because those pods may have no password, and the admission policy does not let redis-ha
- * expose them (docs/security.md).
+ * Returns the merge patch that gives a Service back. A user's Service gets its original selector. A Service that
+ * redis-ha created selects the workload's pods and becomes ClusterIP. These pods may have no password, so the admission
+ * policy forbids redis-ha to expose them (docs/security.md).
  */
 export function givenBack(service: Service, original: Original, workload: Readonly<Record<string, string>> = {}): object {
   const { metadata, spec } = service;

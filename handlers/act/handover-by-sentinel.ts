@@ -1,7 +1,7 @@
 /**
- * The hand-over for `promotion: sentinel`, with public commands only. While writes are paused, sends SENTINEL FAILOVER
- * to one sentinel, then polls ROLE until a candidate is master. Sentinel chooses the replica, so every candidate must
- * have every byte first.
+ * The planned change of master for the setting `promotion: sentinel`. Uses only documented commands: sends SENTINEL
+ * FAILOVER while writes are paused, then polls ROLE until a replica is master. Sentinel may choose any candidate, so
+ * all candidates must be in sync first.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";

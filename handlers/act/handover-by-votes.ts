@@ -1,6 +1,6 @@
 /**
- * The usual hand-over: win the sentinels' votes for a new epoch, promote the successor with REPLICAOF NO ONE, and
- * announce it to all sentinels by hello.
+ * The usual hand-over: win the sentinels' votes for a new epoch, and promote the successor with REPLICAOF NO ONE. Then
+ * announce the new master to all sentinels with a Sentinel hello message.
  */
 import type { Address, MemberFact } from "../../model/facts.ts";
 import type { HandoverAction } from "../../model/plan.ts";
@@ -34,13 +34,13 @@ export async function byVotes(
     };
   }
   stopwatch.mark("voted");
-  // The pause must still hold. A delay in this process, or a new leader that lifted the pause, would let writes through
-  // that the successor does not get.
+  // Extend the write pause and compare the offsets again. The pause may have expired, or a new leader of redis-ha may
+  // have lifted it. The old master could then have writes that the successor lacks.
   const why = await extend([successor]);
   if (why !== undefined) return { done: false, why };
   const master = serverOf(context, successor);
-  // After an error the successor may be a master all the same, if only its answer was lost. Going back to the old
-  // master is safe: neither the Service nor a sentinel names the successor, so it has no new writes.
+  // On an error, roll back the successor too: the promotion may have worked, with only the reply lost. The rollback
+  // loses no writes, because neither the Service nor a sentinel has sent clients to the successor.
   const problem = await makeMaster(master);
   if (problem !== undefined) return { done: false, why: problem, changed: [master] };
   stopwatch.mark("promoted");
@@ -54,8 +54,8 @@ export async function byVotes(
   const agreed = await announceMaster(context, action.sentinels, address, epoch, action.votes);
   stopwatch.mark("agreed");
   if (agreed === 0 && (await allDisagree(context, action.sentinels, address, epoch))) {
-    // Going back is safe: the old master is paused, and the other process of redis-ha moves the Service only to a
-    // master that a sentinel names.
+    // No sentinel accepted the successor, so roll back. The successor has no new writes: other redis-ha processes point
+    // the Service only to a master that a sentinel reports.
     await following;
     return { done: false, why: `no sentinel accepted the new master ${master.name}`, changed: [master, ...others] };
   }
@@ -64,9 +64,8 @@ export async function byVotes(
 }
 
 /**
- * Whether every sentinel answers, and none names `master` with at least this epoch. A silent sentinel might have
- * accepted the new master, and the Service might lead there already. Going back to the old master would then lose
- * writes.
+ * Whether every sentinel confirms that it has not accepted the new master. Returns false if a sentinel does not answer.
+ * That sentinel may have accepted the new master, and a rollback could then lose writes.
  */
 async function allDisagree(
   context: ActContext,

@@ -1,6 +1,6 @@
 /**
- * Runs a planned change of master within the group (transfer.ts). If this process loses the Lease, the policies
- * `inherit`, `fence` and `failover` of the next leader continue.
+ * Runs a planned change of master within the group (transfer.ts). If this process loses the Lease midway, the next
+ * leader continues with its policies `inherit`, `fence` and `failover`.
  */
 import type { HandoverAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -56,8 +56,8 @@ export async function handover(context: ActContext, action: HandoverAction): Pro
 }
 
 /**
- * Reports the hand-over and stores its timeline. This function can wait for minutes. So its parameters include no
- * MemberFact, which would stay in memory for that time.
+ * Reports the hand-over and stores its timeline. Do not pass a MemberFact to this function: it can wait for minutes,
+ * and would keep that large object in memory.
  */
 async function settle(
   context: ActContext,

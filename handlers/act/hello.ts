@@ -16,9 +16,8 @@ const HELLO = "__sentinel__:hello";
 type Peer = Pick<PeerSeen, "ip" | "port" | "runId">;
 
 /**
- * Sends one hello to one sentinel. As its sender, the hello names a peer that the sentinel already lists, with the same
- * address and run ID. The sentinel would add an unknown sender to its peers, and count it as a voter. Returns false if
- * the sentinel lists no peer, or cannot be reached.
+ * Sends one hello to one sentinel, on behalf of a peer that the sentinel already knows. A made-up sender would become a
+ * new peer and count as a voter. Returns false if the sentinel knows no peer, or cannot be reached.
  */
 export async function sayHello(context: ActContext, member: MemberFact, master: Address, epoch: number): Promise<boolean> {
   const hello = helloTo(context, member, master, epoch);
@@ -44,8 +43,8 @@ function helloFrom(context: ActContext, peer: Peer, master: Address, epoch: numb
 }
 
 /**
- * Makes `member` list `peer`, as the peer's own next hello would (every 2 s). Pass the master that `member` already
- * watches. If `configEpoch` is higher than the epoch of `member`, the hello also raises that epoch.
+ * Adds `peer` to the known sentinels of `member`, without waiting up to 2 s for the peer's own hello. `address` must be
+ * the master that `member` already watches. A higher `configEpoch` also raises the epoch of `member`.
  */
 export async function introduce(
   context: ActContext,
@@ -56,7 +55,7 @@ export async function introduce(
   await sentinelLink(context, member)?.call(helloFrom(context, peer, address, configEpoch), SENTINELS.helloAnswerMs);
 }
 
-/** Whether a sentinel names `master` with at least this epoch now. undefined: it does not answer. */
+/** Whether a sentinel reports `master` as its master, with at least this epoch. undefined: it does not answer. */
 export async function agrees(
   context: ActContext,
   member: MemberFact,
@@ -88,8 +87,8 @@ async function agreesAfter(
 }
 
 /**
- * Sends hellos to all sentinels until `needed` of them name the master, for up to `withinMs`. Returns how many
- * sentinels name the master. The remaining sentinels learn the master from their peers, which send a hello every 2 s.
+ * Repeats hellos until enough sentinels (`needed`) accept the master, or `withinMs` has passed. Returns how many
+ * accepted it. The remaining sentinels learn the master from their peers, which send a hello every 2 s.
  */
 export async function makeAgree(
   context: ActContext,

@@ -1,7 +1,7 @@
 /**
- * Promotes a plain Redis (a server without redis-ha) whose master will not return. When a workload leaves redis-ha, its
- * plain Redis copies the group's data and then becomes the master (the policy `release`). If that change is interrupted
- * after the copy, the server stays a replica and refuses writes.
+ * Promotes a plain Redis (a server without redis-ha) after an interrupted release. In a release, the plain Redis copies
+ * the group's data and then becomes the master (the policy `release`). An interruption can leave it as a read-only
+ * replica of a master that will not return.
  */
 import type { Address } from "../../model/facts.ts";
 import { CONNECTION } from "../../model/timing.ts";
@@ -14,9 +14,7 @@ export type Budgets = Pick<LinkOptions, "cpu" | "replies">;
 type Limits = Budgets & Pick<LinkOptions, "owner">;
 
 /**
- * Makes the server a master if it follows the group's last master, or has lost its link to another master. Returns
- * whether it did. The state of a link to the last master is ignored: if that master's node is lost, Redis reports the
- * link as up for another 60 s (`repl-timeout`).
+ * Promotes the replica, unless it is connected to a master other than `lastMaster`. Returns true after a promotion.
  * @param lastMaster the IP address of the group's last master
  * @param passwords the passwords that the server may accept
  * @param leading whether this process holds the Lease; if not, nothing is changed
@@ -33,6 +31,8 @@ export async function promotePlainReplica(
     const info = await link.call(["INFO"]).catch(() => undefined);
     const redis = parseCharged(limits.cpu, () => redisFact(info, []));
     if (redis?.role !== "replica" || !leading()) return false;
+    // Do not trust a link to `lastMaster`. After a node failure, Redis reports the link as up for another 60 s
+    // (`repl-timeout`).
     if ((redis.linkUp || redis.syncing) && redis.master?.ip !== lastMaster) return false;
     await link.call(["REPLICAOF", "NO", "ONE"]);
     return true;

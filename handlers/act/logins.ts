@@ -65,9 +65,7 @@ async function redisLogin(
 }
 
 /**
- * The login of a sentinel. The first password of its user `default` is the password that it was started with. Without a
- * `sentinel-pass`, the sentinel also uses this password to log in to other sentinels (sentinel.c,
- * sentinelSendAuthIfNeeded). A sentinel does not report the password with which it logs in to Redis.
+ * Reads the passwords of a sentinel. `uses` is undefined, because a sentinel does not report its password for Redis.
  */
 async function sentinelLogin(
   where: Pick<Login, "pod" | "hasOwnUser">,
@@ -78,6 +76,8 @@ async function sentinelLogin(
   const user = await link.call(["ACL", "GETUSER", "default"]).catch(() => undefined);
   const accepts = acceptedBy(user, groupHashes);
   if (accepts === undefined) return undefined;
+  // The sentinel was started with the first password of its user `default`. Unless `sentinel-pass` is set, it also logs
+  // in to other sentinels with this password (sentinel.c, sentinelSendAuthIfNeeded).
   const [startedWith] = accepts.passwords;
   return {
     ...where,
@@ -120,8 +120,8 @@ export async function use({ link, part }: LinkedLogin, password: string, masterN
     await link.call(["CONFIG", "SET", "masterauth", password]);
     return;
   }
-  // If a peer has refused its login, a sentinel never tries again on that connection. This command makes the sentinel
-  // reconnect to all peers, and log in again.
+  // This command also makes the sentinel reconnect to all peers. The reconnect is needed, because a sentinel never
+  // retries a refused login on the same connection.
   await link.call(["SENTINEL", "CONFIG", "SET", "sentinel-pass", password]);
   // Ignore "No such master": a sentinel that watches no master yet gets the password later, with SENTINEL MONITOR.
   await link.call(["SENTINEL", "SET", masterName, "auth-pass", password]).catch((error: unknown) => {

@@ -1,6 +1,6 @@
 /**
- * Limits the loops that actions leave running in the background. A hostile server can cause the same action in every
- * round, so these loops would otherwise accumulate.
+ * Keeps background loops from piling up. Some actions start such a loop, and a malicious server can trigger the same
+ * action in every round.
  */
 
 /** The link to one server, or all links of a group. */

@@ -7,15 +7,16 @@ import { type ActContext, redisLink } from "./context.ts";
 import { type ReplicationField, replicationOf } from "./replication-info.ts";
 
 /**
- * The first candidate, in the given order, whose offset equals the paused master's. undefined: none in time, or the
- * master does not answer.
+ * Returns the first candidate in the list that has reached the paused master's offset. Returns undefined on a timeout,
+ * or if the master does not answer.
  */
 export async function firstEqual(
   context: ActContext,
   old: Link,
   candidates: readonly MemberFact[],
 ): Promise<MemberFact | undefined> {
-  // The first candidate is preferred (newest revision, likely to stay). Wait a little for it before taking another.
+  // Give the first candidate some time to catch up before accepting another. The list starts with the pod that is most
+  // likely to stay, such as a pod of the newest revision.
   const preferFirstUntil = performance.now() + TRANSFER.equalMs / 3;
   const at = await askUntil(old, linksOf(context, candidates), (equal) => {
     const first = equal.indexOf(true);

@@ -1,7 +1,7 @@
 /**
- * Makes one replica the master (ADR 0001): wins the sentinels' votes for a new epoch, promotes the replica with the
- * most data, points the other replicas to it, announces it to the sentinels, and moves the Service. If this process
- * ends midway, the votes expire, and the policy `failover` finishes a promotion that has begun.
+ * Promotes the replica with the most data (ADR 0001). The steps: win the sentinels' votes, promote the replica,
+ * reconfigure the other replicas, tell the sentinels, and switch the Service. If this process crashes midway, the votes
+ * expire, and the policy `failover` completes the promotion.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -99,21 +99,20 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
 }
 
 /**
- * Whether the master that a failover replaces answers as a master again. A promotion would then lose its new writes.
- * Returns false if a candidate is already promoted, because that promotion must be completed.
+ * Whether the failed master is back. A promotion would then lose the new writes on that master. Returns false if a
+ * candidate is already promoted, because that promotion must be completed.
  */
 async function isMasterBack(context: ActContext, { cause, old, candidates }: PromoteAction): Promise<boolean> {
   const hasBegun = candidates.some((member) => ownRedis(member)?.role === "master");
   if (cause !== "failover" || old === undefined || hasBegun) return false;
-  // If a server at this address already answered when the failover was planned, the plan took that server into account.
-  // Only a server that has started to answer since then counts as the returned master.
+  // Skip the check if the server was already up when this failover was planned. The plan chose to replace it anyway.
   const link = memberAt(context.facts, old)?.redis?.state === "up" ? undefined : context.links.redisLinkAt(old);
   return link?.state === "up" && (await isMaster(link));
 }
 
 /**
- * Whether to announce the master by REMOVE and MONITOR, not by a hello: `promotion: sentinel` forbids the hello, or the
- * sentinels did not take the hello of an earlier try.
+ * Whether to announce the master with SENTINEL REMOVE and MONITOR instead of a hello message. This is needed if the
+ * sentinels ignored an earlier hello, or if the setting `promotion: sentinel` forbids hellos.
  */
 const byMonitor = (context: ActContext, action: PromoteAction): boolean =>
   action.byMonitor === true || context.facts.settings.promotion === "sentinel";
@@ -133,7 +132,7 @@ interface Promoted {
 async function finish(context: ActContext, action: PromoteAction, promoted: Promoted): Promise<ActResult> {
   const { member, replid, epoch, stopwatch } = promoted;
   const routed = await writeRoute(context, member.pod, epoch, action.reason, replid);
-  // The Service records a later epoch, usually because a newer leader has promoted another server.
+  // Stop if the Service already has a higher epoch. Usually a newer leader has promoted another server.
   if (routed.outcome === "refused") return routed;
   stopwatch.mark("patched");
   await promoted.following;
@@ -170,13 +169,13 @@ async function settle(context: ActContext, { reason, message, old, master, repli
 }
 
 /**
- * Returns a candidate that is already a master, or else the candidate with the highest offset (in a tie, the first).
- * Reads the offsets again with INFO, because ROLE reports -1 while a link is down. Waits for slow answers: a slow
- * candidate may have the most data.
+ * Returns the candidate with the highest offset (in a tie, the first). A candidate that is already a master always
+ * wins. Waits for slow candidates, because they may have the most data.
  */
 async function freshest(context: ActContext, candidates: readonly MemberFact[]): Promise<MemberFact | undefined> {
   const read = await Promise.all(
     candidates.map(async (member) => {
+      // Use INFO, because ROLE reports the offset -1 while the link to the master is down.
       const info = await readInfo(redisLink(context, member));
       const redis = info === undefined ? undefined : redisFact(info, []);
       return redis === undefined || redis.loading ? undefined : { member, redis };
@@ -194,8 +193,8 @@ async function freshest(context: ActContext, candidates: readonly MemberFact[]):
 }
 
 /**
- * The reply to INFO; undefined if the server has ended or is silent. Asks again if the connection was closed, which
- * happens when the other process of redis-ha disconnects all clients of a former master.
+ * Returns the reply to INFO; undefined if the server has stopped or does not answer. Retries on a closed connection,
+ * because another redis-ha process may have just disconnected all clients of this server.
  */
 async function readInfo(link: Link | undefined): Promise<unknown> {
   const endsAt = performance.now() + FAILOVER.silentReplicaMs;

@@ -25,8 +25,8 @@ async function send(context: ActContext, member: AttachAction["member"], ...comm
 
 /** Makes a replica follow the master, or connect to the master again. */
 export async function attach(context: ActContext, { member, master, reconnect }: AttachAction): Promise<ActResult> {
-  // To force a new connection, point the replica to the placeholder address first. Redis ignores a REPLICAOF that names
-  // the present master, and CLIENT KILL cannot close a link that is still connecting.
+  // To force a reconnect, first point the replica to a dummy address (PLACEHOLDER). Redis ignores a REPLICAOF for its
+  // current master, and CLIENT KILL cannot close a link that is still connecting.
   const first = reconnect ? [FOLLOW_PLACEHOLDER] : [];
   const result = await send(context, member, ...first, ["REPLICAOF", master.ip, String(master.port)]);
   if (result.outcome === "done")
@@ -35,8 +35,8 @@ export async function attach(context: ActContext, { member, master, reconnect }:
 }
 
 /**
- * Demotes a master that no sentinel watches, for example after an interrupted adoption. The server then replicates from
- * the placeholder address and waits for a master, as it does after its start.
+ * Demotes a master that no sentinel watches, for example after an interrupted adoption. Like a newly started server, it
+ * then follows a dummy address (PLACEHOLDER) until it gets a real master.
  */
 export async function demoteUnused(context: ActContext, { member }: DemoteUnusedAction): Promise<ActResult> {
   const result = await send(context, member, FOLLOW_PLACEHOLDER);
@@ -80,8 +80,8 @@ const ATTACHED_MS = 10_000;
 const ATTACHED_POLL_MS = 50;
 
 /**
- * Returns true when every replica that answers has a working link to `master`. Returns false if no replica answers, if
- * ATTACHED_MS has passed, or if the master has changed again. Only the recorded timeline needs the result.
+ * Waits until all reachable replicas are connected to `master`, so that the timeline can record this step. Returns
+ * false on a timeout, if no replica answers, or if the master has changed again.
  */
 export async function untilAttached(context: ActContext, replicas: readonly Server[], master: Address): Promise<boolean> {
   const goesOn = newestLoop(context.links, "attached");

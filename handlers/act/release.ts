@@ -1,6 +1,6 @@
 /**
- * Completes a release, the reverse of an adoption: a plain Redis (without redis-ha) of the workload takes over from the
- * last pod of the group, which is being deleted.
+ * Completes a release, in which a workload stops using redis-ha. A plain Redis (without redis-ha) takes over from the
+ * group's last pod, which is terminating.
  */
 import type { ReleaseAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -20,8 +20,8 @@ export async function release(context: ActContext, { member, outsider }: Release
   const copy = { name: outsider.pod, address: outsider.address, link };
   const stopwatch = new Stopwatch("handover", "release", old.name);
   /**
-   * Promotes the plain server, and gives the Service back before the old master is demoted. After the demotion the old
-   * master's pod ends, and nothing can be undone.
+   * Promotes the plain server, and points the Service back to the workload's pods. Both must happen before the old
+   * master is demoted. After the demotion its pod exits, and no rollback is possible.
    */
   const promote = async (paused: Paused): Promise<Promoted | NotPromoted> => {
     // An earlier release was interrupted after it had promoted the plain server and given the Service back. Only the

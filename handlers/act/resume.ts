@@ -8,9 +8,8 @@ import { sentinelWasElected } from "./elected-sentinel.ts";
 import { agrees } from "./hello.ts";
 
 /**
- * Returns true, and lifts the pause, if the old master stays master. Returns false if a sentinel is promoting or has
- * promoted another server, because writes to the old master would be lost. `fence` then demotes the old master. Tries
- * again in the background while an election runs, or while the old master does not confirm CLIENT UNPAUSE.
+ * Lifts the pause and returns true if the old master stays master. Returns false, and keeps the pause, if Sentinel has
+ * chosen or is choosing another master. New writes would be lost when the policy `fence` demotes the old master.
  */
 export async function resume(
   context: ActContext,
@@ -21,6 +20,7 @@ export async function resume(
   const state = await stateOf(context, old.address, sentinels);
   // Ask the sentinels before each try: another server may become master while the old master does not answer.
   const lifted = state === "stays" && (await unpause(old.link));
+  // Retry in the background while an election runs, or if CLIENT UNPAUSE failed.
   if (!lifted && state !== "replaced" && performance.now() < endsAt && context.leading())
     context.background(sleep(TRANSFER.resumeMs).then(() => resume(context, old, sentinels, endsAt)));
   return state === "stays";
@@ -43,7 +43,7 @@ async function stateOf(
   const askedAt = performance.now();
   const ask = (members: readonly MemberFact[]) => Promise.all(members.map((member) => agrees(context, member, old, 0)));
   const answers = await ask(sentinels);
-  // While a slow sentinel was answering, another server may have been promoted. Ask the agreeing sentinels again.
+  // If one sentinel was slow, the earlier answers may be stale. Ask the sentinels that confirmed the old master again.
   if (performance.now() - askedAt > TRANSFER.resumeMs)
     answers.push(...(await ask(sentinels.filter((_, at) => answers[at] === true))));
   return answers.includes(false) ? "replaced" : "stays";

@@ -19,9 +19,7 @@ import { cutAfterRouting } from "./cut.ts";
 import { Stopwatch } from "./keep-timeline.ts";
 import { Late, Tries } from "./tries.ts";
 
-/**
- * Give up after this many refusals, conflicts and broken connections. A try that exceeds ROUTING.tryMs does not count.
- */
+/** Give up after this many failed patches. A patch that is only slow (ROUTING.tryMs) does not count as failed. */
 const ATTEMPTS = 6;
 
 export function recordOf(pod: PodFact, epoch: number, reason: string, replid: string, since: string): MasterRecord {
@@ -39,9 +37,8 @@ export function recordOf(pod: PodFact, epoch: number, reason: string, replid: st
 }
 
 /**
- * Whether this change of master fulfils the request for a hand-over. It does, unless the request names a pod of the
- * group other than the new master. The patch that moves the Service also removes a fulfilled request, so that the next
- * round starts no second hand-over.
+ * Whether this change of master fulfils a user's hand-over request. Returns false if the user asked for a different pod
+ * of the group. The caller removes a fulfilled request, so that the next round starts no second hand-over.
  */
 function fulfilsRequest(facts: GroupFacts, service: ServiceFact, master: PodFact): boolean {
   const asked = service.requests.handover;
@@ -50,7 +47,8 @@ function fulfilsRequest(facts: GroupFacts, service: ServiceFact, master: PodFact
 }
 
 /**
- * Writes selector and record to the Service. Refused if the Service records another pod with a higher epoch meanwhile.
+ * Points the master Service to `pod` and writes the master record. Returns `refused` if another pod was recorded with a
+ * higher epoch meanwhile.
  */
 export async function writeRoute(
   context: ActContext,
@@ -76,8 +74,8 @@ async function patchUntilTaken(
   const began = new Date().toISOString();
   /** Whether a try had no clear result: the API server may have applied its patch. */
   let unsure = false;
-  // Report a bootstrap here, in the process whose patch completes the bootstrap. The process that promoted the server
-  // may have ended or lost the Lease by now.
+  // Report the group's first master (bootstrap) if this call wrote its record. The promotion cannot report it reliably,
+  // because the promoting process may exit or lose the Lease before this patch.
   const done = (taken: MasterRecord, byThisProcess = unsure): ActResult => {
     if (byThisProcess && taken.reason === REASON.Bootstrapped && taken.since === began)
       say(REASON.Bootstrapped, firstMasterMessage(pod));
@@ -124,7 +122,8 @@ async function patchUntilTaken(
       if (!late) failures += 1;
       if (!isConflict(error)) unsure = true;
       if (!late && !isConflict(error)) await sleep(waitAfter(error, failures));
-      // If the patch got no answer, the connection may be dead, and this request would hang too. Use a short timeout.
+      // Read the Service again for the retry. After an unanswered patch, use a short timeout: the connection may be
+      // dead.
       service = await kube
         .get<Service>(path, { timeoutMs: late ? ROUTING.readAfterTryMs : ROUTING.tryMs })
         .then((found) => {

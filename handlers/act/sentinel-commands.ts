@@ -1,4 +1,4 @@
-/** Actions on sentinels: the commands MONITOR, SET, DEBUG, RESET, FAILOVER and SHUTDOWN, the hello, and the slot. */
+/** Actions on sentinels: sends Sentinel commands and hello messages, and assigns slots (stable sentinel identities). */
 import { isConflict } from "../../kube/error.ts";
 import { PATH, pointer } from "../../kube/paths.ts";
 import type { MemberFact } from "../../model/facts.ts";
@@ -25,8 +25,8 @@ import { askVote } from "./votes.ts";
 const notConnected = ({ pod }: MemberFact): ActResult => refused(`redis-ha is not connected to sentinel ${pod.name}`);
 
 /**
- * Makes a sentinel watch the group's master. Sends MONITOR and SET in one pipeline. Otherwise this process could end
- * between the two commands, and the sentinel would have no password and would report the master as down.
+ * Makes a sentinel watch the group's master. Sends MONITOR and SET in one pipeline, so that a crash of this process
+ * cannot separate them. Without the password from SET, the sentinel would report the master as down.
  */
 export async function monitor(context: ActContext, action: MonitorAction): Promise<ActResult> {
   const link = sentinelLink(context, action.member);
@@ -69,8 +69,8 @@ async function meetPeers(context: ActContext, { member, master }: MonitorAction)
 }
 
 /**
- * Announces the newer master to a sentinel with an older configuration. The sentinel ignores the hello if the
- * sentinel's own epoch has reached `action.epoch` meanwhile. Then the next round uses MONITOR.
+ * Announces the current master to an outdated sentinel. The sentinel ignores the hello if it has reached `action.epoch`
+ * meanwhile. In that case, the next round uses SENTINEL MONITOR.
  */
 export async function hello(context: ActContext, action: HelloAction): Promise<ActResult> {
   const sent = await sayHello(context, action.member, action.master, action.epoch);
@@ -86,9 +86,9 @@ const PERIOD = { pingPeriodMs: "ping-period", infoPeriodMs: "info-period" } as c
 >;
 
 /**
- * Sends the settings that differ, and the periods. Always sends the password with the settings, because an earlier SET
- * may have failed and a sentinel does not report its password. Setting the password makes the sentinel reconnect, which
- * does no harm (sentinel.c, dropInstanceConnections).
+ * Updates a sentinel's settings and its PING and INFO periods. The settings always include the password, because
+ * redis-ha cannot read it back to check it. Setting the password causes a harmless reconnect (sentinel.c,
+ * dropInstanceConnections).
  */
 export async function setSentinel(context: ActContext, action: SetSentinelAction): Promise<ActResult> {
   const link = sentinelLink(context, action.member);
@@ -130,9 +130,9 @@ function authentication({ links: { password, own } }: ActContext, { pod }: Membe
 }
 
 /**
- * Resets one sentinel: it forgets its peers and replicas, but keeps the master and its epoch. redis-ha tells it the
- * living peers again at once, and it learns the replicas from the master's next INFO. Meanwhile the other sentinels can
- * fail over, if they are a majority.
+ * Sends SENTINEL RESET to one sentinel, and then tells it which peers still run. The sentinel keeps its master and
+ * epoch, and rediscovers the replicas from the master's next INFO. Meanwhile the other sentinels can fail over, if they
+ * are a majority.
  */
 export async function forget(context: ActContext, action: ForgetAction): Promise<ActResult> {
   const link = sentinelLink(context, action.member);
@@ -155,19 +155,19 @@ export async function forget(context: ActContext, action: ForgetAction): Promise
 }
 
 /**
- * Makes a sentinel start a failover: with `promotion: sentinel`, or after promotions by redis-ha have failed. In the
- * second case, redis-ha first makes the other sentinels vote for this sentinel, so that they start no election of their
- * own. The policy `failover` then announces the new master (ADR 0018).
+ * Makes a sentinel start a failover. Used with the setting `promotion: sentinel`, and as a fallback when promotions by
+ * redis-ha have failed. After the fallback, the policy `failover` announces the new master (ADR 0018).
  */
 export async function sentinelFailover(context: ActContext, action: SentinelFailoverAction): Promise<ActResult> {
   const link = sentinelLink(context, action.sentinel);
   if (link === undefined) return notConnected(action.sentinel);
   if (!context.leading()) return refused(NOT_LEADING);
   const id = action.sentinel.sentinel?.state === "up" ? action.sentinel.sentinel.myId : "";
+  // In the fallback, make the other sentinels vote for this sentinel, so that they start no election of their own.
   await Promise.all(action.voters.map((member) => askVote(context, member, action.epoch, id)));
   try {
-    // Another sentinel may have promoted a replica meanwhile. This failover would replace that healthy master, and lose
-    // its writes.
+    // Check that the master is unchanged. If another sentinel has just promoted a replica, a second failover would
+    // replace that healthy master and lose its writes.
     const watched = action.sentinel.sentinel?.state === "up" ? action.sentinel.sentinel.master?.address : undefined;
     const current = flatFields(await link.call(["SENTINEL", "MASTER", context.links.masterName], SENTINELS.commandMs));
     if (current.get("ip") !== watched?.ip || current.get("port") !== String(watched?.port))
@@ -200,9 +200,8 @@ export async function restartSentinel(context: ActContext, action: RestartSentin
 }
 
 /**
- * The pod facts for which this process has already written a slot. If the watch is late, the facts still show the pod
- * as it was before that write. The policy then plans the action again after `SENTINELS.slotSeenMs`, and this set
- * prevents a second write.
+ * Prevents writing a pod's slot twice. If the watch lags, the pod fact does not show the written slot yet, and the
+ * policy repeats the action after `SENTINELS.slotSeenMs`.
  */
 const gotSlot = new WeakSet<GiveSlotAction["pod"]>();
 

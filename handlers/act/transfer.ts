@@ -39,13 +39,13 @@ export interface Paused {
   /** when the pause began, by performance.now() */
   readonly since: number;
   /**
-   * Why the promotion must not begin, or must be undone: the pause may be over, or another process of redis-ha may
-   * lead. undefined: the promotion may continue.
+   * Returns a reason to abort the promotion: the pause may have expired, or this process has lost the Lease. Returns
+   * undefined if the promotion may continue.
    */
   readonly objection: () => string | undefined;
   /**
-   * Extends the pause, so that it covers the demotion of the old master. Also waits until these replicas have every
-   * byte. Returns why the promotion must not begin; undefined: it may begin.
+   * Extends the pause to last until the old master is demoted. Also waits until these replicas have every byte. Returns
+   * a reason to abort the promotion, or undefined on success.
    */
   readonly extend: (replicas: readonly MemberFact[]) => Promise<string | undefined>;
 }
@@ -106,8 +106,8 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   const extend = async (replicas: readonly MemberFact[]): Promise<string | undefined> => {
     const why = objection();
     if (why !== undefined) return why;
-    // The old master answers CLIENT PAUSE before it reports its offset, so that offset includes every write. Wait for
-    // the replicas again: a paused master still sends them PING, which raises its offset (replicationCron).
+    // Wait for the replicas again, because even a paused master raises its offset with each PING (replicationCron).
+    // Both calls can run in parallel: the master handles CLIENT PAUSE first, so the offset includes every write.
     const [extended, equal] = await Promise.all([succeeds(old.link.call(PAUSE)), allEqual(context, old.link, replicas)]);
     if (!extended) return `${old.name} did not confirm the pause of writes`;
     return equal
@@ -125,8 +125,8 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
     replicationIdOf(master),
     demote(context, old.link, master.address, plan.demoteMs),
   ]);
-  // Undo an adoption unless the old master is now a replica. It is not enough that the old master has stopped
-  // (`ended`), because a server without redis-ha may restart as a master.
+  // Only an adoption can still be rolled back here. Roll it back unless the old master is now a replica. A stopped old
+  // master is not safe: it runs without redis-ha, and may restart as a master.
   if (!promoted.isFinal && demotion.end !== "replica")
     return await goBack(context, plan, since, {
       why: `${old.name} could not be demoted`,
@@ -134,12 +134,11 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
       wasSentReplicaof: true,
     });
   const demoted = isDemoted(demotion);
-  // If the old master is not demoted and no majority has confirmed the new master, do not move the Service. The
-  // sentinels may still name the old master. The policies would then demote the new master, and its writes would be
-  // lost.
+  // Do not move the Service while there may be two masters and the sentinels are undecided. If the sentinels keep the
+  // old master, redis-ha demotes the new master, and any writes to it are lost.
   if (!demoted && promoted.isUnconfirmed === true) return { done: false, result: refused(undecided(old, master)) };
   if (demoted) stopwatch.mark("demoted");
-  // The patch of the Service may take half a minute, so repeat the demotion meanwhile.
+  // If the demotion failed, keep retrying it in parallel with step 4, which may take half a minute.
   const late = demoted ? undefined : demote(context, old.link, master.address, TRANSFER.demoteMs.late);
 
   // 4. Move the Service.
@@ -166,9 +165,8 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
 }
 
 /**
- * Limits the first pause to `down-after`; `extend` prolongs it. Sentinel reports a master as down if it stays paused
- * for longer. If this process crashed during such a pause, the sentinels would elect another master while the Service
- * still leads to the old master.
+ * Keeps the first pause within Sentinel's `down-after`, in case this process crashes. A longer pause would make the
+ * sentinels elect another master while the Service still points to the old master. `extend` prolongs the pause later.
  */
 const firstPause = ({ facts }: ActContext): readonly string[] =>
   pauseFor(Math.min(TRANSFER.promoteWithinMs, facts.settings.downAfterMs));
@@ -189,8 +187,8 @@ function objectionTo(context: ActContext, since: number): string | undefined {
 }
 
 /**
- * Whether the next leader of redis-ha keeps the new master: the Service leads to it, or a majority of the sentinels
- * names it.
+ * Whether the new master stays master although this process has lost the Lease. True if the Service already points to
+ * the new master, or if a majority of the sentinels has accepted it.
  */
 async function isKept(context: ActContext, plan: Transfer, { master, record }: Promoted): Promise<boolean> {
   if (record === undefined) return true;
@@ -213,7 +211,8 @@ async function goBack(
   since: number,
   { why, changed = [], wasSentReplicaof = false }: Failure,
 ): Promise<NotTransferred> {
-  // The next leader may have paused the old master for its own transfer. That pause must last.
+  // Do not roll back if another process may be the leader by now. The rollback could lift a pause that the new leader
+  // needs for its own transfer.
   const anotherMayLead = !context.leading() && performance.now() - since > LEADERSHIP.marginMs;
   if (anotherMayLead) return { done: false, result: refused(NOT_LEADING) };
   // Extend the short first pause: writes must not resume before the sentinels have confirmed the old master.

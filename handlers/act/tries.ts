@@ -1,7 +1,7 @@
-/** Repeats a write while earlier tries are still under way. */
+/** Hedged requests: retries a write to the API server without cancelling the earlier tries. */
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** No try has succeeded in time, and the newest has not failed. */
+/** A timeout: the newest try is still pending, and no earlier try has succeeded. */
 export class Late extends Error {
   override readonly name = "Late";
 }
@@ -24,7 +24,7 @@ export class Tries<T> {
   }
 
   /**
-   * Returns the first success of this try and the earlier ones. Rejects if this try fails, or with Late after
+   * Adds a try, and resolves as soon as any try succeeds. Rejects if the added try fails. Rejects with `Late` after
    * `withinMs`.
    */
   async add(newest: Promise<T>, withinMs: number): Promise<T> {
@@ -36,7 +36,7 @@ export class Tries<T> {
         throw new Late(`no answer in ${withinMs} ms`);
       }),
     ]);
-    // Later calls wait only for the success of this try. So replace its failure with a promise that never settles.
+    // A failure of this try must not reject later calls of `add`. So turn it into a promise that never settles.
     this.#earlier.push(newest.catch(() => new Promise<T>(() => undefined)));
     return await first.finally(() => timer.abort());
   }

@@ -5,7 +5,7 @@ import { hashOf } from "./logins.ts";
 
 export interface UsersStep {
   readonly part: "redis" | "sentinel";
-  /** the container was started with separate users, so its configuration has them */
+  /** the container was started with `redis-ha.io/users: separate`, so its configuration defines these ACL users */
   readonly startedSeparate: boolean;
   readonly users: Users;
   /** the passwords of the system user, the present one first */
@@ -20,8 +20,8 @@ const setUser = (name: string, rules: string, passwords: readonly string[] = [])
 ];
 
 /**
- * Returns the commands that set the users of one server. Repeating the commands is safe. They close only the
- * connections of users that they delete. Pure.
+ * Returns the commands that set the ACL users of one server, without sending them. The commands are idempotent. They
+ * disconnect a client only if they delete its user.
  */
 export function userCommands({ part, startedSeparate, users, passwords, replicates }: UsersStep): string[][] {
   if (!startedSeparate && users === "shared") return [["ACL", "DELUSER", USER.system, USER.replica]];

@@ -35,15 +35,14 @@ export async function winVotes(
     granted = votes(ballots);
     if (granted >= needed) return { won: true, epoch: thisEpoch };
     const answered = ballots.filter((ballot) => ballot !== undefined);
-    // At the first try, a vote for another candidate usually comes from an earlier election. Once the requested epoch
-    // is above all reported epochs (`ahead`), such a vote means that another election is running.
+    // Give up if another election is running. A vote for another candidate shows this only after this loop has raised
+    // the epoch (`ahead`). Before that, the vote is usually left over from an old election.
     const foreign = answered.some((ballot) => ballot.leader !== candidate && ballot.leader !== "*" && ballot.epoch >= thisEpoch);
     if (foreign && ahead) return { won: false, electing: true, granted, epoch: thisEpoch };
-    // Too few sentinels answered, so ask again in the same epoch. A sentinel may have voted although its answer was
-    // late. It then repeats that vote to the same candidate at once.
+    // Too few sentinels answered, so retry in the same epoch. A sentinel whose answer was late repeats its vote.
     if (answered.length < needed) continue;
-    // Too few sentinels voted for redis-ha. The requested epoch may be below their current epoch, which they do not
-    // report. Failed elections can raise the current epoch a lot, so each try adds a larger step.
+    // Too few votes, so retry with a higher epoch. The sentinels do not report their current epoch, and failed
+    // elections may have raised it a lot. The step therefore grows exponentially.
     nextEpoch = Math.max(thisEpoch, ...answered.map((ballot) => ballot.epoch)) + 16 ** round;
     ahead = true;
   }

@@ -3,7 +3,7 @@
  * servers at once. The process would read the answers too late, and each timeout would start another round (ADR 0080).
  */
 
-/** Rounds in one batch. A round needs about 5 ms of CPU time, so a batch ends long before a server's answer is late. */
+/** The most rounds that start in one iteration. At about 5 ms of CPU time each, they cause no request timeouts. */
 const BATCH = 4;
 /**
  * The process is overloaded if an iteration of the event loop takes longer than this. The next batch then has at most

@@ -48,15 +48,15 @@ export class CarryOut {
 
   async run(actions: readonly Action[], facts: GroupFacts, before: Memory): Promise<CarriedOut> {
     const context = this.#context();
-    // A `recordOnly` route updates the master record on the Service, but not the selector. A fake master can cause one
-    // in every round by reporting a new replication ID, so these routes count against the namespace's write limit.
+    // Rate-limit `recordOnly` routes, which update the master record but not the selector. A malicious master could
+    // trigger such a write in every round by reporting a new replication ID.
     const urgent = actions
       .filter(({ kind }) => ACTIONS[kind].phase === "first")
       .filter((action) => action.kind !== "route" || !action.recordOnly || this.#mayWrite());
     const outcomes: ActResult["outcome"][] = [];
     for (const action of urgent) outcomes.push(await this.#one(context, action));
-    // If the promotion did not succeed, skip `mark-service`. A user's request then stays on the Service for the next
-    // try.
+    // If the promotion did not succeed, skip `mark-service`. That action would remove the user's request from the
+    // Service, and the retry still needs the request.
     const unfulfilled = urgent.some(({ kind }, index) => kind === "promote" && outcomes[index] !== "done");
     const background = actions.filter(({ kind }) => ACTIONS[kind].phase === "background");
     for (const action of background) if (!(unfulfilled && action.kind === "mark-service")) this.#later(context, action);
@@ -69,14 +69,13 @@ export class CarryOut {
   }
 
   /**
-   * Runs an action in the background, because a hanging API server must not delay a failover. Skips the action while an
-   * earlier one of the same kind still runs for the same pod or Service, or if the namespace has no writes left.
-   * A later round plans the action again.
+   * Runs an action in the background, because a hanging API server must not delay a failover. Skips the action if it is
+   * already in flight, or if the namespace has reached its write limit. A later round plans a skipped action again.
    */
   #later(context: ActContext, action: Action): void {
     const key = "pod" in action && action.pod !== undefined ? `${action.kind} ${action.pod.uid}` : action.kind;
     if (this.#inFlight.has(key)) return;
-    // Always remove a user's request, because the next round would otherwise carry it out again.
+    // Removing a user's request bypasses the write limit. Otherwise the next round would carry out the request again.
     const removesRequest = action.kind === "mark-service" && action.clearRequests.length > 0;
     if (!removesRequest && !this.#mayWrite()) return;
     this.#inFlight.add(key);
@@ -122,7 +121,7 @@ export class CarryOut {
       },
       leading: () => source.leading() && source.term() === term,
       say: (reason, message, fields) => {
-        // A report about a stopped group would create its metrics again, and nothing would remove them.
+        // For a stopped group, only log. A report would recreate the group's metrics, and nothing would remove them.
         if (this.#links.isClosed) this.#notifier.log(reason, message, fields, "warn");
         else this.#notifier.report(reason, message, fields);
       },

@@ -1,13 +1,13 @@
 /**
- * Counts the memory that OpenSSL needs for the certificates and TLS connections of one group. The TLS process shares
- * the container's memory with the handlers, and a tenant decides how large the certificates are (ADR 0083, ADR 0102).
+ * Limits the memory that OpenSSL uses for the certificates and TLS connections of one group. Otherwise a tenant's large
+ * certificates could exhaust the memory of the handlers' container (ADR 0083, ADR 0102).
  */
 import { memoryOfPem } from "../../certs/costs.ts";
 import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
 
 /**
- * The PEM length of a usual certificate with its CA. This length is not counted, because the memory that is reserved
- * for every group includes it.
+ * The PEM length of a typical certificate with its CA. Each group's base memory reservation covers this length, so only
+ * the excess is counted here.
  */
 const USUAL_CHARACTERS = 4096;
 
@@ -29,18 +29,19 @@ export class CertificateMemory {
   }
 
   /**
-   * Sets how many characters of PEM the group keeps. Returns false, and changes nothing, if its namespace has no room.
+   * Reserves memory for this many PEM characters. Returns false, and changes nothing, if the namespace would exceed its
+   * memory limit.
    */
   resize(characters: number): boolean {
     if (!this.#room.resize(this.#holding, extraBytes(characters))) return false;
     this.#hasCertificates = characters > 0;
-    // A group without certificates opens no more connections, so its reservation can shrink.
+    // Adding 0 bytes recomputes the reservation for connections. It shrinks if the group has no certificates left.
     return this.addConnections(0);
   }
 
   /**
-   * Counts `bytes` more for connections, or fewer if negative. Returns false if the namespace has no room. Freed bytes
-   * stay reserved while the group has certificates, so that the group can always connect again.
+   * Adds `bytes` (may be negative) to the memory of the connections. Returns false if the namespace would exceed its
+   * limit. Freed bytes stay reserved while the group has certificates, so that the group can always reconnect.
    */
   addConnections(bytes: number): boolean {
     const { used, reserved } = this.#connections;

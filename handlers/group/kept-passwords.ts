@@ -17,11 +17,11 @@ import type { GroupOptions } from "./source.ts";
 const ALGORITHM = "aes-256-gcm";
 const LENGTH = { key: 32, nonce: 12, tag: 16 } as const;
 
-/** Shortens a long list to its newest and oldest passwords, because trying each password needs a new connection. */
+/** Caps the list by dropping passwords from its middle. Each password that redis-ha tries costs a new connection. */
 export const limited = (passwords: readonly string[]): readonly string[] =>
   passwords.toSpliced(PASSWORDS.most / 2, passwords.length - PASSWORDS.most);
 
-/** Validates a decrypted entry. A tenant can read the encryption key, so the list can contain any value. */
+/** Validates a decrypted entry. A tenant can read the encryption key, and so could forge the list. */
 const isPassword = (one: unknown): one is string => typeof one === "string" && one.length <= PASSWORDS.bytes;
 
 /** Returns the passwords, encrypted, in base64. */

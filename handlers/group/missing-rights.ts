@@ -15,7 +15,7 @@ import { shell } from "../../model/shell.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
 
-/** The bindings of separate handlers belong to the installation. */
+/** The advice for separate handlers (a Deployment for one namespace). The installer creates their RoleBindings. */
 const INSTALL_AGAIN = "redis-ha install, or helm upgrade";
 
 /**
@@ -49,8 +49,8 @@ export const refusedSecret = (error: unknown): string | undefined =>
   lacksRight(error) ? /secrets "([^"]+)" is forbidden: .* cannot get resource "secrets"/.exec(error.message)?.[1] : undefined;
 
 /**
- * Returns the notice about a Secret that redis-ha may not read. Its command grants access to all Secrets of the group
- * (ADR 0095). The new Role is named after the refused Secret, so its name differs from that of an earlier Role.
+ * Returns the notice about a Secret that redis-ha may not read. The suggested command grants access to all Secrets of
+ * the group (ADR 0095). The Role's name includes the Secret's name, to avoid a clash with an existing Role.
  */
 function missingSecretRight(refused: string, { group, source, handlersNamespace, handlersFor }: GroupOptions): Notice {
   const { namespace, cluster } = group;
@@ -74,10 +74,7 @@ function missingSecretRight(refused: string, { group, source, handlersNamespace,
   };
 }
 
-/**
- * Returns a client that raises a notice when the API server forbids reading a Secret. The notice comes from the client
- * so that reads in the background are reported too.
- */
+/** Wraps the Kubernetes client, so that every forbidden read of a Secret raises a notice, even a background read. */
 export function reportingRefusedSecrets(options: GroupOptions, notifier: GroupNotifier): Kube {
   const get = async <T>(path: string, request?: RequestOptions): Promise<T> => {
     try {

@@ -14,8 +14,8 @@ const keyOf = (reason: Reason, subject: string | undefined): string =>
   subject === undefined ? reason : `${reason}${BETWEEN}${subject}`;
 
 /**
- * Any process of redis-ha may move the Service. The process that moved it writes the Event, because the others may
- * never see the change.
+ * A process writes these Events even if it is not the leader. Any process may change the Service's selector, and the
+ * leader may never notice the change.
  */
 const BY_ONE_PROCESS: ReadonlySet<Reason> = new Set([REASON.MasterRouted, REASON.SelectorRepaired]);
 
@@ -33,14 +33,14 @@ const BY_EVERY_PROCESS: ReadonlySet<Reason> = new Set([
 const MOST_REPORTED = 200;
 
 /**
- * The most reports with one reason in one period. Each reason has its own count, so other reports never displace those
+ * The rate limit for reports. It applies to each reason separately, so that frequent reports cannot suppress a report
  * about a change of master.
  */
 const RATE = { reports: 100, periodMs: 60_000 } as const;
 
 /**
- * The most objects that get the Event of one report. Each workload gets the Event, and a tenant can put every pod of a
- * group into a different workload.
+ * The most objects that get an Event for one report. Without this limit, a group with one workload per pod would cause
+ * one Event per pod.
  */
 const MOST_INVOLVED = 16;
 
@@ -70,8 +70,8 @@ export class GroupNotifier {
   }
 
   /**
-   * Reports a condition once, and again when its text changes. A new leader repeats the warnings that it found before
-   * it became the leader. Their Events may be missing, because there may have been no leader at that time.
+   * Reports a condition once, and again when its text changes. A process that becomes the leader repeats its warnings.
+   * Only a leader writes their Events, and there may have been no leader the first time.
    */
   raise(notice: Notice, subject?: string): void {
     const [reason, message] = [notice.reason, short(notice.message)];
@@ -97,7 +97,7 @@ export class GroupNotifier {
     if (this.#admit(reason)) this.#send(reason, message, !BY_EVERY_PROCESS.has(reason) || this.#options.source.leading(), fields);
   }
 
-  /** Logs a step, within RATE, because a hostile server can cause the step in each round. Writes no Event. */
+  /** Writes a log line, but no Event. Rate-limited, because a malicious server can trigger a line in every round. */
   log(reason: Reason, message: string, fields?: Readonly<Record<string, unknown>>, level: "warn" | "info" = "info"): void {
     const { log, group } = this.#options;
     if (this.#admit(`log ${reason}`)) log[level]({ ...group, ...fields, reason }, short(message));

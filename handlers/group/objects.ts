@@ -22,9 +22,9 @@ import { GroupTls } from "./tls.ts";
 import { GroupUsers } from "./users.ts";
 
 /**
- * Opens the NetworkPolicy to the whole namespace while a workload leaves redis-ha (the policy `release`). Its new pods
- * run without redis-ha (outsiders) and must copy the data from the group's last pod. They lack the client label that
- * the setting `labelled` requires.
+ * Opens the NetworkPolicy to the whole namespace while a workload leaves redis-ha (the policy `release`). The
+ * workload's new pods (outsiders) must copy the data from the group. The setting `labelled` would block them, because
+ * they lack the client label.
  */
 function openForOutsiders(settings: GroupSettings): GroupSettings {
   return settings.networkPolicy === "labelled" ? { ...settings, networkPolicy: "namespace" } : settings;
@@ -114,8 +114,8 @@ export class GroupObjects {
         return false;
       }
       this.#services.tellTakenOver();
-      // Create nothing for a group whose pods are all being deleted. A release may just have returned the master
-      // Service to the outsiders.
+      // Create nothing if all pods are terminating. The workload may be leaving redis-ha, and redis-ha must not take
+      // over the master Service again after giving it back.
       const allTerminating = pods.every(({ terminating }) => terminating);
       if (source.leading() && !allTerminating) {
         await this.#services.ensure(pods, settings);
@@ -133,8 +133,8 @@ export class GroupObjects {
       return true;
     } catch (error) {
       const right = missingRight(error, this.#options);
-      // Pass the group's name as the notice's subject. `reportRound` forgets a notice without a subject, so each round
-      // would report the notice again.
+      // Pass a subject (the group's name), so that the notice is reported only once. The notifier forgets notices
+      // without a subject after each round.
       if (right !== undefined && refusedSecret(error) === undefined) this.#notifier.raise(right, group.cluster);
       if (!this.passwordKnown) this.#problem = right ?? { reason: REASON.ActFailed, message: messageOf(error) };
       this.#notifier.logFailure("the Secret or the Services of the group could not be read or created", {

@@ -7,12 +7,12 @@ import type { Reason } from "../../model/reasons.ts";
 import { Pace } from "./pace.ts";
 
 /**
- * `atOnce` are allowed without a pause, and then one every `everyMs`. A new pod needs up to four writes, so the writes
- * are enough for 1,000 groups of five pods that start together. Each reason has its own limit for `reports`.
+ * Token buckets: `atOnce` is the burst size, and one token is added every `everyMs`. The write burst lets 5,000 new
+ * pods start together, at up to four writes each. For `reports`, each reason has its own bucket.
  */
 export const OUTPUT = { writes: { atOnce: 20_000, everyMs: 200 }, reports: { atOnce: 2000, everyMs: 1000 } } as const;
 
-/** Lines that are only logged have their own count, so that they never displace an Event with the same reason. */
+/** Plain log lines (`log …`) have their own buckets, so that they cannot use up the limit for Events. */
 export type ReportKind = Reason | `log ${Reason}`;
 
 export class OutputBudget {
@@ -33,12 +33,12 @@ export class OutputBudget {
     return isAdmitted;
   }
 
-  /** Takes back the count of a write that failed. Otherwise retries during an API outage would use up the budget. */
+  /** Refunds the token of a failed write. Otherwise retries during an API outage would use up the budget. */
   writeFailed(): void {
     this.#paces.get("writes")?.giveBack();
   }
 
-  /** Whether the budget equals a new one, so that it may be discarded. */
+  /** Whether all buckets are full. Discarding the budget then loses no state. */
   isUnused(): boolean {
     return [...this.#paces.values()].every((pace) => pace.isFull(steadyNow()));
   }

@@ -1,6 +1,6 @@
 /**
- * Finds outsiders: pods of the group's workloads that run without redis-ha. Looks for them only before the group's
- * first master (adoption), when every injected pod is being deleted (release), and before a group starts without data.
+ * Finds outsiders: pods of the group's workloads that run without redis-ha. A new or empty group may need to copy their
+ * data (adoption). A group whose Redis pods are all terminating may need to give them its data (release).
  */
 import type { GroupFacts, MasterRecord, PodFact } from "../../model/facts.ts";
 import { redisMembers } from "../../model/members.ts";
@@ -34,8 +34,8 @@ export class Outsiders {
   }
 
   /**
-   * Returns the outsiders. undefined: the round must end, because `stop` has ended the search, or because the search
-   * failed and the group has no master record.
+   * Returns the outsiders, or undefined if the caller must end the round. That happens after `stop`, and after a failed
+   * search in a group without a master record.
    * @param before the facts of the previous round, if the group had no master there
    */
   async read(pods: readonly PodFact[], before: GroupFacts | undefined): Promise<Found | undefined> {
@@ -55,17 +55,16 @@ export class Outsiders {
       if (this.#lastProblem !== why)
         this.#notifier.logFailure("un-injected pods of the workload could not be listed", { err: why });
       this.#lastProblem = why;
-      // Without a master record, an unlisted outsider may have the data. End the round, so that no empty pod is
-      // promoted.
+      // If the group has no master record yet, end the round. An outsider may have the data, so redis-ha must not
+      // promote an empty pod.
       return record === undefined ? undefined : { outsiders: [], outsiderSelector: undefined, outsidersUnread: true };
     }
   }
 }
 
 /**
- * Whether a recovery would start without data: the master's data is gone, and no server that answered has any. Only
- * then does a recovery look for data in outsiders. A failover never looks, because it must not wait for the API
- * server.
+ * Whether the group has lost its master and no reachable server has data. Only then is it worth looking for data in
+ * outsiders. A normal failover skips the search, because it must not wait for the API server.
  */
 function wouldStartEmpty(record: MasterRecord, before: GroupFacts | undefined): boolean {
   if (before === undefined || !mayBeOutside(redisMembers(before), record)) return false;

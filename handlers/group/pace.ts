@@ -1,7 +1,6 @@
 /**
- * Limits how fast the rounds of one group follow each other (a token bucket). Any member can cause rounds, and one
- * process serves all groups, so a busy group must not slow down the others. A failover needs fewer than `PACE.atOnce`
- * rounds, so it waits here only if the group was busy before.
+ * A token bucket that limits the rate of one group's rounds. One process serves all groups, so a busy group must not
+ * slow down the others. A full bucket has enough tokens for all rounds of a failover.
  */
 
 /** `atOnce` rounds may follow each other without a pause. One more round is allowed every `everyMs`. */

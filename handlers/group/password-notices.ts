@@ -50,7 +50,7 @@ export function noticesOf(plan: PasswordPlan, options: Options): Notice[] {
       `The former password stays in use. Add #HASH to the rule of the user default, and run ACL LOAD or restart the pods. HASH is the output of: ${read}`;
     return [{ reason: REASON.PasswordNotChanged, message }];
   }
-  // Report this only when all servers accept and use the new password, because clients may change to it then.
+  // The next notice invites clients to use the new password. So wait until all servers accept and use that password.
   if (plan.waitingFor.length === 0 || plan.steps.length > 0) return [];
   const workloads = options.source.involved().filter(({ kind }) => kind !== "Service");
   const commands = workloads.map((one) => shell`kubectl -n ${namespace} rollout restart ${one.kind.toLowerCase()}/${one.name}`);

@@ -48,10 +48,7 @@ export class GroupPasswords {
   #inUse: string | undefined;
   /** this process has read the stored passwords since it started or became the leader */
   #readKept = false;
-  /**
-   * this process has read the Secret since it became the leader. Until then, it may not know a change that the former
-   * leader has made
-   */
+  /** whether this process has read the Secret since it became the leader; an earlier read may be stale */
   #hasReadSecret = false;
   #keeping = false;
   #keepNotBefore = 0;
@@ -63,10 +60,7 @@ export class GroupPasswords {
   /** why the password in the Secret is not used */
   #problem: Notice | undefined;
   #lastingNotices: readonly Notice[] = [];
-  /**
-   * for each connection to a sentinel: the hash of the auth-pass that this process has set. A sentinel does not report
-   * its auth-pass
-   */
+  /** the hash of the auth-pass that this process set, by sentinel connection; auth-pass cannot be read back */
   #given = new WeakMap<object, string>();
 
   constructor(options: GroupOptions, notifier: GroupNotifier) {
@@ -98,7 +92,7 @@ export class GroupPasswords {
     if (!this.#readKept) {
       const kept = await this.#kept.read();
       if (kept.length > 0) this.#all = kept;
-      // During a change, every server that was started before the change accepts the oldest password.
+      // Default to the oldest password: during a password change, all servers from before the change accept it.
       if (this.#inUse === undefined || !this.#all.includes(this.#inUse)) this.#inUse = this.#all.at(-1);
       this.#readKept = true;
     }
@@ -106,9 +100,8 @@ export class GroupPasswords {
   }
 
   /**
-   * Records the value of the group's Secret (undefined: no password), and returns the password that the group should
-   * have. An empty value is reported and not used. A value with control characters is reported and not used if the
-   * group already has a password. Rejects if the stored passwords cannot be read.
+   * Records the password from the group's Secret (undefined: no password). Returns the password that the group should
+   * have. Rejects if the stored passwords cannot be read.
    */
   async take(value: string | undefined): Promise<string | undefined> {
     if (value === undefined) {
@@ -119,6 +112,7 @@ export class GroupPasswords {
     this.#hasReadSecret = this.#options.source.leading();
     const rest = this.#all.filter((one) => one !== value);
     const problem = value === wanted ? undefined : unusable(value, this.#options);
+    // Always refuse an empty password. Refuse control characters only if the group already has a password.
     this.#problem = wanted === undefined && value !== "" ? undefined : problem;
     if (this.#problem !== undefined) {
       // Keep the unusable password at the end of the list, because a container may have been started with it.
@@ -192,8 +186,8 @@ export class GroupPasswords {
   }
 
   async #writeKept(): Promise<void> {
-    // If another leader has changed the stored list, use that list: it has every password that the other leader used.
-    // Keep the password from the Secret in front, because it may not be stored yet.
+    // If another leader has changed the stored list, start from that list, so that none of its passwords is lost. Put
+    // the Secret's password first, because the list may not include it yet.
     const kept = this.#kept.changed ? await this.#kept.read() : [];
     if (kept.length > 0) this.#all = limited([...new Set([...this.#all.slice(0, 1), ...kept])]);
     if (this.#inUse !== undefined && !this.#all.includes(this.#inUse)) [this.#inUse] = this.#all;
@@ -211,10 +205,7 @@ export class GroupPasswords {
     return this.#unfinished || since >= LOOK_MS || members.some(isNew);
   }
 
-  /**
-   * Adds to a sentinel's login the password that this process has set: a sentinel does not report the password that it
-   * uses for Redis.
-   */
+  /** Fills in `uses` for a sentinel from `#given`, because a sentinel does not report its password for Redis. */
   #withKnownAuthPass(login: LinkedLogin): LinkedLogin {
     return login.part === "sentinel" ? { ...login, uses: login.uses ?? this.#given.get(login.link) } : login;
   }

@@ -1,6 +1,6 @@
 /**
- * Limits the routine work of all groups of one process, so that its cost does not grow with their number (ADR 0080).
- * The first round of a group waits here too. After that, events of the group start their rounds at once.
+ * Rate-limits the periodic rounds of all groups, so that more groups do not cause more load (ADR 0080). The first round
+ * of each group is queued too. Later rounds skip the queues if an event of the group triggers them.
  */
 import { steadyNow } from "../../model/clock.ts";
 import { ROUTINE } from "../../model/timing.ts";

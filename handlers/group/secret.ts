@@ -18,7 +18,7 @@ import type { GroupPasswords } from "./passwords.ts";
 import { secretPeriodMs } from "./schedule.ts";
 import type { GroupOptions } from "./source.ts";
 
-/** Identifies the source of the password (the setting `auth`). This is not the key of a value in a Secret. */
+/** A cache key for the password: it changes when the setting `auth` changes. */
 const keyOf = ({ auth }: GroupSettings): string => JSON.stringify(auth);
 
 export class GroupSecret {
@@ -121,8 +121,8 @@ export class GroupSecret {
   }
 
   /**
-   * Reads a Secret that the user names; redis-ha never creates it. Rejects if the Secret cannot be read while pods run
-   * with the known password: the group continues with that password.
+   * Reads a user-provided Secret, which redis-ha never creates. A missing password halts the group, unless pods still
+   * run with the cached password. In that case this method rejects, and the group keeps using the cached password.
    */
   async #readOwn(pods: readonly PodFact[], place: SecretPlace, running: PodFact | undefined, key: string): Promise<boolean> {
     const { kube, group } = this.#options;

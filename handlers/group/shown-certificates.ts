@@ -33,7 +33,7 @@ export class ShownCertificates {
   readonly #log: Logger;
   #askedAt = 0;
   #asking = false;
-  /** since when redis-ha waits until all servers present the Secret's certificate; undefined: it does not wait */
+  /** when the wait for all servers to present the Secret's certificate began; undefined: not waiting */
   #pendingSince: number | undefined;
   #stale = false;
 

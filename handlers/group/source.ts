@@ -31,16 +31,13 @@ export interface GroupSource {
   service(name: string): Service | undefined;
   /** the same Service as `service` returns for this name, as a fact */
   masterService(name: string): ServiceFact | undefined;
-  /**
-   * other Services of the group that have a master record: each was the master Service until the annotation
-   * `master-service` changed
-   */
+  /** the group's earlier master Services, left over from a change of the annotation `master-service` */
   formerMasterServices(): Service[];
-  /** other groups of the namespace whose pods name this master Service */
+  /** other groups of the namespace that want the same name for their master Service */
   rivals(name: string): Rival[];
   /** whether a pod of the group has all of these labels */
   selectsPod(selector: Readonly<Record<string, string>>): boolean;
-  /** stores a master Service that the API server returned; `masterService` returns no older version after that */
+  /** updates the watch's cache with a Service from an API response, so that later reads return no older version */
   learnService(service: Service): void;
   /** pods of the same workloads that run without redis-ha, and the labels by which the workloads select their pods */
   outsiders(signal: AbortSignal): Promise<OutsiderPods>;
@@ -78,7 +75,7 @@ export interface GroupOptions {
   readonly log: Logger;
   /** the namespace of redis-ha */
   readonly handlersNamespace: string;
-  /** the namespace, if this process runs as its separate handlers */
+  /** set if this process runs as the separate handlers of one namespace: the name of that namespace */
   readonly handlersFor?: string | undefined;
   /** limits the CPU time that the group's namespace may use; default: the group shares no budget with other groups */
   readonly cpu?: CpuBudget;

@@ -85,8 +85,7 @@ export class SystemSecret {
       const running = pods.find(({ started }) => started);
       const known = this.#logins[0]?.password;
       if (running !== undefined && known === undefined) return this.#halt(running);
-      // Create the Secret as immutable. After a change, old and new pods would have different passwords, and could not
-      // log in to each other.
+      // Create the Secret as immutable. If its password could change, old and new pods could not log in to each other.
       if (await createSecret(kube, group, known ?? newPassword(), place, true))
         this.#notifier.report(
           known === undefined ? REASON.SecretCreated : REASON.SecretRestored,

@@ -25,7 +25,7 @@ import { secretPeriodMs } from "./schedule.ts";
 import { ShownCertificates } from "./shown-certificates.ts";
 import type { GroupOptions } from "./source.ts";
 
-/** How long to keep a Secret that no pod names any more, in ms. The server of a deleted pod may still run. */
+/** How long to cache a Secret after its last pod is gone, in ms. The server of a deleted pod may still run. */
 const UNUSED_MS = 300_000;
 
 /**
@@ -35,8 +35,8 @@ const UNUSED_MS = 300_000;
 const inTurn = fewAtOnce(2);
 
 /**
- * The subject of the notice HaltedTlsSuspended. The notifier forgets a notice without a subject after each round, and
- * would report it again.
+ * Passed to the notifier, so that HaltedTlsSuspended is reported only once. The notifier forgets notices without a
+ * subject after each round.
  */
 const SUBJECT = "tls";
 
@@ -45,7 +45,7 @@ const NO_ROOM = "has certificates for which redis-ha has no memory in this names
 interface Known {
   readonly certificate: GroupCertificate;
   readonly client: TlsClient;
-  /** the CA before the last change, which stays trusted until this time */
+  /** the previous CA, and the time until which it stays trusted */
   readonly former: { readonly authority: string; readonly until: number } | undefined;
 }
 
@@ -59,13 +59,13 @@ interface Entry {
   client?: TlsClient | undefined;
   /** the length of the certificates in `client` */
   characters: number;
-  /** when a pod last named the Secret */
+  /** when a pod last referenced the Secret */
   namedAt: number;
   readAt: number;
   readonly reading: BackgroundRead;
-  /** aborted when the entry is removed, because a read that waits for its turn keeps the whole group in memory */
+  /** cancels a queued read when the entry is removed; the read would otherwise keep the whole group in memory */
   readonly removed: AbortController;
-  /** the last inspected version, and when; avoids repeating an inspection, which can take tens of ms */
+  /** the resourceVersion and time of the last certificate check; cached because a check can take tens of ms */
   inspected?: { readonly version: string | undefined; readonly at: number } | undefined;
 }
 
@@ -110,7 +110,7 @@ export class GroupTls {
     return message === undefined ? undefined : { reason: REASON.HaltedTlsSuspended, message };
   }
 
-  /** Whether the TLS process, and not the servers, may be the cause of missing answers. */
+  /** Whether the process that holds the TLS connections is unavailable. Healthy servers may then appear to be down. */
   get isInterrupted(): boolean {
     return this.#isUsed && this.#options.tls?.isInterrupted() === true;
   }
@@ -144,7 +144,7 @@ export class GroupTls {
     this.#shown.look(pods, (name) => this.#entries.get(name)?.known);
   }
 
-  /** Frees the memory of the Secrets that no pod has named since this time. Default: all Secrets. */
+  /** Drops the cached Secrets that were last referenced before the given time. Default: all Secrets. */
   forget(namedBefore = Number.POSITIVE_INFINITY): void {
     for (const [name, entry] of this.#entries) {
       if (entry.namedAt >= namedBefore) continue;

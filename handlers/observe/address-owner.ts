@@ -1,6 +1,6 @@
 /**
- * Protects the next owner of a pod's address, which may be a pod of another tenant (ADR 0103). An open connection
- * cannot move to another pod, so the checks apply to each new connection.
+ * Kubernetes can reuse a pod's IP address for a pod of another tenant. These checks keep passwords and write commands
+ * from reaching that new pod (ADR 0103). They apply per connection, because an open connection stays with its pod.
  */
 import type { Redis } from "ioredis";
 import { parseBootReport } from "../../model/boot-report.ts";
@@ -10,23 +10,24 @@ import { ADDRESS } from "../../model/timing.ts";
 import { flatFields } from "./replies.ts";
 
 /**
- * held: the pod has the address. left: the pod has ended, is gone, has no sandbox or has another address. unknown: the
- * handlers' copy of the pod is outdated.
+ * held: the pod has the address.
+ * left: the pod has ended, is gone, has no sandbox or has another address.
+ * unknown: the handlers' cached copy of the pod is stale.
  */
 export type AddressState = "held" | "left" | "unknown";
 
 /** The pod that a link expects at its address. */
 export interface AddressOwner {
-  /** must not depend on the group's rounds, because a tenant can delay them */
+  /** whether the pod still has the address. Must be current even if a tenant delays the rounds of the group */
   readonly state: () => AddressState;
   /** the pod UID in the server's boot report; absent: the server has no boot report, for example a sentinel */
   readonly uid?: string;
 }
 
 /**
- * The owner for a pod that the handlers know from list requests and do not watch. No event reports the end of such a
- * pod, so its state becomes "unknown" when the last list is older than ADDRESS.listedMs.
- * @param listedAt returns when the last list that had this pod began
+ * The AddressOwner for a pod that the handlers list but do not watch. The pod could end unnoticed, so its state becomes
+ * "unknown" when the last list is older than ADDRESS.listedMs.
+ * @param listedAt returns the start time of the latest list request that returned this pod
  */
 export const listedOwner = (uid: string, listedAt: () => number): AddressOwner => ({
   uid,
@@ -34,10 +35,9 @@ export const listedOwner = (uid: string, listedAt: () => number): AddressOwner =
 });
 
 /**
- * Whether a link may open a connection. The attempt right after a loss is always allowed, because its refusal starts a
- * fast failover. With TLS, the certificate is checked before anything is sent.
- * @param lostForMs how long ago the link lost a working connection; undefined: it had none, or an attempt has failed
- * since
+ * Whether a link may connect without the risk of sending a password to the wrong pod. TLS is always safe, because the
+ * certificate is checked before anything is sent.
+ * @param lostForMs time since the link lost a working connection; undefined: it had none, or a retry has failed
  */
 export function mayConnect(
   { owner, tls }: { readonly owner?: AddressOwner | undefined; readonly tls?: unknown },
@@ -46,12 +46,13 @@ export function mayConnect(
 ): boolean {
   const state = owner?.state() ?? "held";
   if (state === "held" || tls !== undefined || (state === "left" && !hasPassword)) return true;
+  // Always allow the first retry right after a lost connection. A fast failover starts when that retry is refused.
   return lostForMs !== undefined && lostForMs < ADDRESS.doubtMs;
 }
 
 const READS = /^(PING|ROLE|INFO|(CONFIG GET|SENTINEL (MYID|MASTER|SENTINELS|REPLICAS|GET-MASTER-ADDR-BY-NAME)))( |$)/;
 
-/** The verdict on the server of each connection. A connection is absent while its server is not identified. */
+/** For each connection: whether its server belongs to the expected pod. No entry: not known yet. */
 const isOwnServer = new WeakMap<Redis, boolean>();
 
 /**
@@ -69,8 +70,8 @@ export async function greet(redis: Redis, owner: AddressOwner | undefined): Prom
 }
 
 /**
- * Whether the commands may go over this connection. A server gets only reading commands if its boot report names
- * another pod. So does a server without a boot report, until the pod is known to have the address.
+ * Whether the commands may be sent on this connection. Reads are always allowed. Other commands require that the
+ * server's boot report has the expected pod's UID. Without a boot report, the pod must be known to have the address.
  */
 export function maySend(redis: Redis, owner: AddressOwner | undefined, commands: readonly (readonly string[])[]): boolean {
   if (owner === undefined) return true;

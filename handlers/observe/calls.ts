@@ -18,7 +18,7 @@ export interface Calls {
   readonly onLate: (answer: Promise<unknown>) => void;
 }
 
-/** No command is sent while more bytes than this wait in the connection. They stay in memory until the server reads. */
+/** New commands fail while the socket's write buffer exceeds this many bytes, so that the buffer stops growing. */
 const MOST_UNSENT = 64 * 1024;
 
 /**
@@ -67,20 +67,21 @@ const BEFORE_PASSWORD = /^(masterauth|requirepass|auth-pass|sentinel-pass)$/i;
 const ACL_PASSWORD = /^[#!<>]/;
 
 /**
- * Limits the work for one error. `text` is the length of the result. `compared` is how many characters of a password
- * `hide` compares. If a command has more than `secrets` passwords, `withoutSecrets` hides the whole text.
+ * Limits the CPU time for redacting one error. `text`: the length of the result. `compared`: how many characters of
+ * each password are compared. `secrets`: if a command has more passwords, the whole message is hidden.
  */
 const MOST = { text: 512, compared: 64, secrets: 32 } as const;
 const HIDDEN = "(secret)";
 
 /**
- * Returns a short copy of an error without passwords, for logs and Events. Redis repeats the arguments of an unknown
- * command and of a wrong ACL rule, and a hostile server can repeat anything. The original is neither changed nor kept:
- * ioredis attaches the command to it, and gives the same error to all commands of a closed connection.
+ * Returns a short copy of an error with the passwords redacted, for logs and Events. Redis echoes the arguments of an
+ * unknown command or an invalid ACL rule, and a hostile server can echo anything.
  */
 function withoutSecrets({ name, message }: Error, args: readonly string[]): Error {
   const secrets = args.filter((one, at) => one !== "" && (ACL_PASSWORD.test(one) || BEFORE_PASSWORD.test(args[at - 1] ?? "")));
   const text = secrets.length > MOST.secrets ? HIDDEN : hide(message.replaceAll(/,? with args [^\n]*/g, ""), secrets);
+  // Create a new error, because ioredis attaches the command, with its passwords, to the original. ioredis also shares
+  // one error among all commands of a closed connection, so the original must not be changed.
   return Object.assign(new Error(text), { name });
 }
 
@@ -95,6 +96,6 @@ function hide(text: string, secrets: readonly string[]): string {
     result += secret === undefined ? text.charAt(at) : HIDDEN;
     at += secret?.length ?? 1;
   }
-  // Copy the result, because V8 keeps a concatenated string as a tree of its parts.
+  // Copy the result to save memory: V8 stores a concatenated string as a tree of all its parts.
   return copyOf(short(result, MOST.text));
 }

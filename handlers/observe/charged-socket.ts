@@ -26,12 +26,12 @@ export interface TlsConnector {
 export const KEEP_ALIVE_MS = 5000;
 
 /**
- * The read buffer that all connections share. Sharing is safe, because Node passes the bytes to the callback before it
- * reads another connection. libuv fills the buffer up to 32 times in a row from one connection, so a larger buffer
- * would delay the other connections.
+ * All connections share this read buffer. Sharing is safe, because Node calls the callback before it reads another
+ * connection. The buffer is small so that one connection cannot delay the others: libuv reads up to 32 full buffers
+ * from a connection before it moves on.
  */
 const received = Buffer.allocUnsafeSlow(16 * 1024);
-/** The shortest wait for CPU budget. Many connections may wait for one budget, and each check costs CPU time too. */
+/** The shortest pause before a connection checks an exhausted budget again. The checks themselves cost CPU time. */
 export const SHORTEST_WAIT_MS = 50;
 
 /** Connects without TLS. Passes the received bytes to `receive`, so the socket emits no `data` events. */

@@ -27,9 +27,9 @@ const MESSAGE = Buffer.from("*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n");
 const ERROR = "-".charCodeAt(0);
 
 /**
- * All values are CPU time in µs. Reading costs `reply` per reply, `element` per array element and `byte` per byte
- * (measured with ioredis 6.0.0). Each connection has a token bucket of size `atOnce` that refills by `perSecond`. A
- * connection with an empty bucket is not read, so that it cannot delay other groups.
+ * A token bucket for each connection, in µs of CPU time: `atOnce` is its size and `perSecond` its refill rate.
+ * Reading has a cost per `reply`, per array `element` and per `byte` (measured with ioredis 6.0.0). Reading pauses
+ * while the bucket is empty, so that one connection cannot delay other groups.
  */
 const COST = { reply: 5, element: 1, byte: 0.02, atOnce: 100_000, perSecond: 20_000 } as const;
 
@@ -55,8 +55,8 @@ class CheckedConnector extends AbstractConnector {
   connect(): Promise<Socket> {
     const socket = open(this.#checked.target, this.#checked.client);
     this.stream = socket;
-    // Without a route or a free file descriptor the connection fails before ioredis listens for errors. ioredis then
-    // finds the error in `firstError`.
+    // Store the error in `firstError`, where ioredis looks for it. The socket can fail before ioredis adds its own
+    // listener, for example if there is no route or no free file descriptor.
     socket.once("error", (error) => {
       this.firstError = error;
     });
@@ -91,8 +91,8 @@ function open(target: Target, client: () => Redis): Socket {
     try {
       count(bytes.length);
       for (const reply of reader.read(bytes)) {
-        // After a refused password ioredis ends the connection and forgets its commands. Their replies may still
-        // arrive.
+        // Drop replies that arrive after ioredis has ended the connection, for example after a wrong password. ioredis
+        // has already discarded their commands.
         if (socket.destroyed || socket.writableEnded) break;
         const problem = problemOf(reply, client());
         if (problem !== undefined) throw new InvalidReply(problem);
@@ -102,8 +102,8 @@ function open(target: Target, client: () => Redis): Socket {
         if (client().commandQueue.length === 0) batchBytes = 0;
         waitMs = waitAfter(reply);
       }
-      // Count the memory held until the batch is complete: the decoded replies (about twice `batchBytes`) and the
-      // bytes of an incomplete reply. Cap the sum, because `count` already reserves memory above `REPLY_BYTES.usual`.
+      // Until all pending commands are answered, count the memory of the decoded replies (about 2 * `batchBytes`) and
+      // of a partial reply. The cap avoids double counting: `count` already reserves memory for large batches.
       if (!socket.destroyed) countWaiting?.(Math.min(2 * batchBytes + reader.heldBytes, 3 * REPLY_BYTES.usual));
     } catch (error) {
       // An error other than InvalidReply is a bug of redis-ha that this server can trigger. Treat it as an invalid

@@ -1,9 +1,9 @@
-/** Limits how often the links of one namespace connect again (ADR 0103). A refused attempt costs about 0.25 ms. */
+/** Rate-limits the reconnects of one namespace (ADR 0103). Each refused attempt costs about 0.25 ms of CPU time. */
 import { steadyNow } from "../../model/clock.ts";
 
 /**
- * Each kind of link gets `atOnce` attempts without delay, and then one every `everyMs`. A link tries twice a second, so
- * 125 links (about 40 pods) can be down for any time without a delay.
+ * The rate limit for each LinkKind: a burst of `atOnce` attempts, then one attempt every `everyMs`. This rate lets 125
+ * links (about 40 pods) each retry twice a second without being throttled.
  */
 export const ATTEMPTS = { atOnce: 1000, everyMs: 4 } as const;
 

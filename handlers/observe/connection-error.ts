@@ -13,7 +13,7 @@ export type ConnectionFault = "refused" | "timeout" | "denied" | "invalid";
  */
 export const TLS_ERROR = { process: "ERR_TLS_PROCESS", memory: "ERR_TLS_MEMORY" } as const;
 
-/** Only a running server returns errors such as LOADING and MASTERDOWN. */
+/** Whether this error reply, such as LOADING or MASTERDOWN, proves that the server is running. */
 export function replyMeansUp(error: Error): boolean {
   return /^(LOADING|MASTERDOWN|BUSY|NOREPLICAS|READONLY|MISCONF)/.test(error.message);
 }
@@ -30,8 +30,8 @@ const NOT_OURS = /^(CERT_|DEPTH_ZERO_|SELF_SIGNED_|UNABLE_TO_|HOSTNAME_MISMATCH|
 const CLOSED_IN_HANDSHAKE = /before secure TLS connection was established/;
 
 /**
- * While a connection opens, only a refusal or a reset proves that nothing listens. Any other error may come from the
- * network.
+ * Classifies a connection error. Only ECONNREFUSED and ECONNRESET prove that nothing listens. An unknown error counts
+ * as "timeout", because the network may have caused it.
  */
 export function faultOf(error: NodeJS.ErrnoException): ConnectionFault {
   if (error instanceof InvalidReply) return "invalid";

@@ -2,9 +2,9 @@
 import { ConnectPace } from "./connect-pace.ts";
 
 /**
- * A token bucket, in ms of CPU time. Its size `atOnce` is small enough for the leader to renew its Lease in time. Each
- * second adds `perSecond`, plus `perConnection` for each open connection. Idle groups need less than this refill.
- * `most` limits the refill, to leave CPU time for other namespaces.
+ * A token bucket, in ms of CPU time. The size `atOnce` is small, so that a burst cannot make the leader lose its Lease.
+ * Each second refills `perSecond`, plus `perConnection` for each open connection; idle groups need less. `most` caps
+ * the refill, to leave CPU time for other namespaces.
  */
 const CPU_MS = { atOnce: 1000, perSecond: 250, perConnection: 1, most: 700 } as const;
 
@@ -26,7 +26,7 @@ const CLOCKS: Clocks = {
 export class CpuBudget {
   /** the number of open connections of the namespace */
   connections = 0;
-  /** Attempts to connect are counted instead of measured, because most of their work is asynchronous. */
+  /** Limits connection attempts by number. `charge` cannot measure them, because their work is mostly asynchronous. */
   readonly attempts = new ConnectPace();
   readonly #onExceeded: () => void;
   readonly #clocks: Clocks;
@@ -74,8 +74,8 @@ export class CpuBudget {
 }
 
 /**
- * Parses replies and charges the CPU time to the budget. Charges nothing without open connections, as in the simulator,
- * whose results must not depend on real CPU time.
+ * Runs `parse` and charges its CPU time to the budget. Charges nothing if no socket is open. This keeps the tests'
+ * simulator, which opens no sockets, independent of real CPU time.
  */
 export const parseCharged = <T>(cpu: CpuBudget | undefined, parse: () => T): T =>
   cpu === undefined || cpu.connections === 0 ? parse() : cpu.charge(parse);

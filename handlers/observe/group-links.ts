@@ -17,7 +17,7 @@ import { SettingsReader } from "./settings-reader.ts";
 
 /** An outsider: a pod of the same workload that runs without redis-ha, as the API server describes it. */
 export type OutsiderPod = Omit<OutsiderFact, "redis" | "open"> & {
-  /** true: another pod may have the address now. The pod stays an outsider, because its volume may have data */
+  /** true: the pod has no sandbox, so its address may be reused. It stays an outsider: its volume may have data */
   readonly hasNoSandbox?: boolean;
 };
 
@@ -34,9 +34,8 @@ interface Outsider {
 }
 
 /**
- * How long redis-ha keeps its connections to a pod that has ended or is gone. After a forced deletion, the server still
- * runs for a while. The time is limited because a tenant can keep any number of ended pods: a ResourceQuota on `pods`
- * does not count them.
+ * How long connections stay open after their pod has ended or is gone. The server of a force-deleted pod still runs for
+ * a while. Without a time limit, connections could pile up: a ResourceQuota on `pods` does not limit ended pods.
  */
 const ORPHAN_MS = 60_000;
 
@@ -126,7 +125,7 @@ export class GroupLinks {
    * @param copiesSettings whether this process copies the master's settings to the replicas
    */
   async read(pods: readonly PodFact[], copiesSettings = true): Promise<MemberFact[]> {
-    // The settings are the longest reply, and a failover does not need them.
+    // Skip the settings while no master is connected. They are the longest reply, and a failover does not need them.
     const withSettings = copiesSettings && this.reachesMaster;
     const withoutLinks = pods
       .filter((pod) => !this.#members.has(pod.uid))
@@ -143,11 +142,11 @@ export class GroupLinks {
 
   /**
    * Reads the outsiders, and opens and closes their links. Rejects if the namespace has no memory for a link.
-   * @param listedAt when the list of these pods began
+   * @param listedAt the start time of the list request that returned these pods
    */
   async readOutsiders(pods: readonly OutsiderPod[], listedAt = steadyNow()): Promise<OutsiderFact[]> {
     if (this.#closed) return [];
-    // A pod gets another address when its node restarts.
+    // Close the link if its pod is gone or has a new address, for example after a restart of its node.
     const present = new Map(pods.map(({ uid, address }) => [uid, address]));
     for (const [uid, { link, address }] of this.#outsiders) {
       if (sameAddress(present.get(uid), address)) continue;
@@ -198,7 +197,7 @@ export class GroupLinks {
     return this.#members.get(uid)?.sentinel;
   }
 
-  /** The link to the member's Redis that has this address now. A pod that has ended can have had the same address. */
+  /** The link to the member's Redis at this address. If the address was reused, prefers the pod that has it now. */
   redisLinkAt(address: Address): Link | undefined {
     const all = [...this.#members.values()].filter(({ ip, redis }) => ip === address.ip && redis?.options.port === address.port);
     return (all.find(({ redis }) => redis?.options.owner?.state() !== "left") ?? all[0])?.redis;

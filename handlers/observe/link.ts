@@ -42,8 +42,8 @@ export class Link {
   #silence: SilenceWatch | undefined;
   #everUp = false;
   /**
-   * whether the link may retry at once if the server accepts a new connection and closes it without an answer. The link
-   * gets one such retry each time it comes up
+   * allows one immediate retry if the server accepts a new connection but closes it without an answer. Reset to true
+   * each time the link comes up
    */
   #mayTryAgain = false;
   readonly #passwords = new PasswordChoice(() => this.options.passwords?.() ?? []);
@@ -149,7 +149,7 @@ export class Link {
     this.#changed();
   }
 
-  /** Connects again, at once unless the links of the namespace try too often. */
+  /** Reconnects as soon as the namespace's rate limit allows. */
   #reconnect(): void {
     const kind = !this.#everUp ? "new" : this.#state === "connecting" ? "lost" : "down";
     const waitMs = this.options.cpu?.attempts.waitMs(kind) ?? 0;
@@ -183,9 +183,9 @@ export class Link {
     const isAllowed = mayConnect(this.options, password !== undefined, lostForMs);
     const redis = isAllowed ? newClient(this.options, CONNECT_TIMEOUT_MS, password) : undefined;
     if (redis === undefined) {
-      // No attempt is made, so the server's state is unknown. Keep an earlier "refused" for ADDRESS.doubtMs, so that a
-      // round can see it. Then report "timeout", because the server may have restarted. If the pod no longer has this
-      // address, keep "refused" without a time limit.
+      // The link cannot connect now, so report "timeout": the server's state is unknown. But keep an earlier "refused"
+      // for ADDRESS.doubtMs, so that a round can see it; later the server may have restarted. If the pod has lost this
+      // address, "refused" never expires.
       const isStillTrue = this.forMs < ADDRESS.doubtMs || this.options.owner?.state() === "left";
       this.#lost(this.#state === "refused" && isStillTrue ? "refused" : "timeout");
       return;
@@ -218,11 +218,11 @@ export class Link {
     let wasAccepted = true;
     redis.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "ECONNREFUSED") wasAccepted = false;
-      // Many failed handshakes lead to long pauses (retry-pause.ts). A failure of the TLS process does not count as a
-      // handshake, because a server of another namespace may have caused it. A lack of memory in this namespace counts.
+      // Decide whether this attempt counts toward the backoff for failed handshakes (retry-pause.ts). A failure of the
+      // TLS process does not count, because another namespace may have caused it. This namespace's lack of memory does.
       if (error.code === TLS_ERROR.process) this.#handshake = false;
       if (error.code === TLS_ERROR.memory) this.#handshake = true;
-      // The errors that follow only say that the connection is closed.
+      // Keep "invalid" as the cause. Later errors only say that the connection is closed.
       if (outcome === "invalid") return;
       outcome = faultOf(error);
       if (outcome === "invalid") this.#invalidReply = error.message;
@@ -230,8 +230,8 @@ export class Link {
     redis.on("end", () => {
       clearTimeout(handshake);
       if (this.#redis !== redis) return;
-      // The server accepted the new connection and closed it. The server may still run: a repeated CLIENT KILL has the
-      // same effect. So try once more. If the server's process has ended, that attempt is refused.
+      // Retry once if the server accepted the new connection and then closed it. A running server does that too, on a
+      // repeated CLIENT KILL. If the server's process has really ended, the retry is refused.
       if (outcome === "refused" && wasAccepted && this.#state === "connecting" && this.#mayTryAgain) this.#tryAgain();
       else this.#lost(outcome);
     });

@@ -36,7 +36,7 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
     const names = member.pod.settings.tlsSecret === undefined ? CONFIG_NAMES : [...CONFIG_NAMES, TLS_REPLICATION];
     const isDue = withSettings && member.settings.isDue(member.lastRedis);
     const [info, config, all] = await link.all([["INFO"], ["CONFIG", "GET", ...names], ...(isDue ? [ALL_SETTINGS] : [])]);
-    // Use a complete answer only: CONFIG GET returns the boot report, which identifies the process.
+    // Require both answers: CONFIG GET returns the boot report, which identifies the server's process.
     const incomplete = info instanceof Error || config instanceof LinkError;
     const fact = incomplete ? undefined : parseCharged(link.options.cpu, () => redisFact(info, config));
     if (fact !== undefined && isDue) member.settings.take(all, fact.runId);

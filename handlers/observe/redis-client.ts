@@ -28,7 +28,7 @@ export interface Endpoint extends Peer {
    * each attempt to connect, because certificates are renewed. Absent: no TLS
    */
   readonly tls?: () => TlsConnector | undefined;
-  /** counts the large replies of the server; absent: no limit */
+  /** limits the memory for the server's large replies; absent: no limit */
   readonly memory?: ReplyMemory | undefined;
   /** the pod that should have the address; absent: no checks */
   readonly owner?: AddressOwner | undefined;

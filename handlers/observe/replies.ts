@@ -13,8 +13,8 @@ import { knownFlags } from "./sentinel-flags.ts";
 export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"];
 
 /**
- * Limits for what is kept from replies. `text`: no real field that matters here has more characters. `id`: an ID has
- * 40 characters, and an IP address at most 45. `infoLines`: INFO has a line for each of up to 10,000 databases.
+ * Limits for what is kept from replies. `text` fits every real field that redis-ha uses. `id` fits an ID (40
+ * characters) or an IP address (45). `infoLines` allows for 10,000 databases, each with one line in INFO.
  */
 const MOST = { text: 1024, id: 64, infoLines: 20_000, pairs: 1500, peers: 128, flags: 256, masters: 16 } as const;
 
@@ -46,7 +46,7 @@ function byText<R>(read: (text: string) => R): (text: string) => R {
   };
 }
 
-// Copy the result, because V8 keeps the result of `replace` as a tree of its parts.
+// Copy the result to save memory: V8 stores the result of `replace` as a tree of all its parts.
 const readable = byText((text) => copyOf(text.replace(/[^\x20-\x7e]/g, "?")));
 const cachedFlags = byText(knownFlags);
 const flagsOf = (text = ""): readonly string[] => cachedFlags(text.slice(0, MOST.flags));
@@ -54,13 +54,13 @@ const bootReport = byText(parseBootReport);
 
 /** A printable copy of limited length. */
 const kept = (value = ""): string => readable(value.slice(0, MOST.text));
-/** Like `kept`, for an ID or the address of a peer. One server can list hundreds of them. */
+/** Like `kept`, but shorter: for IDs and peer addresses, because one server can list hundreds of them. */
 const keptId = (value = ""): string => readable(value.slice(0, MOST.id));
 
 /**
- * The `key:value` lines of INFO, without the error counters (errorstat_…), because scripts can create any number of
- * them. Empty if there are more lines than a real Redis sends.
- * @param unused a sticky pattern for the beginning of lines to leave out
+ * Parses the `key:value` lines of INFO. Skips the error counters (errorstat_…), because Lua scripts can create any
+ * number of them. Returns an empty map if there are more lines than a real Redis sends.
+ * @param unused a regex with the sticky flag (y); lines that start with a match are skipped
  */
 export function infoFields(reply: unknown, unused?: RegExp): Map<string, string> {
   const info = text(reply);
@@ -161,7 +161,7 @@ function versionOf(fields: ReadonlyMap<string, string>): string {
   return valkey === undefined ? `redis ${kept(fields.get("redis_version"))}` : `valkey ${kept(valkey)}`;
 }
 
-/** Most lines of INFO begin like this, and no fact needs them. */
+/** Prefixes of the INFO lines to skip. These statistics make up most of INFO, and no fact needs them. */
 const STATISTICS =
   /used_|mem_|allocator_|total_|instantaneous_|active_|current_|expire|evict|event|io_|tracking_|acl_|pubsub|client/y;
 
@@ -206,8 +206,8 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
 
 function peers(reply: unknown): PeerSeen[] {
   if (!Array.isArray(reply)) return [];
-  // A sentinel lists every peer that it has seen since its last reset. The dead peers must not displace the living
-  // ones.
+  // If the list must be truncated, prefer the live peers. There can be many dead peers, because a sentinel lists every
+  // peer that it has seen since its last reset.
   const isDown = (entry: unknown): boolean => flatField(entry, "flags").includes("s_down");
   const entries = reply.length > MOST.peers ? [...reply.filter((one) => !isDown(one)), ...reply.filter(isDown)] : reply;
   return entries.slice(0, MOST.peers).map((entry) => ({
@@ -256,7 +256,7 @@ export function sentinelFact(
   const fields = flatFields(master);
   const reported = flagsOf(fields.get("flags"));
   const promoted = promotedBySentinel(fields, current);
-  // `s_down`, `o_down` and `last-ping-sent` describe the old master, not the new one.
+  // After a promotion, ignore `s_down`, `o_down` and `last-ping-sent`: they still describe the old master.
   const flags = promoted === undefined ? reported : reported.filter((flag) => flag !== "s_down" && flag !== "o_down");
   const unansweredMs = promoted === undefined ? number(fields.get("last-ping-sent")) : 0;
   const address = promoted ?? { ip: kept(fields.get("ip")), port: number(fields.get("port")) };

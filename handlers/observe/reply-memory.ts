@@ -3,14 +3,14 @@ import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
 import { InvalidReply } from "./reply-reader.ts";
 
 /**
- * Sizes in bytes. The first `usual` bytes of a batch of replies are not counted. That is enough for INFO with CONFIG
- * GET *, or for a sentinel's list of ten peers. Each array, element and error adds bytes to the count.
+ * Sizes in bytes. `usual` is a free allowance for each batch of replies: enough for INFO plus CONFIG GET *, or for a
+ * sentinel's list of ten peers. `array`, `element` and `error` are the overhead of each decoded value of that kind.
  */
 export const REPLY_BYTES = { usual: 48 * 1024, array: 192, element: 16, error: 1024 } as const;
 
 /**
- * The bytes of the facts about one server that are not counted. They are enough for a group of ten pods. The facts
- * about a Redis include its settings.
+ * The free allowance for the facts about one server, in bytes. It is enough for a server in a group of ten pods. The
+ * facts about a Redis include its settings.
  */
 const USUAL_FACTS = { redis: 24 * 1024, sentinel: 8 * 1024 } as const;
 
@@ -48,9 +48,9 @@ export class ReplyMemory {
   }
 
   /**
-   * Returns a counter for the bytes of an incomplete reply or batch on one connection. Call it with 0 when the batch is
-   * complete. Every byte counts, because all pods of a tenant can delay their replies at the same time.
-   * The counter throws InvalidReply if the namespace has no more memory.
+   * Returns a function that reserves memory for one connection's incomplete batch of replies. Call it with 0 when the
+   * batch is complete. It throws InvalidReply if the namespace has no more memory.
+   * There is no free allowance here, because all pods of a tenant can delay their replies at the same time.
    */
   countWaiting(): (bytes: number) => void {
     const holding: Holding = { namespace: this.#holding.namespace, used: 0, reserved: 0 };
@@ -70,8 +70,8 @@ export class ReplyMemory {
   }
 
   /**
-   * Sets this counter up for an outsider (a pod without redis-ha): the first `REPLY_BYTES.usual` bytes count too.
-   * Reserves these bytes now, and throws if they do not fit.
+   * Removes the free allowance for replies, because the server is an outsider (a pod without redis-ha). Reserves
+   * `REPLY_BYTES.usual` bytes now, and throws if they do not fit.
    */
   ofOutsider(): this {
     this.#free = 0;

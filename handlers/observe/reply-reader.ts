@@ -5,9 +5,9 @@
  */
 
 /**
- * The largest real reply is that of SENTINEL REPLICAS: about 1 KiB and 45 elements for each replica that the sentinel
- * has ever seen. Real replies have arrays at most 3 deep (ROLE, ACL GETUSER). The number of errors in one reply is
- * limited because ioredis makes a stack trace for each error.
+ * Limits for one reply. SENTINEL REPLICAS has the largest real reply: about 1 KiB and 45 elements for each replica that
+ * the sentinel has ever seen. Real replies nest arrays at most 3 deep (ROLE, ACL GETUSER). Errors are limited because
+ * ioredis creates a stack trace for each error.
  */
 export const REPLY_LIMITS = { bytes: 1024 * 1024, elements: 65_536, errors: 128, depth: 4, lineBytes: 4096 } as const;
 
@@ -34,9 +34,8 @@ const [MINUS, ZERO, NINE] = [code("-"), code("0"), code("9")];
 const NOTHING = Buffer.alloc(0);
 
 /**
- * Limits for incomplete replies, in bytes. Buffers of up to `free` bytes, enough for usual replies, do not count. All
- * larger buffers of the process share `all` bytes, because many pods of one tenant could hold back the end of a large
- * reply at the same time.
+ * Limits the buffers for incomplete replies, because many pods of one tenant could stall large replies at once. `all`:
+ * the total bytes for this process. `free`: buffers up to this size, enough for usual replies, are exempt.
  */
 const UNFINISHED = { free: 64 * 1024, all: 32 * 1024 * 1024 } as const;
 let unfinished = 0;
@@ -94,7 +93,7 @@ export class ReplyReader {
     this.#bytes = bytes;
   }
 
-  /** Doubles the buffer when it is full, so that a reply that arrives byte by byte costs no more than any other. */
+  /** Doubles the buffer when it is full, to avoid quadratic copying if a reply arrives byte by byte. */
   #append(chunk: Uint8Array): void {
     const held = this.#end - this.#start;
     if (this.#end + chunk.length > this.#bytes.length) {
@@ -161,7 +160,7 @@ export class ReplyReader {
     this.#at = lineEnd + 2;
   }
 
-  /** Ends the value that stops before position `next`. Also ends each array of which that value is the last element. */
+  /** Marks the current value as complete and moves to position `next`. Also closes each array that is now complete. */
   #close(next: number): void {
     this.#at = next;
     for (let last = this.#open.pop(); last !== undefined; last = this.#open.pop()) {

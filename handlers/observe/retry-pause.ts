@@ -7,12 +7,12 @@
 const RETRY_MS = [0, 20, 50, 100, 200, 200, 500];
 /** The pauses after invalid replies, longer each time. */
 const INVALID_MS = [5000, 15_000, 60_000];
-/** The pauses after more than MOST_HANDSHAKES TLS handshakes in a row that led to no lasting connection. */
+/** The backoff after more than MOST_HANDSHAKES TLS connections in a row have failed or ended early. */
 const HANDSHAKE_MS = [1000, 5000, 15_000];
 const MOST_HANDSHAKES = 20;
 /**
- * How long a connection must have been up before a list of pauses starts again at its first entry. `lost` applies to
- * RETRY_MS, `handshake` to HANDSHAKE_MS, and `invalid` to INVALID_MS.
+ * How long a connection must stay up to reset each backoff. `lost` applies to RETRY_MS, `handshake` to HANDSHAKE_MS,
+ * and `invalid` to INVALID_MS.
  */
 const GOOD_MS = { lost: 1000, handshake: 60_000, invalid: 120_000 } as const;
 
@@ -27,7 +27,7 @@ export class RetryPause {
   /** number of TLS handshakes in a row that led to no lasting connection */
   #handshakes = 0;
 
-  /** Notes that redis-ha has another certificate for this server, so that the next handshake may succeed. */
+  /** Resets the handshake backoff. Call it when the certificate has changed, because a handshake may now succeed. */
   renewed(): void {
     this.#handshakes = 0;
   }

@@ -12,12 +12,12 @@ export interface SentinelEvent {
   readonly message: string;
 }
 
-/** Sentinel's messages are short: addresses, names, IDs and epochs. A hostile server may send any length. */
+/** Only this many characters of a message are parsed. Real messages are short, but a hostile server's may be huge. */
 const MESSAGE_CHARS = 2048;
 
 /**
- * Reads the candidate's address and the group's name from a message such as `slave 10.0.0.2:6379 10.0.0.2 6379 @
- * ns.cache 10.0.0.1 6379`.
+ * Reads the group's name and the address of the replica that Sentinel is promoting.
+ * Example message: `slave 10.0.0.2:6379 10.0.0.2 6379 @ ns.cache 10.0.0.1 6379`.
  */
 export function candidateOf(message: string): { name: string; address: Address } | undefined {
   const words = message.slice(0, MESSAGE_CHARS).split(" ");

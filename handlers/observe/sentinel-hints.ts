@@ -15,11 +15,11 @@ export class SentinelHints {
       const candidate = candidateOf(event.message);
       if (candidate?.name === masterName) this.#hint = { address: candidate.address, at: steadyNow() };
     }
-    // The failover is over. The header of policies/route.ts describes how the Service then moves.
+    // Drop the hint when the failover ends. See policies/route.ts for how the Service switches to the new master.
     if (event.channel === "+switch-master" || event.channel.startsWith("-failover-abort")) this.#hint = undefined;
   }
 
-  /** @param at now, in ms since 1970 */
+  /** @param at the current time, in ms since 1970 */
   hint(at: number): PromotionHint | undefined {
     if (this.#hint !== undefined && at - this.#hint.at > FAILOVER.hintMs) this.#hint = undefined;
     return this.#hint === undefined ? undefined : { address: this.#hint.address, ageMs: at - this.#hint.at };

@@ -47,7 +47,7 @@ export class SettingsReader {
 
   /**
    * Whether it is time to read the settings. Call it once in each round. Always false if the server's boot report has
-   * no checksum of the configuration, because its settings cannot be compared with those of other servers then.
+   * no configuration checksum: redis-ha needs that checksum to compare settings between servers.
    */
   isDue(last: RedisUp | undefined): boolean {
     if (last?.report?.configuration === undefined || this.#ignored.size > MOST.refused) return false;
@@ -68,12 +68,12 @@ export class SettingsReader {
     this.#readAt = steadyNow();
   }
 
-  /** The shared settings of the process with this run ID; undefined: not read yet, or not compared any more. */
+  /** The stored settings of the server with this run ID; undefined: not read yet, or dropped by `forget`. */
   of(runId: string): RedisUp["settings"] {
     return runId === this.#runId ? this.#kept?.settings : undefined;
   }
 
-  /** The memory that the settings and the names of the refused settings use. */
+  /** The size of the stored settings plus the list of ignored names. */
   get bytes(): number {
     return (this.#kept?.bytes ?? 0) + sizeOf([...this.#ignored]);
   }

@@ -69,9 +69,8 @@ export class SilenceWatch {
   }
 
   /**
-   * Opens a second connection, and repeats that after each failure, until one of the two connections answers. The link
-   * then uses the connection that answered. A refused second connection is ignored, because the first connection also
-   * detects that the server has ended.
+   * Opens a second connection, and retries until either connection answers. The link uses the connection that answers
+   * first. A refused attempt is not reported: if the server has ended, the first connection fails too.
    */
   #trySecond(): void {
     const { endpoint, password, onReplace } = this.#options;

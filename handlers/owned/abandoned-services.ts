@@ -1,7 +1,7 @@
 /**
- * Restores the selector of a master Service after an unfinished release: a user removed `redis-ha.io/cluster` from the
- * workload, but the last injected pod was killed, or ended while no handlers ran. The Service then leads to no pod,
- * although the workload's outsiders (pods without redis-ha) run.
+ * Restores the selector of a master Service after a user removed `redis-ha.io/cluster` from the workload. Normally the
+ * handlers do that before the last injected pod ends (a release). If that pod was killed or the handlers were down, the
+ * Service selects no pod, although the workload's outsiders (pods without redis-ha) run.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
@@ -69,33 +69,31 @@ interface ListedOutsider {
 const LONGEST_POD_NAME = 63;
 const WHOLE_NAME = /^(.+)-[a-z0-9]{5,10}-[a-z0-9]{5}$/;
 /**
- * Matches a shortened pod name. A pod-template-hash has only the characters 4-9 and bcdf. At least three must remain,
- * because fewer could be the end of the Deployment's name.
+ * Matches a pod name with a truncated pod-template-hash. The hash uses only the characters 4-9 and bcdf. The pattern
+ * requires three of them, so that it does not mistake the end of the Deployment's name for a hash.
  */
 const SHORTENED_NAME = /^(.+)-[4-9bcdf]{3,10}-?[a-z0-9]{5}$/;
 
 /**
- * The name of the Deployment to which a pod with this name belongs; undefined: it belongs to something else, or to a
- * Deployment with a name of more than 54 characters.
+ * Derives a Deployment's name from the name of its pod. Returns undefined if the pod is not from a Deployment, or if
+ * the Deployment's name is longer than 54 characters.
  */
 export function deploymentOf(pod: string): string | undefined {
   return (pod.length === LONGEST_POD_NAME ? SHORTENED_NAME : WHOLE_NAME).exec(pod)?.[1];
 }
 
-/**
- * Returns the selector to restore; undefined: leave the Service unchanged. Pure. If the Deployment still has
- * annotations or labels of redis-ha, the group may return: the Deployment may be scaled to 0, or may be waiting for the
- * webhook. The Service then keeps its selector and the master record for a later recovery.
- */
+/** Returns the selector to restore; undefined: leave the Service unchanged. Pure. */
 export function selectorBack(service: Service, deployment: Deployment): Labels | undefined {
   const { metadata, spec } = deployment;
   const keys = [metadata, spec?.template?.metadata].flatMap((one) => [
     ...Object.keys(one?.annotations ?? {}),
     ...Object.keys(one?.labels ?? {}),
   ]);
+  // Keep the selector and the master record while the Deployment has labels or annotations of redis-ha. The group may
+  // come back and need them: the Deployment may be scaled to 0, or may be waiting for the webhook.
   if (keys.some((key) => key.startsWith(PREFIX))) return undefined;
   const selector = originalOf(service).selector ?? spec?.selector.matchLabels ?? {};
-  // With an empty selector Kubernetes would expect endpoints that are made by hand.
+  // Never restore an empty selector: Kubernetes would stop managing the Service's endpoints.
   return Object.keys(selector).length === 0 ? undefined : selector;
 }
 
@@ -125,7 +123,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   /** Services whose selector still names a pod of their group, although the group has no pods any more. */
   function alone(): Service[] {
     const keyOf = ({ metadata }: Service | Pod): string => `${metadata?.namespace}/${metadata?.labels?.[LABEL.cluster]}`;
-    // The object of an evicted pod may stay for ever, but the pod never runs again.
+    // Ignore pods that have ended. An evicted pod can stay in the API indefinitely, but never runs again.
     const living = [...options.pods()].filter(({ status }) => status?.phase !== "Failed" && status?.phase !== "Succeeded");
     const withPods = new Set(living.map(keyOf));
     return [...options.services()].filter((service) => {
@@ -192,7 +190,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     });
   }
 
-  /** After an interrupted release a plain Redis with the data may still be a replica, which refuses all writes. */
+  /** Promotes outsiders that an interrupted release left as replicas. Otherwise they would refuse all writes. */
   async function promotePlainReplicas(service: Service, lastMaster: string, outsiders: readonly ListedOutsider[]): Promise<void> {
     const { namespace = "", labels = {} } = service.metadata ?? {};
     const passwords = await passwordsOn(kube, { namespace, cluster: labels[LABEL.cluster] ?? "" }, service);

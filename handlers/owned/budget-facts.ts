@@ -14,7 +14,7 @@ import type { BudgetFacts, BudgetPart } from "./disruption-budget.ts";
 const SCALED: readonly string[] = ["ReplicaSet", "ReplicationController", "StatefulSet"];
 
 /**
- * The facts for one of the two budgets.
+ * The facts for one of the group's two PodDisruptionBudgets: for its Redis pods, or for its sentinel-only pods.
  * @param pods the pods of the group
  * @param budgets all budgets of its namespace that may select these pods, or have the name of the group's budget
  */

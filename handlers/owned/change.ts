@@ -9,11 +9,11 @@ export interface Change {
   readonly name: string;
   readonly write: SpecWrite | PatchWrite;
   readonly pace: Pace;
-  /** how long the change must be needed before it is written, in ms; absent: it is written at once */
+  /** debounce: write the change only after it has been needed for this many ms; absent: write at once */
   readonly steadyMs?: number;
   /** reported when the change is written; absent: nothing is reported */
   readonly done?: Notice;
-  /** reported once if the API server refuses the write, together with its answer; absent: each failure is logged */
+  /** reported once, with the error message, if the API server refuses the write; absent: each failure is logged */
   readonly refused?: Notice;
 }
 
@@ -22,7 +22,7 @@ export interface SpecWrite {
   readonly spec: object;
   /** the resourceVersion of the object that is changed; undefined: the object is created */
   readonly version: string | undefined;
-  /** the master Service: Kubernetes deletes the object together with it */
+  /** the master Service, for the ownerReference: deleting the Service also deletes the object */
   readonly owner: ServiceFact;
 }
 
@@ -33,7 +33,7 @@ export interface PatchWrite {
 
 /** The shortest time from one write of an object to the next, in ms. */
 export interface Pace {
-  /** after a successful write: by then the watch shows the new object */
+  /** after a successful write; gives the watch time to deliver the updated object */
   readonly done: number;
   /** after a conflict with the write of another program */
   readonly conflict: number;

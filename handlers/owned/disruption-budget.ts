@@ -9,8 +9,8 @@ import { same } from "./same.ts";
 
 const PACE: Pace = { done: 2000, conflict: 2000, failed: 60_000 };
 /**
- * How long a change must be needed before it is written. Without this delay, the roll-out of a single pod would create
- * a budget, because there are two pods for a moment.
+ * Debounce: a change is written only after it has been needed for this long. Otherwise a group of one pod would get a
+ * budget during a rolling update, when it briefly has two pods.
  */
 const STEADY_MS = 5000;
 
@@ -55,9 +55,8 @@ const LEAST = 2;
 const SENTINELS_AT_A_TIME = 1;
 
 /**
- * The budget's spec. With IfHealthyBudget, a pod that is not Ready may be evicted only while enough other pods are
- * Ready. This rule protects the data: if no pod is Ready, any pod may have the only copy. So the spec sets the rule
- * explicitly, although it is Kubernetes' default.
+ * The budget's spec. IfHealthyBudget allows evicting an unready pod only while enough other pods are Ready. It is
+ * Kubernetes' default, but is set explicitly to protect the data: if no pod is Ready, any pod may have the only copy.
  */
 export function budgetSpec({ part }: Pick<BudgetFacts, "part">, cluster: string, maxUnavailable: number): object {
   const selector =
@@ -84,8 +83,7 @@ export function planBudget(facts: BudgetFacts, { cluster, disruptionBudget }: Gr
       `no Deployment or StatefulSet manages ${listed(unscaled)}, and Kubernetes evicts no such pod under a budget`,
       false,
     );
-  // Count the pods that the workloads want, not the pods that exist: the budget must stay while an evicted pod is
-  // missing.
+  // Use the desired number of pods, not the actual number, so that the budget stays while an evicted pod is replaced.
   if (pods === 0 || (managed.expected !== undefined && managed.expected < LEAST))
     return retire(`fewer than ${LEAST} pods are wanted, and a single pod that is not Ready could not be evicted`, false);
   const maxUnavailable = atATime(facts, disruptionBudget);

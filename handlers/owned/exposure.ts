@@ -19,20 +19,20 @@ const TRAFFIC_POLICY = "Cluster";
 export type ExposePlan =
   | { readonly act: "nothing" }
   | { readonly act: "expose"; readonly type: NonNullable<GroupSettings["expose"]> }
-  /** redis-ha exposed the Service, and the annotation was removed */
+  /** go back to ClusterIP: redis-ha exposed the Service earlier, but the annotation `expose` is gone */
   | { readonly act: "withdraw" };
 
 export function planExpose({ type, managedType, originalSelector }: ServiceFact, { expose }: GroupSettings): ExposePlan {
-  // A Service that was taken over keeps the type that its owner gave it. Without the annotation `expose`, redis-ha
-  // changes the type only if redis-ha has set it.
+  // Never change the type of a Service that redis-ha took over from a user.
   if (originalSelector !== undefined) return { act: "nothing" };
+  // Without the annotation `expose`, revert the type only if redis-ha set it.
   if (expose === undefined) return managedType === undefined ? { act: "nothing" } : { act: "withdraw" };
   return type === expose ? { act: "nothing" } : { act: "expose", type: expose };
 }
 
 /**
- * The change of the master Service; undefined without a master Service. The patch has no resourceVersion, so it also
- * succeeds just after a failover's patch. This is safe, because the two patches change different fields.
+ * The change that the master Service needs; undefined without a master Service. The patch omits the resourceVersion to
+ * avoid a conflict with a concurrent failover. This is safe, because a failover patches other fields.
  */
 export function exposureChanges(service: ServiceFact | undefined, settings: GroupSettings): Change[] | undefined {
   if (service === undefined) return undefined;
@@ -40,7 +40,7 @@ export function exposureChanges(service: ServiceFact | undefined, settings: Grou
   if (plan.act === "nothing") return [];
   const { name } = service;
   const exposed = plan.act === "expose" ? plan.type : null;
-  // For ClusterIP the API server removes the node ports and the traffic policy of the old type.
+  // To go back to ClusterIP, set only the type. The API server removes the node ports and the traffic policy itself.
   const spec = exposed === null ? { type: "ClusterIP" } : { type: exposed, externalTrafficPolicy: TRAFFIC_POLICY };
   const message =
     exposed === null
@@ -53,8 +53,8 @@ export function exposureChanges(service: ServiceFact | undefined, settings: Grou
       write: { patch: { metadata: { annotations: { [MARK.exposed]: exposed } }, spec } },
       pace: PACE,
       done: { reason: REASON.ServiceTypeChanged, message },
-      // Report a refusal as an Event, because people wait for the address. The cause may be a quota or no free node
-      // port.
+      // Report a refusal as an Event, so that users see why the Service gets no external address. For example, a quota
+      // is exceeded or no node port is free.
       refused: {
         reason: REASON.ServiceTypeRefused,
         message: `the type of Service ${name} could not be changed; tried again every minute`,

@@ -16,7 +16,7 @@ export function masterServiceNames({ cluster }: GroupId, { masterService }: Grou
   return masterService === undefined || masterService === byDefault ? [byDefault] : [masterService, byDefault];
 }
 
-/** The most labels of a selector to compare with each pod. A tenant can write thousands. */
+/** Only this many labels of a selector are compared with each pod, because a selector can have thousands. */
 const MOST_LABELS = 16;
 
 const ANOTHER = `name another Service in ${ANNOTATION.masterService}, or remove the annotation`;
@@ -27,11 +27,11 @@ const ANOTHER = `name another Service in ${ANNOTATION.masterService}, or remove 
  */
 const usedBy = (cluster: string, remedy: string): string => `the group ${cluster} uses it; ${remedy}`;
 
-/** What is known when a group asks for a Service that exists already. */
+/** The input for deciding whether a group may use an existing Service as its master Service. */
 export interface Asked {
   readonly group: GroupId;
   readonly service: Service;
-  /** whether the annotation master-service names it; false: it has the default name of the group's master Service */
+  /** true: the Service's name comes from the annotation `master-service`; false: it is the group's default name */
   readonly byAnnotation: boolean;
   /** pods of the group, to check whether the Service leads to any of them */
   readonly pods: readonly PodFact[];
@@ -61,8 +61,9 @@ export function objection({ group, service, byAnnotation, pods, endpointsByHand 
 }
 
 /**
- * Whether the group may use the Service: the Service names the group, records one of its pods as master, or was created
- * by redis-ha. Matching pod labels are not enough, because a user without rights on the Service can choose them.
+ * Whether the group has permission to use the Service. The Service must be marked with the group's name, have a pod of
+ * the group in its master record, or have been created by redis-ha. A matching selector is not enough: a user with no
+ * rights on the Service could label pods to match it.
  */
 function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGroup" | "endpointsByHand">): boolean {
   const { annotations, labels } = service.metadata ?? {};
@@ -72,9 +73,9 @@ function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGr
 }
 
 /**
- * Whether a new group waits until a user annotates the Service with the group's name, instead of creating its default
- * Service. The group waits if the selector has a label in common with the group's pods. The Service then probably leads
- * to the Redis whose data the group must copy first.
+ * Whether a new group must wait for a user to annotate this Service with the group's name, and not fall back to its
+ * default Service. The group waits if any label of the selector matches its pods. In that case the Service probably
+ * points to an existing Redis, and the group must copy that data first.
  */
 export function awaitsConsent(asked: Asked): boolean {
   const { service, pods, selectsGroup } = asked;
@@ -83,7 +84,7 @@ export function awaitsConsent(asked: Asked): boolean {
   return leadsToPort(service, pods) && selector.some(([key, value]) => selectsGroup({ [key]: value }));
 }
 
-/** Whether a port of the Service leads to Redis in a pod of the group. A headless Service maps no ports. */
+/** Whether a port of the Service targets the group's Redis. True for a headless Service, which maps no ports. */
 export function leadsToPort({ spec }: Service, pods: readonly PodFact[]): boolean {
   if (spec?.clusterIP === "None") return true;
   const redis = pods.filter(({ hasRedis }) => hasRedis);
@@ -94,8 +95,8 @@ export function leadsToPort({ spec }: Service, pods: readonly PodFact[]): boolea
 }
 
 /**
- * Why the master Service, which was taken over from a person, does not lead to the master, and what to do; undefined:
- * it does. Its type and ports belong to that person, so redis-ha changes neither.
+ * Checks the type and ports of a master Service that redis-ha took over from a user. Returns the problem and its fix;
+ * undefined: no problem. redis-ha does not repair these fields, because the user owns them.
  */
 export function unusable(service: Service, pods: readonly PodFact[]): string | undefined {
   if (service.spec?.type === "ExternalName") return "its type is ExternalName: give it type ClusterIP";
@@ -103,9 +104,9 @@ export function unusable(service: Service, pods: readonly PodFact[]): string | u
 }
 
 /**
- * Why the group may not take a Service that a rival (another group) may also use; undefined: no rival has priority.
- * A rival has priority if the Service has the default name of the rival's master Service. If this group already has a
- * master Service, every rival has priority: the rival may have lost the wanted Service only for a moment.
+ * Returns a refusal message if a rival (another group that wants the same Service) has priority. A rival always has
+ * priority for its own default Service name. If this group already has a master Service, every rival has priority,
+ * because the rival may have lost the Service only temporarily.
  */
 export function yieldsTo(rivals: readonly Rival[], hasMasterService: boolean): string | undefined {
   const rival = rivals.find(({ byDefault }) => byDefault) ?? (hasMasterService ? rivals[0] : undefined);

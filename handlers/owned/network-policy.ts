@@ -1,7 +1,7 @@
 /**
- * The NetworkPolicy of a group. It opens Redis and Sentinel only to the group's own pods, redis-ha and the clients that
- * the annotation allows. Only the group's pods can reach the guard's port. Apart from that, other TCP and UDP ports
- * stay as open or closed as they are without the policy (ADR 0065). Pure.
+ * The NetworkPolicy of a group (ADR 0065). Pure. Redis and Sentinel are open only to the group's pods, redis-ha and the
+ * clients that the annotation `network-policy` allows. The guard's port is open only to the group's pods. The policy
+ * does not change access to other TCP and UDP ports.
  */
 import { selects } from "../../kube/selector.ts";
 import type { NetworkPolicy, Pod } from "../../kube/types.ts";
@@ -31,7 +31,7 @@ type Port = { readonly protocol: "TCP" | "UDP"; readonly port: number; readonly 
 export interface NetworkPolicyFacts {
   /** the policy that redis-ha made for the group; undefined: none, or not listed yet */
   readonly managed: NetworkPolicy | undefined;
-  /** the policies are not listed yet, or are too large for the memory or CPU time of the namespace */
+  /** the policies are not listed yet, or they exceed the namespace's memory or CPU budget in redis-ha */
   readonly unknown?: true;
   /** another policy has the name that redis-ha would use */
   readonly taken: boolean;
@@ -43,8 +43,8 @@ export interface NetworkPolicyFacts {
 }
 
 /**
- * @param policies by `NAMESPACE/NAME`: all that may select pods of the group, and the one with the name that redis-ha
- * uses; undefined: not listed yet
+ * @param policies keyed by `NAMESPACE/NAME`; undefined: not listed yet. Must include every policy that may select the
+ * group's pods or that has the name `networkPolicyName(cluster)`
  */
 export function networkPolicyFacts(
   { namespace, cluster }: GroupId,
@@ -79,8 +79,8 @@ function otherPorts(groupPorts: readonly number[]): Port[] {
 }
 
 /**
- * The peers of a NetworkPolicy that select the handlers of the groups in `namespace`. They exclude the separate
- * handlers of other namespaces, which another tenant could lead to this pod's address (ADR 0105).
+ * The NetworkPolicy peers that admit the shared handlers and the separate handlers of `namespace`. The handlers of
+ * other namespaces are excluded, because another tenant could trick them into connecting to this group (ADR 0105).
  * @param system the namespace of redis-ha
  */
 export function handlersPeers(system: string, namespace: string): object[] {
@@ -95,10 +95,9 @@ export function handlersPeers(system: string, namespace: string): object[] {
 }
 
 /**
- * The spec for a group.
+ * The spec of the group's NetworkPolicy.
  * @param handlers see `handlersPeers`
- * @param isolated whether another policy selects the pods. Then only Redis, Sentinel and the guard are opened.
- * Otherwise this policy is the one that isolates the pods, and it must allow all other ports, such as an exporter's
+ * @param isolated whether another ingress policy selects the pods
  */
 export function networkPolicySpec(
   { cluster, networkPolicy, port }: GroupSettings,
@@ -122,6 +121,8 @@ export function networkPolicySpec(
     ports: groupPorts.map((port) => ({ protocol: "TCP", port })),
   };
   const toGuard = { from: [{ podSelector: own }], ports: [{ protocol: "TCP", port: GUARD_PORT }] };
+  // Once a policy selects a pod, Kubernetes blocks every port that no policy allows. So if this is the only policy,
+  // allow all other ports, such as an exporter's.
   const toOthers = isolated ? [] : [{ ports: otherPorts([...groupPorts, GUARD_PORT]) }];
   return { podSelector: own, policyTypes, ingress: [toRedis, toGuard, ...toOthers] };
 }

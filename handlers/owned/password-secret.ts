@@ -29,7 +29,7 @@ export const PASSWORDS = { bytes: 1024, most: 16 } as const;
 /** The Secret exists, but the key is missing or its value is too long. */
 export class NoPassword extends Error {
   override readonly name = "NoPassword";
-  /** completes a sentence that begins with the Secret's name */
+  /** the message without the Secret's name, for example "has no key password" */
   readonly problem: string;
 
   constructor(secret: string, problem: string) {

@@ -14,8 +14,8 @@ export class Reconciler {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
   /**
-   * The objects that need a change, by name. `since` is the start of the last write, or else the time at which the
-   * object first needed a change. The change itself is not kept, because no memory budget would count its patch.
+   * The objects that need a change, by name. `since` is when the wait for `steadyMs` began; each write restarts it. The
+   * change itself is not stored, because its patch would use memory outside of any budget.
    */
   readonly #needs = new Map<string, { readonly refusedAs: Reason | undefined; readonly since: number }>();
   readonly #notBefore = new Map<string, number>();

@@ -6,9 +6,9 @@ import { PATH } from "../../kube/paths.ts";
 import { HANDLERS_ACCOUNT, LABEL, MANAGED_BY } from "../../model/names.ts";
 
 const ROLE = "redis-ha-secrets";
-/** The pauses before the next tries to read, in ms. The API server learns of a new RoleBinding with a short delay. */
+/** The delays before each retry of the read, in ms. A new RoleBinding takes a moment to become effective. */
 const PAUSES_MS = [10, 100, 500];
-/** The shortest time between two requests for the binding of a namespace, in ms. */
+/** The shortest time between two attempts to create the RoleBinding in one namespace, in ms. */
 const AGAIN_MS = 2000;
 
 /**
@@ -28,7 +28,7 @@ export const secretsBinding = (system: string, account: string = HANDLERS_ACCOUN
  * the RoleBinding cannot be created, `get` rejects with that error.
  */
 export function withSecretRights(kube: Kube, system: string, account: string): Kube {
-  /** the latest request for each namespace, which its groups share */
+  /** for each namespace: the latest request to create the RoleBinding, shared by all groups of the namespace */
   const requests = new Map<string, Promise<unknown>>();
   const bind = (namespace: string): Promise<unknown> => {
     const known = requests.get(namespace);

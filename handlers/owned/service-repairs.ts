@@ -20,7 +20,7 @@ const PACE: Pace = { done: 1000, conflict: 0, failed: 10_000 };
 /** The most former master Services to change in one round. A tenant can create thousands of them. */
 const MOST_FORMER = 8;
 
-/** Whether the watch keeps only a part of the selector. redis-ha does not repair such a selector. */
+/** Whether the selector is so large that the watch cache may have truncated it. If so, it is not repaired. */
 const hasHugeSelector = ({ spec }: Service): boolean => Object.keys(spec?.selector ?? {}).length > MOST_IN_SERVICE;
 
 /** The changes that the Services of a group need. */
@@ -31,7 +31,7 @@ export function serviceRepairs(
 ): Change[] {
   const master = source.service(source.masterServiceName());
   const serving = pods.find(({ instance }) => instance === master?.spec?.selector?.[LABEL.instance]);
-  // While the pods change to another port, the Service keeps the master's port.
+  // During a roll-out that changes the Redis port, use the port of the current master.
   const specs = serviceSpecs(settings.cluster, serving?.port ?? settings.port);
   const takenOver = master?.metadata?.annotations?.[MARK.originalSelector] !== undefined;
   return [
@@ -42,8 +42,8 @@ export function serviceRepairs(
 }
 
 /**
- * Makes the group's former master Services lead to the master too. After a change of the annotation `master-service`,
- * clients may still use their names.
+ * Points the group's former master Services to the current master too. Clients may still use an old Service name after
+ * the annotation `master-service` has changed.
  */
 function follow(master: Service | undefined, cluster: string, formerMasterServices: () => readonly Service[]): Change[] {
   const record = master?.metadata?.annotations?.[MARK.master];
@@ -93,7 +93,7 @@ function repair(service: Service | undefined, { spec: wanted }: ServiceSpec, wit
   const [port] = wanted.ports;
   if (ports.length < MOST_IN_SERVICE && !ports.some((one) => isPort(one, port))) {
     const present = ports.find((one) => one.port === port.port);
-    // Keep the other ports, because clients may use them. The names of a Service's ports must differ.
+    // Keep the other ports, because clients may use them. Rename them if needed: port names must be unique.
     const others = ports.filter((one) => one !== present);
     patch.ports = [{ ...present, ...port }, ...others.map((one) => ({ ...one, name: freeName(one, port) }))];
     wrong.push("its ports");

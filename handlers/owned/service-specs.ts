@@ -27,7 +27,8 @@ export function serviceSpecs(cluster: string, port: number): Record<"master" | "
   return {
     master: {
       name: masterServiceName(cluster),
-      // No pod has this instance label. The selector must not be empty, or Kubernetes would not manage the endpoints.
+      // "none-yet" selects no pod until there is a master. With an empty selector, Kubernetes would not manage the
+      // endpoints.
       spec: { selector: masterSelector(cluster, "none-yet"), ports: [redis], publishNotReadyAddresses: true },
     },
     replicas: {

@@ -15,10 +15,10 @@ import { type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 import { relabel, takeOver } from "./take-over.ts";
 import { createObject } from "./write.ts";
 
-/** How long to wait before trying again to use a Service that the group could not use, for example another group's. */
+/** The retry delay after the group could not use a Service, for example because another group owns it. */
 const REFUSED_MS = 10_000;
 
-/** Why the group does not get a Service that it names. */
+/** Why the group cannot use a Service as its master Service. */
 interface Refusal {
   readonly why: string;
   readonly at: number;
@@ -83,7 +83,7 @@ export class GroupServices {
       );
   }
 
-  /** Reports that a Service was taken over. Waits until the watch shows the Service, because the Event refers to it. */
+  /** Reports that a Service was taken over. Does nothing until the watch has the Service, which the Event refers to. */
   tellTakenOver(): void {
     const name = this.#takenOver;
     if (name === undefined || this.#options.source.service(name) === undefined) return;
@@ -132,8 +132,8 @@ export class GroupServices {
     if (yields !== undefined) return { refused: yields };
     const { master } = serviceSpecs(group.cluster, settings.port);
     const byAnnotation = settings.masterService === name && name !== master.name;
-    // A Service that the annotation names belongs to the user. If redis-ha created it, `helm install` would refuse to
-    // create it later.
+    // Create only the Service with the default name. The user must create a Service that is named in `master-service`:
+    // `helm install` would fail if redis-ha had created that Service first.
     if (!byAnnotation && (await createObject(kube, group, "Service", name, { spec: master.spec }))) return "created";
     return await takeOver(kube, group, { name, byAnnotation, pods, selectsGroup: source.selectsPod, former });
   }

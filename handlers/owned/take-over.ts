@@ -11,8 +11,8 @@ import { isOwn, ownerOf } from "../service/service-fact.ts";
 import { awaitsConsent, objection } from "./master-service.ts";
 
 /**
- * Restores the group's label on a Service from which another program removed it. Returns false if the Service is not
- * the group's.
+ * Restores the group's label on a Service after another program removed the label. Returns false if the Service does
+ * not belong to the group.
  */
 export async function relabel(kube: Kube, group: GroupId, name: string): Promise<boolean> {
   const path = PATH.services(group.namespace, name);
@@ -42,8 +42,8 @@ export interface TakeOverRequest {
 }
 
 /**
- * taken: the watch will show the Service with the group's label.
- * changed: try again in the next round. The group has the Service already, the Service changed, or a read failed.
+ * taken: the Service now has the group's label, and will appear in the watch.
+ * changed: try again in the next round. The watch is stale, the Service changed meanwhile, or a read failed.
  * refused: why the group may not use the Service. If `waits` is true, the group creates no other master Service.
  */
 export type TakeOverResult = "taken" | "changed" | { readonly refused: string; readonly waits?: boolean };
@@ -101,8 +101,8 @@ function recordAnnotations(former: Service | undefined): Record<string, string> 
 }
 
 /**
- * The old state of the Service, to restore it later. Empty if the Service was the group's before and only lost its
- * label.
+ * The annotations that save the Service's selector and publishNotReadyAddresses, so that both can be restored later.
+ * Empty if the Service already belonged to the group and only lost its label.
  */
 function originalOf({ metadata, spec }: Service, { cluster }: GroupId): Record<string, string> {
   const isManaged = metadata?.labels?.[LABEL.managedBy] === MANAGED_BY || spec?.selector?.[LABEL.cluster] === cluster;

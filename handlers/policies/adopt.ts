@@ -1,7 +1,7 @@
 /**
- * Adoption: a workload that already runs a plain Redis (without redis-ha) gets the annotation `redis-ha.io/cluster`.
- * The injected pod copies the data, then takes over without loss. Only then does its readiness gate let the roll-out
- * delete the old pod. Release: the reverse, after the annotation was removed.
+ * Adoption: a user adds `redis-ha.io/cluster` to a workload that runs a plain Redis (without redis-ha). The new pod
+ * copies the data and takes over without loss. Its readiness gate keeps the roll-out from deleting the old pod earlier.
+ * Release is the reverse, after the user removes the annotation.
  */
 import type { GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from "../../model/facts.ts";
 import {
@@ -53,16 +53,16 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
       `${subject} refuses the group's password. Set ${ANNOTATION.auth} to secret:NAME/KEY with the password of that pod, or to none`,
     );
   }
-  // After the Service and its record were deleted, pods of the group can have data that does not come from the
-  // outsider. Never overwrite that data.
+  // Never overwrite data of the group that did not come from the outsider. A group with its own data can reach this
+  // point if its master Service, which holds the master record, was deleted.
   const plain = source.redis;
   const own = redisUp(facts).filter(
     ({ member, redis }) => !member.pod.orphan && hasOwnData(facts, redis) && !hasHistoryOf(redis, plain),
   );
   if (own.length > 0 && plain.keys === 0) return NOTHING;
   if (own.length > 0) return waitForChoice(facts, source, own);
-  // The successor is the oldest pod of the group that answers. If it is already a master, an earlier adoption was
-  // interrupted. In that case the outsider still serves the clients, so the successor copies the data again.
+  // Choose the oldest pod of the group that answers. If an interrupted adoption left that pod as a master, it must copy
+  // the data again, because the clients still write to the outsider.
   const successor = redisUp(facts)
     .filter(({ member, redis }) => !redis.loading && !member.pod.terminating && !member.pod.orphan)
     .sort((a, b) => a.member.pod.createdAt - b.member.pod.createdAt || (a.member.pod.name < b.member.pod.name ? -1 : 1))[0];
@@ -108,9 +108,7 @@ export function mayBeOutside(redisPods: readonly Pick<MemberFact, "pod">[], reco
   return redisPods.length === 1 || !redisPods.some(({ pod }) => pod.uid === record.uid);
 }
 
-/**
- * Whether `redis` has the replication history of `source`: its present or its former replication ID is the source's.
- */
+/** Whether the data of `redis` was replicated from `source`, according to their replication IDs. */
 const hasHistoryOf = (redis: RedisUp, source: RedisUp): boolean =>
   source.replid !== "" && (redis.replid === source.replid || redis.replid2 === source.replid);
 
@@ -120,15 +118,16 @@ export function hasOwnData({ outsiders }: Pick<GroupFacts, "outsiders">, redis: 
 }
 
 /**
- * The outsider that served clients until now: the oldest outsider that is a master or does not answer. After an
- * interrupted adoption or release there may be no such pod. The result is then the oldest plain replica that has data
- * and has lost its master.
+ * Finds the outsider to copy the data from: the oldest outsider that is a master or does not answer. Falls back to the
+ * oldest plain replica that has data but has lost its master. An interrupted adoption or release can leave only
+ * replicas.
  */
 function predecessor({ outsiders, members, masterService }: GroupFacts): OutsiderFact | undefined {
   const masters = outsiders.filter(({ redis }) => redis.state !== "up" || redis.role === "master");
   const ofGroup = ({ master }: RedisUp): boolean => members.some((member) => sameAddress(master, addressOf(member)));
-  // A replica of the last master counts even if its link is up: after the loss of a node, Redis reports the link as up
-  // until `repl-timeout`. A syncing replica counts if it syncs from a pod of the group, which may have restarted empty.
+  // Ignore the link state if the replica follows the group's last master: after a node failure, Redis reports the link
+  // as up until `repl-timeout`. A sync from a pod of the group also counts as a lost master, because that pod may have
+  // restarted empty.
   const hasLostMaster = (redis: RedisUp): boolean =>
     redis.master?.ip === masterService?.record?.ip || (!redis.linkUp && (!redis.syncing || ofGroup(redis)));
   const replicas = outsiders.filter(({ redis }) => redis.state === "up" && redis.keys > 0 && hasLostMaster(redis));
@@ -136,8 +135,8 @@ function predecessor({ outsiders, members, masterService }: GroupFacts): Outside
 }
 
 /**
- * Gives the data back after the annotation was removed: the last injected pod is being deleted, and an outsider of the
- * same workload runs.
+ * Hands the data over to an outsider after `redis-ha.io/cluster` was removed from the workload. Acts when all Redis
+ * pods of the group are terminating and an outsider is running.
  */
 export const release: Policy = ({ facts, found, memory }): Step => {
   if (!facts.leading || found.kind !== "confirmed" || !found.member.pod.terminating || facts.outsiders.length === 0)
@@ -173,22 +172,21 @@ export const release: Policy = ({ facts, found, memory }): Step => {
 };
 
 /**
- * Whether an interrupted release has given the Service to the outsider already, so that the Service has no record.
- * Clients may have written to the outsider since, so it must not copy the old master's data.
+ * Whether an interrupted release already switched the Service to the outsider and removed the master record. The
+ * outsider must not copy the old master's data again, because that would discard newer writes of clients.
  */
 const hasTakenOver = ({ masterService }: GroupFacts, plain: RedisUp, old: RedisUp): boolean =>
   masterService?.record === undefined && plain.role === "master" && hasHistoryOf(plain, old) && plain.offset >= old.offset;
 
-/**
- * The outsider and pods of the group have different data, so a user must choose. After an interrupted adoption, a pod
- * of the group can be a second master. redis-ha demotes that pod if all sentinels answer and none watches a master.
- */
+/** Asks the user which data to keep, because the outsider and pods of the group have different data. */
 function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly RedisMember[]): Step {
   const step = wait(
     `${source.pod}, which runs without redis-ha, and ${listed(own.map(({ member }) => member.pod.name))} have different data. ` +
       `To keep the data of ${source.pod}, delete the pods of the group and their data. ` +
       `To keep the data of a pod of the group, run: ${toChoose(facts)}`,
   );
+  // An interrupted adoption can leave a pod of the group as a second master. Demote that pod, but only if every
+  // sentinel confirms that it monitors no master.
   const isUnwatched = sentinelMembers(facts).every(({ sentinel }) => sentinel?.state === "up" && sentinel.master === undefined);
   const unused = isUnwatched ? own.filter(({ redis }) => redis.role === "master") : [];
   return { ...step, actions: unused.map(({ member }) => ({ kind: "demote", member })) };

@@ -10,7 +10,7 @@ import { listed } from "../../model/short.ts";
 import { ROLL_OUT } from "../../model/timing.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 
-/** The most pods whose errors a notice lists. Each round builds the text, and one pod can have kilobytes of errors. */
+/** A notice lists at most this many pods. Its text is rebuilt every round, and a pod can have kilobytes of errors. */
 const MOST_LISTED = 20;
 
 /** The settings that may differ between pods. */
@@ -77,8 +77,8 @@ function renamed({ members }: GroupFacts): Notice | undefined {
 }
 
 /**
- * Reports Redis pods with different settings. The group uses the settings of its newest Redis pod, so each new pod
- * could change them.
+ * Reports Redis pods with different settings. The newest Redis pod decides the group's settings, so replacing a pod
+ * could change the settings unexpectedly.
  */
 function different({ members, settings: group, wallTime }: GroupFacts): Notice | undefined {
   const redis = members.filter(({ pod }) => living(pod) && pod.hasRedis);

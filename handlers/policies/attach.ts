@@ -21,14 +21,14 @@ import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { stuckReplicas } from "./stuck-replicas.ts";
 
 /**
- * Makes every replica follow the confirmed master, unless that master may be cut off. While a failover may be under way
- * (`mayBeReplaced`), the policy skips a replica that follows another server, if that server may be a running master.
- * The sentinels may have promoted that server (ADR 0079). A replica that waits on a dead connection connects again.
+ * Makes the replicas follow the confirmed master, and reconnects replicas that are stuck on a dead connection. Does
+ * nothing if the master may be cut off by a network partition.
  */
 export const attach: Policy = ({ facts, found, memory }): Step => {
   const skip: Step = { actions: [], memory: { unlistedSince: undefined } };
   if (found.kind !== "confirmed" || !facts.leading || sentinelElecting(facts)) return skip;
   if (found.member.pod.orphan || mayBeCutOff(facts, found.address)) return skip;
+  // During a possible failover, skip replicas that may follow a newly promoted master (ADR 0079).
   const actions: Action[] = redisUp(facts)
     .filter(({ member, redis }) => redis.role === "replica" && !sameAddress(redis.master, found.address) && !member.pod.orphan)
     .filter((replica) => !mayFollowNewerMaster(facts, replica))
@@ -39,9 +39,9 @@ export const attach: Policy = ({ facts, found, memory }): Step => {
 };
 
 /**
- * Whether the master may be cut off: a sentinel recently went silent or lost contact with the master, and no majority
- * is known to reach the master. With a new replica, the master would meet min-replicas-to-write and accept writes
- * again. An election on the other side of the partition would discard those writes (ADR 0099).
+ * Whether a recent partition may separate the master from the majority of the sentinels. If so, the master must get no
+ * new replica: it would meet min-replicas-to-write and accept writes again. A failover on the other side of the
+ * partition would discard those writes (ADR 0099).
  */
 function mayBeCutOff(facts: GroupFacts, master: Address): boolean {
   const sentinels = livingSentinels(facts).map(({ sentinel }) => ({ sentinel, apartMs: apartForMs(sentinel, master) }));
@@ -50,7 +50,7 @@ function mayBeCutOff(facts: GroupFacts, master: Address): boolean {
   return isRecent && reaching.length < livingMajority(facts);
 }
 
-/** For how long a sentinel has been silent, or has had no answer from the master, in ms; undefined: neither. */
+/** How long a sentinel has been unreachable, or unable to reach the master, in ms; undefined: neither applies. */
 function apartForMs(sentinel: SentinelFact | undefined, master: Address): number | undefined {
   if (sentinel?.state === "timeout" || sentinel?.state === "unknown") return sentinel.missedMs ?? sentinel.forMs;
   if (sentinel?.state !== "up" || !sameAddress(sentinel.master?.address, master)) return undefined;
@@ -68,9 +68,9 @@ function mayFollowNewerMaster(facts: GroupFacts, { redis }: RedisMember): boolea
 const MIN_REPLICAS = "min-replicas-to-write";
 
 /**
- * The run-time parameters that redis-ha keeps on this server. min-replicas-to-write depends on the group's size, so it
- * is usually not in the configuration file. `tls-replication` must be restored, because a copy from a server without
- * TLS turns it off (act/copy.ts).
+ * The parameters that redis-ha enforces on this server with CONFIG SET. min-replicas-to-write depends on the group's
+ * size, so it is usually not in the configuration file. `tls-replication` is included because act/copy.ts turns it off
+ * to copy data from a server without TLS.
  * @param size number of Redis pods from which min-replicas-to-write is computed
  */
 function wantedParameters(one: RedisMember, size: number): Readonly<Record<string, string>> {
@@ -83,44 +83,39 @@ function wantedParameters(one: RedisMember, size: number): Readonly<Record<strin
 }
 
 /**
- * Whether a pod counts for the group's size. A Redis that never answered does not count, or the master would refuse
- * writes for lack of replicas. A terminating pod counts if it is the master or its Redis is silent. A silent Redis may
- * be a master behind a partition, and min-replicas-to-write must not drop to 0 then.
+ * Whether a pod counts toward the group size that determines min-replicas-to-write. A Redis that has never answered
+ * does not count. Otherwise the master would refuse writes for lack of replicas.
  */
 function counts(member: MemberFact, master: MemberFact): boolean {
   const { pod, redis } = member;
   if (pod.orphan) return false;
   if (redis?.state === "up") return member === master || !pod.terminating;
-  // Only the handlers set the readiness gate (`inSync`), so a true gate shows that this Redis has answered before.
-  // `redis.last` alone is not enough: this process may have started during a partition, and may never have reached the
-  // Redis.
+  // Find out whether this Redis has ever answered. `redis.last` covers only this process, which may have started during
+  // a partition. The readiness gate (`inSync`) also covers earlier processes, because only the handlers set it.
   const answered = redis?.last !== undefined || pod.inSync === true;
+  // Count even a terminating pod if its Redis times out. That Redis may be a master behind a partition, so
+  // min-replicas-to-write must not drop to 0.
   return answered && (redis?.state === "timeout" || !pod.terminating);
 }
 
-/**
- * Whether this pod remains a replica of the master. A pod that does not answer may still be one: after a change of
- * master, another redis-ha process may repeat `CLIENT KILL` there, which also closes the connection of this process.
- */
+/** Whether this pod remains a replica of the master. */
 function staysReplica(member: MemberFact, master: RedisMember): boolean {
   const { pod, redis } = member;
   if (pod.terminating || pod.orphan) return false;
+  // A lost connection does not mean that the replica is gone. After a change of master, another redis-ha process may
+  // run `CLIENT KILL` on the replica, which also disconnects this process.
   if (redis?.state === "unknown") return true;
   const own = ownRedis(member);
   const seen = master.redis.replicas.find(({ ip, online }) => online && ip === pod.ip);
   if (own === undefined) return seen !== undefined && seen.lagS <= master.member.pod.settings.minReplicasMaxLagS;
-  // A replica without a link counts too: the master may be cut off from it, and must then keep refusing writes.
+  // Count a replica even if its replication link is down, so that a master behind a partition keeps refusing writes.
   return follows(own, master) && !own.syncing;
 }
 
 const follows = (redis: RedisUp, master: RedisMember): boolean =>
   redis.role === "replica" && sameAddress(redis.master, addressOf(master.member)) && !redis.loading;
 
-/**
- * The next value of min-replicas-to-write (ADR 0070). It rises only when `wanted` replicas are in sync. For
- * ROLL_OUT.replacedMs after the group shrank, it does not drop below the number of remaining replicas; then it drops to
- * `wanted`. It never drops while a failover may be under way, because pods behind a partition may look deleted.
- */
+/** The next value of min-replicas-to-write (ADR 0070). The value rises only when enough replicas are in sync. */
 function nextMinReplicas(
   facts: GroupFacts,
   master: RedisMember,
@@ -130,8 +125,10 @@ function nextMinReplicas(
 ): number {
   const inSync = redisUp(facts).filter(({ redis }) => follows(redis, master) && redis.linkUp);
   if (wanted > present) return inSync.length >= wanted ? wanted : present;
+  // Never lower the value during a possible failover, because pods behind a partition may look deleted.
   if (wanted === present || mayBeReplaced(facts)) return present;
   if (facts.at - (smallerSince ?? facts.at) >= ROLL_OUT.replacedMs) return wanted;
+  // The group shrank only recently. For now, lower the value no further than to the number of remaining replicas.
   const staying = redisMembers(facts).filter((member) => staysReplica(member, master));
   return Math.max(wanted, Math.min(present, staying.length));
 }

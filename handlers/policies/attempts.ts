@@ -1,6 +1,6 @@
 /**
- * Chooses how a failover is tried, and when the next try may start: first redis-ha promotes, then it uses Sentinel's
- * public command, then it leaves the failover to Sentinel. Pure.
+ * Chooses the method and the retry delay for each try of a failover. First redis-ha promotes a replica itself. If that
+ * fails, redis-ha sends SENTINEL FAILOVER. As a last resort, it waits for Sentinel's own failover. Pure.
  */
 import type { GroupSettings } from "../../model/settings.ts";
 import { FAILOVER } from "../../model/timing.ts";
@@ -23,8 +23,9 @@ export function wayOf(tried: number, settings: Pick<GroupSettings, "promotion">)
 }
 
 /**
- * How long to wait after try number `tried` (the first is 1), in ms. After a vote, a sentinel starts no election for 2
- * × failover-timeout. So the wait after the last try of a sequence is longer, to let Sentinel fail over by itself.
+ * Returns the delay before the next try, in ms. `tried` is the number of tries so far.
+ * The delay after a full sequence of tries is longer, so that Sentinel can fail over by itself. Sentinel needs that
+ * time because a sentinel starts no election for 2 × failover-timeout after it has voted.
  */
 export function nextTryAfterMs(
   tried: number,

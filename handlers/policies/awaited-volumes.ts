@@ -1,6 +1,6 @@
 /**
- * Remembers the volumes that a recovery waits for. A StatefulSet replaces a pod only after the former pod is gone. In
- * between, no pod has the volume, but the recovery must keep waiting for it. Pure.
+ * Remembers the volumes that a recovery waits for, so that the wait continues while a pod is being replaced. A
+ * StatefulSet creates the new pod only after the old pod is gone, so for a moment no pod has the volume. Pure.
  */
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
@@ -14,7 +14,7 @@ export function volumesBetweenPods({ at, members }: GroupFacts, { awaitedVolumes
     .map(({ volume }) => volume);
 }
 
-/** Returns the memory for a round in which a recovery waits for these members. */
+/** Returns a memory update that marks the volumes of the `missing` members as awaited. */
 export function awaitVolumes(facts: GroupFacts, memory: Memory, missing: readonly MemberFact[]): Partial<Memory> {
   const between = volumesBetweenPods(facts, memory);
   const present = missing.flatMap(({ pod }) => (pod.volume === undefined ? [] : [{ volume: pod.volume, seenAt: facts.at }]));

@@ -41,7 +41,7 @@ export const bootstrap: Policy = (context): Step => {
   const unread = dataSomewhere ? undefined : up.find(missesItsFiles);
   if (unread !== undefined) return waiting(missingFiles(unread.member.pod.name));
   if (!dataSomewhere && facts.outsidersUnread === true) return waiting(CHECKS_OUTSIDERS);
-  // The claimed pod is empty, and a pod with data came up since: choose again.
+  // Choose again if the claimed pod is empty and another pod has started with data.
   const isClaimedEmpty = claimed?.redis.keys === 0 && dataSomewhere;
   if (claimed !== undefined && !isClaimedEmpty) return promoteFirst(context, claimed);
   const stillThere =
@@ -63,9 +63,8 @@ export const bootstrap: Policy = (context): Step => {
 };
 
 /**
- * Chooses the pod with the best data, whatever its role. If no pod has data, prefers role master to role auto, then the
- * older pod, then the lower name. An empty pod with role replica is never chosen. Returns undefined while it waits: up
- * to `recovery-wait` for pods that may have newer data, and BOOTSTRAP.preferredMs for the preferred empty pod.
+ * Chooses the pod with the best data, whatever its configured role. If all pods are empty, chooses by role and age.
+ * Returns undefined if no pod qualifies yet, or while a better pod may still start.
  */
 function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: number): RedisMember | undefined {
   const members = redisMembers(facts);
@@ -76,8 +75,9 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
     if (up.length < members.length && waitedMs < facts.settings.recoveryWaitMs) return undefined;
     return rankForRecovery(withData, undefined)[0];
   }
-  // Only a pod that is being deleted has data: no empty pod may replace it.
+  // If only terminating pods have data, choose no master. An empty master would discard that data.
   if (up.some(({ redis }) => redis.keys > 0)) return undefined;
+  // All pods are empty. Prefer the role `master` to `auto`, then the oldest pod. Never choose the role `replica`.
   const order = (member: MemberFact): number => (member.pod.role === "master" ? 0 : 1);
   const wanted = members
     .filter(({ pod }) => pod.role !== "replica" && !pod.terminating && !pod.orphan)
@@ -90,8 +90,8 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
 }
 
 /**
- * Whether to wait for a pod that is not created yet. Data on volumes without a master record means that the Service was
- * deleted while all pods were down. A StatefulSet may start its pods one by one, and the first may have stale data.
+ * Whether to wait for a StatefulSet to create its next pod, which may have newer data than the running pods. This
+ * matters if the Service was deleted while all pods were down: the volumes have data, but the master record is lost.
  */
 function nextMayCome({ facts }: Context, up: readonly RedisMember[]): boolean {
   if (!up.some(({ redis, member }) => redis.keys > 0 && member.pod.volume !== undefined)) return false;

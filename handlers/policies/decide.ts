@@ -9,7 +9,7 @@ import { type FoundMaster, findMaster } from "./find-master.ts";
 import { MASTER_POLICIES, UPKEEP_POLICIES } from "./order.ts";
 import type { Context, Policy, Step } from "./policy.ts";
 
-/** Notes what the facts say about the master, before any policy runs. */
+/** Updates the memory with the current state of the master, before any policy runs. */
 function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory {
   const leadingSince = facts.leading ? (memory.leadingSince ?? facts.at) : undefined;
   if (found.kind !== "confirmed")
@@ -40,8 +40,8 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
 }
 
 /**
- * Returns since when a majority of the sentinels and at least one Redis have answered (ADR 0073). A short gap does not
- * reset that time, because a server may only have answered late.
+ * Tracks since when enough servers answer to choose a master: a majority of the sentinels and one Redis (ADR 0073). A
+ * short gap in the answers does not reset the start time, because a server may just be slow.
  */
 function ableToChooseNow(facts: GroupFacts, { ableToChoose }: Memory): Memory["ableToChoose"] {
   if (!majorityAnswers(facts) || redisUp(facts).length === 0)
@@ -51,9 +51,7 @@ function ableToChooseNow(facts: GroupFacts, { ableToChoose }: Memory): Memory["a
   return { since, missingSince: undefined };
 }
 
-/**
- * All policies see the members in this order, so that two handlers that read them in different orders decide the same.
- */
+/** Sorts the members by name, so that decisions do not depend on the order in which the pods were read. */
 function byName(a: MemberFact, b: MemberFact): number {
   if (a.pod.name !== b.pod.name) return a.pod.name < b.pod.name ? -1 : 1;
   return a.pod.uid < b.pod.uid ? -1 : 1;

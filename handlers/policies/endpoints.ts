@@ -6,14 +6,14 @@ import { ROUTING } from "../../model/timing.ts";
 import type { Policy, Step } from "./policy.ts";
 
 /**
- * Only reports, because kube-controller-manager writes the EndpointSlices. Until it updates them, new connections do
- * not reach the master, and redis-ha does not disconnect the clients of the former master.
+ * This policy repairs nothing, because kube-controller-manager owns the EndpointSlices. While they are stale, new
+ * connections do not reach the master, and redis-ha leaves the former master's clients connected.
  */
 export const endpoints: Policy = ({ facts, found, memory }): Step => {
   const service = facts.masterService;
   const followed: Step = { actions: [], memory: { endpointsLate: undefined } };
   if (found.kind !== "confirmed" || service === undefined || found.member.pod.orphan) return followed;
-  // Kubernetes makes no endpoints for this type. The notice `ServiceUnusable` or `ServiceRepaired` reports the type.
+  // An ExternalName Service has no endpoints to check. `ServiceUnusable` or `ServiceRepaired` reports the wrong type.
   if (service.type === "ExternalName") return followed;
   const { uid, name } = found.member.pod;
   if (whyNotRouted(service, facts.group, found.member.pod) !== undefined || facts.endpoints.includes(uid)) return followed;

@@ -7,8 +7,8 @@ import { REASON } from "../../model/reasons.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 
 /**
- * How often the copy of a replica must fail before this is reported. A replica tries again every second. Some tries
- * fail because of the network, or while the group changes.
+ * Report a replica only after this many failed full syncs. A replica retries every second. A few failures are normal
+ * during a network problem or a change in the group.
  */
 const MIN_FAILURES = 10;
 
@@ -19,9 +19,9 @@ export const failedCopies: Policy = ({ facts, found, memory }) => {
     ({ redis }) => redis.role === "replica" && sameAddress(redis.master, found.address) && !redis.linkUp,
   );
   const before = memory.fullSyncCounts?.master === runId ? memory.fullSyncCounts.firstAt : undefined;
-  // For each waiting replica: the master's count of full copies in the first round that saw the replica's link down.
+  // Remember the master's `sync_full` counter when a replica's link goes down. Later syncs are counted from there.
   const firstAt = new Map(waiting.map(({ member: { pod } }) => [pod.uid, before?.get(pod.uid) ?? fullSyncs]));
-  // sync_full of the master counts the copies of all replicas together, so multiply the limit.
+  // All replicas increase the same counter, so multiply the threshold by the number of waiting replicas.
   const enough = MIN_FAILURES * waiting.length;
   const failing = waiting.filter(
     ({ member, redis }) => !redis.syncing && !redis.loading && fullSyncs - (firstAt.get(member.pod.uid) ?? fullSyncs) >= enough,

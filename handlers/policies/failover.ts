@@ -53,8 +53,8 @@ export const failover: Policy = (context): Step => {
   if (silent.length > 0) return waitForSilent(silent, unavailable(found, why));
   const message = unavailable(found, why);
   const byAnnotation = facts.settings.promotion === "sentinel";
-  // A sentinel in TILT mode can vote, but cannot lead a failover. So redis-ha asks Sentinel for a failover only if a
-  // majority is out of TILT mode, or if the group has `promotion: sentinel`.
+  // Avoid SENTINEL FAILOVER while too many sentinels are in TILT mode: they can vote, but cannot lead a failover. With
+  // `promotion: sentinel`, use that command anyway.
   const canLead = byAnnotation || monitoring(facts).length >= majority(facts);
   const way = canLead ? wayOf(memory.promotionsTried, facts.settings) : "votes";
   // If a replica is already promoted, do not ask Sentinel: SENTINEL FAILOVER could pick another replica.
@@ -78,9 +78,9 @@ export const failover: Policy = (context): Step => {
           .filter(({ member, redis }) => member !== chosen?.member && redis.role === "replica")
           .map(({ member }) => member),
         sentinels: watching.map(({ member }) => member),
-        // `way` is `ask` with `promotion: sentinel`, or after failed tries by hello message. Then announce the master
-        // by SENTINEL MONITOR, but only if every sentinel can get that command: one that misses it would restore the
-        // old master. Otherwise use the hello. (`promotion: sentinel` forbids the hello; that case has returned above.)
+        // A hello message normally announces the new master. Use SENTINEL MONITOR instead after failed tries, or with
+        // `promotion: sentinel`. MONITOR must reach every sentinel, because a sentinel that misses it would restore the
+        // old master.
         ...(allSentinelsWatch && way === "ask" ? { byMonitor: true } : {}),
         ...since(memory),
         reason: REASON.FailedOver,
@@ -93,7 +93,7 @@ export const failover: Policy = (context): Step => {
   };
 };
 
-/** Names the master that must be replaced, and the proof. */
+/** Builds the message that says which master is unavailable, and why. */
 const unavailable = (
   { member, address }: { readonly member: MemberFact | undefined; readonly address: Address },
   why: string,
@@ -104,9 +104,9 @@ function waitForSentinel(message: string): Step {
 }
 
 /**
- * Handles a replica that a sentinel has promoted. That sentinel tells its peers up to 1 s later and may die first, so
- * announce the new master now (ADR 0018). Without the Lease, or with `promotion: sentinel`, only move the Service.
- * While the old master may still take writes, the policies `route` and `fence` act instead.
+ * Announces a master that a sentinel has just promoted (ADR 0018). That sentinel needs up to 1 s to tell its peers, and
+ * could die before it does.
+ * Does nothing while the old master may still take writes. The policies `route` and `fence` handle that case.
  */
 function electedBySentinel({ facts, found, memory }: Context): Step | undefined {
   if (found.kind !== "named" || facts.hint === undefined || mayServe(found.member)) return undefined;
@@ -119,6 +119,7 @@ function electedBySentinel({ facts, found, memory }: Context): Step | undefined 
   const message = `Sentinel elected ${nameOf(elected.member)} in epoch ${epoch}`;
   const reason = REASON.FailoverBySentinel;
   const pod = elected.member.pod;
+  // Without the Lease, or with `promotion: sentinel`, this process may not announce a master. Only move the Service.
   if (!facts.leading || facts.settings.promotion === "sentinel") {
     const { replid } = elected.redis;
     const routed = facts.masterService?.selector[LABEL.instance] === pod.instance;
@@ -164,7 +165,7 @@ function mayServe(member: MemberFact | undefined): boolean {
 }
 
 function unproven({ facts, memory }: Context, member: MemberFact | undefined, ip: string): Step {
-  // The next attempt to connect is still under way: there is nothing to report yet.
+  // Do not report a short silence: a reconnect may still succeed.
   if (lostForMs(facts, memory.lostAt) < FAILOVER.reportMs) return { actions: [], state: "masterless" };
   const message = `master ${member === undefined ? ip : nameOf(member)} does not answer, but may still run. redis-ha waits until Sentinel declares it down`;
   return { actions: [], notices: [{ reason: REASON.WaitingForSentinel, message }], state: "masterless" };

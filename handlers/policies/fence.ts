@@ -18,9 +18,9 @@ import { REASON } from "../../model/reasons.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
- * Acts only with a confirmed master and answers from a majority of the sentinels: seen from the small side of a
- * partition, the wrong server may look like the master. Does not demote a server that Sentinel may be promoting.
- * Sentinel notices its own promotion up to 1 s late (sentinel.c, sentinelRefreshInstanceInfo).
+ * Demotes a server only if a majority of the sentinels answers. On the minority side of a partition, the wrong server
+ * may look like the master. Never demotes a server that Sentinel may be promoting: Sentinel can take 1 s to report it
+ * as the new master (sentinel.c, sentinelRefreshInstanceInfo).
  */
 export const fence: Policy = ({ facts, found }): Step => {
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
@@ -29,7 +29,7 @@ export const fence: Policy = ({ facts, found }): Step => {
   const elected = others.find(({ member }) => sameAddress(facts.hint?.address, addressOf(member)));
   if (elected?.redis.replid2 === found.redis.replid) return pauseReplaced(found.member, elected.member);
   const isElecting = sentinelElecting(facts) || elected !== undefined;
-  // During an election, demote only the former master. Its replication ID is the confirmed master's previous ID.
+  // During an election, demote only the former master. A promoted server keeps its former master's ID as `replid2`.
   const second = isElecting ? others.filter(({ redis }) => redis.replid === found.redis.replid2) : others;
   if (!majorityAllows(facts, found.address) || second.length === 0) return { actions: [], state: "degraded", stop: true };
   const message = (member: MemberFact): string =>

@@ -1,6 +1,6 @@
 /**
- * Finds the master: the address that the highest epoch names, confirmed only if the server there reports the role of a
- * master. Pure.
+ * Finds the master: the address that is reported with the highest epoch. The master is confirmed if the server at that
+ * address also has the role `master`. Pure.
  */
 import type { Address, GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../model/facts.ts";
 import { lastAnswer, majority, memberAt, missedAnswer, monitoring, ownRedis, redisUp, sameAddress } from "../../model/members.ts";
@@ -21,20 +21,21 @@ export type FoundMaster =
   | { readonly kind: "named"; readonly member: MemberFact | undefined; readonly address: Address; readonly epoch: number }
   | { readonly kind: "none" };
 
-/** An address that a sentinel or the record names as the master's, and the epoch of that answer. */
+/** The master's address and epoch, according to one sentinel or to the master record. */
 interface NamedAddress {
   readonly address: Address;
   readonly epoch: number;
 }
 
 /**
- * The addresses that the sentinels or the master record name as master. The record counts only if fewer than a majority
- * of the sentinels watch the group, or if the sentinels missed the promotion of the recorded server. In other cases the
- * record's epoch must not win, because SENTINEL MONITOR may have reset the sentinels' epoch to 0.
+ * Returns the master's address according to each sentinel. Adds the address from the master record as a fallback: if no
+ * majority of the sentinels watches the group, or if the sentinels missed a promotion.
  */
 function mastersNamed(facts: GroupFacts): NamedAddress[] {
   const named: NamedAddress[] = monitoring(facts).map(({ master }) => ({ address: master.address, epoch: master.configEpoch }));
   const record = facts.masterService?.record;
+  // The record is only a fallback, because SENTINEL MONITOR resets a sentinel's epoch to 0. A stale record could then
+  // have the highest epoch and win.
   if (record !== undefined && record.ip !== "" && (named.length < majority(facts) || wasPromotedFrom(facts, record, named))) {
     const member = facts.members.find(({ pod }) => pod.uid === record.uid);
     named.push({ address: { ip: record.ip, port: member?.pod.port ?? facts.settings.port }, epoch: record.epoch });
@@ -43,9 +44,8 @@ function mastersNamed(facts: GroupFacts): NamedAddress[] {
 }
 
 /**
- * Whether the sentinels missed a promotion: the recorded server is master now, but they still name the master that it
- * used to follow. This happens if only a silent sentinel knows of the promotion. The Service already sends writes to
- * the recorded server.
+ * Whether the sentinels missed a promotion. Example: B has replaced A as master, and the Service already sends writes
+ * to B. The only sentinel that knows this is unreachable, and the other sentinels still report A.
  */
 function wasPromotedFrom(facts: GroupFacts, record: MasterRecord, named: readonly NamedAddress[]): boolean {
   const masters = redisUp(facts).filter(({ redis }) => redis.role === "master");

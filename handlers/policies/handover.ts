@@ -26,8 +26,8 @@ import { pendingHandover, proxiesAreReady } from "./proxies.ts";
 import { handoverCandidates, lacksData, priorityOf, rank } from "./successor.ts";
 
 /**
- * A user's request for a hand-over, from the master Service. The request is ignored until the Service records the
- * present master: before that, the watch may still show a request that has already been carried out.
+ * Returns a user's hand-over request from the master Service. Ignores the request if the Service's record has another
+ * master. The cached Service may then be stale, and the request may already have been carried out.
  */
 function request({ facts, found }: Context): string | undefined {
   const service = facts.masterService;
@@ -51,8 +51,8 @@ function cause(context: Context): string | undefined {
 }
 
 /**
- * The candidates that the request allows: the pod that it names, or all candidates if it names no pod of the group. A
- * string says why the named pod cannot take over.
+ * Narrows the candidates to the pod that the user requested. Returns an error message if that pod cannot take over.
+ * Returns all candidates if no pod of the group was requested.
  */
 function askedFor(context: Context, candidates: readonly RedisMember[]): RedisMember[] | string {
   const { facts } = context;
@@ -66,9 +66,9 @@ function askedFor(context: Context, candidates: readonly RedisMember[]): RedisMe
 }
 
 /**
- * Returns the replicas that Sentinel may choose with `promotion: sentinel`, or why one of them is not ready. Sentinel
- * may choose any replica whose priority is not 0, based on an INFO reply that can be 1 to 10 s old (ADR 0014). So all
- * these replicas must be in sync before writes are paused.
+ * For `promotion: sentinel`: returns all replicas that Sentinel may promote, or an error message if one is not in sync.
+ * All must be in sync, because Sentinel may choose any replica whose priority is not 0. Sentinel bases its choice on
+ * INFO replies that can be 1 to 10 s old (ADR 0014).
  */
 function sentinelMayChoose(facts: GroupFacts, master: Address): RedisMember[] | string {
   const others = redisMembers(facts).filter(
@@ -77,7 +77,7 @@ function sentinelMayChoose(facts: GroupFacts, master: Address): RedisMember[] | 
   const up = redisUp(facts);
   const successors: RedisMember[] = [];
   for (const member of others) {
-    // Sentinel cannot connect to this replica either, and does not choose it.
+    // Skip a replica that is not running. Sentinel cannot connect to it, and so does not choose it.
     if (member.redis === undefined || member.redis.state === "refused") continue;
     const one = up.find((seen) => seen.member === member);
     const follows = one !== undefined && sameAddress(one.redis.master, master) && one.redis.linkUp;
@@ -88,7 +88,7 @@ function sentinelMayChoose(facts: GroupFacts, master: Address): RedisMember[] | 
   return rank(facts, successors, false);
 }
 
-/** Sorts the sentinels: first the ones that list the most candidates as healthy. */
+/** Sorts the sentinels by how many candidates they consider healthy, highest count first. */
 function bestInformed(watching: readonly MonitoringMember[], candidates: readonly RedisMember[]): MonitoringMember[] {
   const healthyIn = ({ master }: MonitoringMember): number =>
     candidates.filter(({ member }) =>
@@ -114,7 +114,7 @@ export const handover: Policy = (context): Step => {
   if (facts.at < memory.handoverNotBefore) return { actions: [], state: "handover" };
   const all = handoverCandidates(facts, found.address);
   const candidates = found.member.pod.terminating || found.member.pod.orphan ? all : askedFor(context, all);
-  // If the only cause is a cordon or a failure to save, a hand-over helps only if the new master has neither problem.
+  // After a cordon or a failed save, the hand-over is optional. It only helps if the new master has neither problem.
   const masterMayStay = asked === undefined && !found.member.pod.terminating && !found.member.pod.orphan;
   if (typeof candidates === "string") return impossible(context, candidates, asked !== undefined);
   const fit = masterMayStay ? candidates.filter(({ member, redis }) => !member.pod.nodeGoing && !redis.cannotSave) : candidates;
@@ -123,7 +123,7 @@ export const handover: Policy = (context): Step => {
       ? NOTHING
       : impossible(context, `${why}, but no replica that may take over is in sync with the master`, asked !== undefined);
   }
-  // The hand-over pauses writes before it asks for votes. Do not start it where the votes cannot be won.
+  // Check first that enough sentinels can vote. Otherwise the hand-over would pause writes and then fail.
   const needed = majority(facts);
   const bySentinel = facts.settings.promotion === "sentinel";
   const watching = bySentinel ? monitoring(facts) : votingSentinels(facts, found.address);
@@ -146,8 +146,8 @@ export const handover: Policy = (context): Step => {
   const eligible = bySentinel ? sentinelMayChoose(facts, found.address) : fit;
   if (typeof eligible === "string") return impossible(context, `${why}, but ${eligible}`, asked !== undefined);
   const chosen = eligible[0];
-  // If the request names no pod of the group (such as `any`), remove it after the first try, even if that try fails. A
-  // successful hand-over also removes the request (`fulfilsRequest` in act/route-service.ts).
+  // A request without a specific pod (such as `any`) gets only one try, so remove it in this round. A request for a
+  // specific pod is removed when the hand-over succeeds (`fulfilsRequest` in act/route-service.ts).
   const removeRequest = asked !== undefined && !facts.members.some(({ pod }) => pod.name === asked);
   return {
     actions: [

@@ -18,14 +18,13 @@ import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 export const inherit: Policy = (context): Step => {
   const { facts, found, memory } = context;
   if (found.kind !== "confirmed" || !facts.leading || memory.leadingSince === memory.inheritedFor) return NOTHING;
-  // Keep all pauses while the master is uncertain. Without a majority of the sentinels, the confirmed master may be an
-  // old master that only the record still names. During an election, the pause keeps the old master from taking writes
-  // that would be lost.
+  // Do not unpause a master that may have been replaced, because its new writes would be lost. That risk exists during
+  // an election, and while no majority of the sentinels answers.
   if (!majorityAnswers(facts) || sentinelElecting(facts) || facts.hint !== undefined) return NOTHING;
   // If the master's pod is being deleted, its preStop hook or the former leader may be promoting another server. So the
   // master stays paused. If there is no promotion, the pause ends by itself.
   if (found.member.pod.terminating) return NOTHING;
-  // This policy runs only once for each new leader. So wait for a server that just missed an answer: it may be paused.
+  // Wait if a server is briefly unreachable. This policy runs only once, and would otherwise skip that server.
   if (facts.members.some((member) => missedAnswer(member.redis) && lastAnswer(member) !== undefined)) return NOTHING;
   // A second master keeps its pause: `fence` demotes it.
   const paused = redisUp(facts).filter(({ member, redis }) => member === found.member || redis.role === "replica");

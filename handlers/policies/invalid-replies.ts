@@ -1,4 +1,4 @@
-/** Reports servers that send invalid replies. It changes nothing: such a server counts as one that does not answer. */
+/** Reports servers that send invalid replies. Takes no action: other policies treat these servers as unreachable. */
 import { REASON } from "../../model/reasons.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 

@@ -22,10 +22,7 @@ export function inSync({ found }: Context, member: MemberFact): boolean | undefi
   return follows && found.redis.offset - redis.offset < CAUGHT_UP_BYTES;
 }
 
-/**
- * Updates labels and readiness gates, on the leader only. While a hand-over waits for kube-proxy, a new replica is not
- * marked. Marking it would change EndpointSlices, and kube-proxy would apply the new master a second late (ADR 0016).
- */
+/** Updates labels and readiness gates, on the leader only. */
 export const marks: Policy = (context): Step => {
   const { facts, found } = context;
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
@@ -37,6 +34,8 @@ export const marks: Policy = (context): Step => {
     const newRole = member.pod.roleLabel === role ? undefined : role;
     const newSync = synced === undefined || synced === member.pod.inSync ? undefined : synced;
     const isNewReplica = role === "replica" && (member.pod.roleLabel === undefined || member.pod.inSync !== true);
+    // Do not mark a new replica just before a hand-over. The mark would change EndpointSlices and trigger a sync of
+    // kube-proxy. Its syncs are rate-limited, so the switch to the new master would come 1 s late (ADR 0016).
     if (isNewReplica && waitsForProxies(context)) continue;
     if (newRole !== undefined || newSync !== undefined)
       actions.push({ kind: "mark-pod", pod: member.pod, role: newRole, inSync: newSync });

@@ -38,7 +38,7 @@ export interface MasterPolicy extends Entry {
 
 /** A policy that brings servers, sentinels and pods in line with the decision, or reports problems. */
 export interface UpkeepPolicy extends Entry {
-  /** false: it does not run after a policy that returned `stop`, because the facts will have changed */
+  /** false: skip this policy if an earlier policy returned `stop`, because the facts are about to change */
   readonly everyRound: boolean;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Decides the next steps of a password change in a running group (ADR 0062). Pure. Each step follows from what the
- * servers accept and use now, so a restart in between does no harm. All passwords are given as SHA-256 hashes, as `ACL
- * GETUSER` shows them.
+ * Decides the next steps of a password change in a running group (ADR 0062). Pure. The steps depend only on the current
+ * state of the servers, so redis-ha can restart at any point. All passwords are given as SHA-256 hashes, as
+ * `ACL GETUSER` shows them.
  */
 import type { Login } from "../../model/login.ts";
 
@@ -13,7 +13,7 @@ export interface PasswordFacts<L extends Login> {
   /** the password with which servers and sentinels currently log in to each other */
   readonly inUse: string;
   readonly logins: readonly L[];
-  /** every Redis and Sentinel that may run has reported its login */
+  /** true: `logins` has an entry for every Redis and Sentinel that may be running */
   readonly complete: boolean;
   /** the group has a master, and no change of master is under way */
   readonly calm: boolean;
@@ -33,18 +33,11 @@ export interface PasswordPlan<L extends Login = Login> {
   readonly postponed: boolean;
   /** the password with which all servers and sentinels can log in now */
   readonly inUse: string;
-  /**
-   * the passwords in `others` that can be forgotten: they are no longer needed, and every server whose rules redis-ha
-   * manages refuses them
-   */
+  /** old passwords that can be forgotten: they are unused, and revoked on all servers whose ACL redis-ha manages */
   readonly over: readonly string[];
-  /**
-   * logins whose container was started with an older password; that password stays valid until the container restarts
-   */
+  /** servers whose container started with an old password, which stays valid until the container restarts */
   readonly waitingFor: readonly L[];
-  /**
-   * logins that do not accept the wanted password, and that redis-ha must not change because a person set their rules
-   */
+  /** servers that refuse the wanted password; redis-ha must not change them, because a person set their ACL rules */
   readonly blockedBy: readonly L[];
 }
 
@@ -60,8 +53,8 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   const usedByAll = complete && acceptedByAll(wanted) && asDefault.every(({ uses }) => uses === wanted);
   const needed = others.filter((one) => !usedByAll || logins.some(({ startedWith }) => startedWith === one));
   const unneeded = others.filter((one) => !needed.includes(one));
-  // A user can write an old list of passwords back to the Service. To keep a revoked password from becoming valid
-  // again, add a former password only if some server still accepts it or was started with it.
+  // Never restore a revoked password. `others` could contain one, because that list is stored on the Service, where a
+  // user can roll it back. So add an old password only if a server still accepts it or was started with it.
   const present = needed.filter((one) => logins.some(({ accepts, startedWith }) => accepts.includes(one) || startedWith === one));
   const managed = logins.filter(({ userDecides }) => !userDecides);
   const steps: PasswordStep<L>[] = [];
@@ -73,18 +66,18 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   }
   // The newest password first.
   const byAge = [wanted, ...others];
-  // While a server does not answer, keep the current password: that server might not accept a newer one. But change the
-  // password if all servers that answer refuse it, because the sentinels could not log in to the master with it.
+  // Switch to a newer password only when all servers answer, because an unreachable server might not accept it.
+  // Exception: switch at once if every reachable server refuses the current password. The sentinels could otherwise not
+  // log in to the master.
   const isRefusedByAll = logins.length > 0 && logins.every(({ accepts }) => !accepts.includes(facts.inUse));
   const inUse = (complete || isRefusedByAll ? byAge.find(acceptedByAll) : undefined) ?? facts.inUse;
   const behind = complete && acceptedByAll(inUse) ? asDefault.filter(({ uses }) => uses !== inUse) : [];
-  // A container that started with a newer password cannot log in to a server that does not accept that password yet.
-  // Make that container use the older password, because sentinels that cannot log in would elect another master.
+  // Switch a container back to the current password if it started with a newer one. Other servers may still refuse the
+  // newer password, and sentinels that cannot log in would elect another master.
   const isAhead = ({ uses, startedWith = inUse }: L): boolean => byAge.indexOf(uses ?? startedWith) < byAge.indexOf(inUse);
   const ahead = complete ? [] : asDefault.filter(isAhead);
-  // A sentinel reconnects when it gets another password, which can disturb an election. So logins with an older
-  // password (`behind`) wait until the group is calm. Logins with a newer one (`ahead`) may be
-  // unable to log in, so they are changed at once.
+  // Update the servers in `behind` only while the group is calm: a password change makes a sentinel reconnect, which
+  // can disturb an election. Update the servers in `ahead` at once, because they may be unable to log in.
   for (const login of calm ? [...behind, ...ahead] : ahead) steps.push({ kind: "use", login, password: inUse });
   return {
     steps,

@@ -16,8 +16,8 @@ export interface Step {
   /** the state of the group; the first policy that returns one decides it */
   readonly state?: Plan["state"];
   /**
-   * true: skip the remaining policies of `MASTER_POLICIES`, and the policies of `UPKEEP_POLICIES` without `everyRound`
-   * (order.ts). Set it if the actions will change the facts, or if the later policies must wait
+   * true: skip the remaining policies, except those marked `everyRound` in order.ts. Set it if the actions will change
+   * the facts, or if the later policies must wait
    */
   readonly stop?: boolean;
   readonly memory?: Partial<Memory>;

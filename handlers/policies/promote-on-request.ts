@@ -18,8 +18,8 @@ export const promoteOnRequest: Policy = (context): Step => {
   const { facts, found } = context;
   const asked = facts.masterService?.requests.promote;
   if (asked === undefined || !facts.leading) return NOTHING;
-  // The named pod is the master already. Usually it was promoted, and the watch does not show yet that the request was
-  // removed.
+  // The requested pod is already the master, so just remove the request. Usually the request was carried out a moment
+  // ago, and the cached Service is stale.
   if (found.kind === "confirmed" && found.member.pod.name === asked) return clear(context);
   if (found.kind === "confirmed") {
     return refuse(
@@ -27,7 +27,7 @@ export const promoteOnRequest: Policy = (context): Step => {
       `${found.member.pod.name} is the master and works. To move the role, use ${REQUEST.handover}=${asked}`,
     );
   }
-  // A working master must not be replaced because of one missing answer.
+  // Postpone the request if the master has only just stopped answering. It may still be healthy.
   const named = found.kind === "named" && found.member?.pod.containerEnded === false ? found.member : undefined;
   if (named !== undefined && missedAnswer(named.redis) && lastAnswer(named)?.role === "master") return NOTHING;
   const chosen = redisUp(facts).find(({ member }) => member.pod.name === asked);

@@ -30,10 +30,10 @@ export function reasonToReplace(
 }
 
 /**
- * Returns the proof that the master's process is dead, if any. Either of these is enough: the kubelet reports an ended
- * container (unless the connection timed out), or a new process at the address waits for a master. Weaker facts, such
- * as a refused connection or a missing pod, count only if a replica has also lost its link or was promoted.
- * @param begun servers with the lost master's data that report the role of a master: a promotion was begun
+ * Returns the proof that the master's process is dead, as text for messages; undefined: there is no proof. Strong
+ * evidence, such as a restarted process, is enough by itself. Weak evidence, such as a refused connection or a missing
+ * pod, needs a second sign: a replica has lost its link or was promoted.
+ * @param begun servers whose promotion has begun but is not finished, see begunPromotions
  */
 function proofOfDeath(
   facts: GroupFacts,
@@ -71,11 +71,11 @@ function proofOfDeath(
 }
 
 /**
- * Accepts Sentinel's own detection: a majority of the sentinels, and at least the quorum, report the master as down
- * (s_down). Acting now saves up to 2 s of Sentinel's election. Returns undefined while the master answers redis-ha: the
- * sentinels' network may then be at fault, so the decision is left to Sentinel.
+ * Treats the master as dead if enough sentinels report it as down (s_down). This is up to 2 s faster than waiting for
+ * Sentinel's election.
  */
 function detectedBySentinels(facts: GroupFacts, member: MemberFact | undefined, address: Address): string | undefined {
+  // If redis-ha can reach the master, the sentinels' network may be at fault. Leave the decision to Sentinel.
   if (member !== undefined && ownRedis(member) !== undefined) return undefined;
   const watching = monitoring(facts).filter(({ master }) => sameAddress(master.address, address));
   const down = watching.filter(({ master }) => master.flags.includes("s_down"));

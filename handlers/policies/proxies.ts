@@ -1,12 +1,15 @@
-/** Decides whether a planned change of master must wait until kube-proxy is idle (ADR 0016). Pure. */
+/**
+ * Delays a planned change of master until kube-proxy is idle (ADR 0016). kube-proxy rate-limits its syncs, so a busy
+ * kube-proxy would route clients to the new master late. Pure.
+ */
 import type { PodFact } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import { PROXIES } from "../../model/timing.ts";
 import type { Context } from "./policy.ts";
 
 /**
- * Returns the cause of the pending hand-over, and when it was first wanted. A new cause resets that time, for example
- * an eviction after a cordon.
+ * Returns the cause of the pending hand-over, and the time at which its wait began. The wait restarts if the cause
+ * changes, for example from a cordon to an eviction.
  */
 export function pendingHandover(
   memory: Pick<Memory, "handoverWanted">,

@@ -8,16 +8,16 @@ export function isLastMaster({ member }: RedisMember, record: MasterRecord): boo
 }
 
 /**
- * Returns the master record for the ranking. If a sentinel reports a later master, Sentinel failed over and redis-ha
- * did not record it. That master may have newer writes, so the result omits the old master's pod UID and volume.
+ * Returns the master record to use for the ranking. The record is stale if Sentinel has failed over since it was
+ * written. In that case, clears its pod UID and volume, so that the ranking does not prefer the replaced master.
  */
 export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterRecord {
   const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
   if (!isReplaced) return record;
   const { volume: _, replid = "", ...rest } = record;
-  // The ranking prefers the recorded replication ID, which is now that of an earlier master. A server that restarted
-  // from a snapshot of the later master lacks that ID, and would lose against older data. So drop the ID, unless a
-  // server has it as `replid2`: that server continues the recorded history, so its offset can be compared.
+  // Clear the stale replication ID too. The ranking prefers servers with that ID, so old data could beat a snapshot of
+  // the newer master. Keep the ID if a server has it as `replid2`: that server's offsets continue the old master's
+  // offsets, so they can still be compared.
   const isContinued = redisUp(facts).some(({ redis }) => redis.replid2 === replid);
   return { ...rest, uid: "", replid: isContinued ? replid : "" };
 }
@@ -27,22 +27,20 @@ export function fileTime({ redis }: RedisMember): number {
   return Math.max(redis.report?.rdbModifiedAt ?? 0, redis.report?.aofModifiedAt ?? 0);
 }
 
-/**
- * Whether `a` has a higher offset than `b` in the same replication history. The history is the same if both have the
- * same replication ID. It is also the same if `a` has the former ID of `b`, and `b` has received no data under its new
- * ID yet (replication.c, slaveTryPartialResynchronization).
- */
+/** Whether server `a` has a higher offset than server `b` in the same replication history. */
 export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean {
+  // Different IDs can still mean the same history: `b` has changed its ID, but has received no data since
+  // (replication.c, slaveTryPartialResynchronization).
   const sharesFormerId = a.replid === b.replid2 && b.offset < (b.secondOffset ?? 0);
   return a.replid !== "" && (a.replid === b.replid || sharesFormerId) && a.offset > b.offset;
 }
 
 /**
  * Whether a server is empty although its data files hold keys. The group must not start empty and overwrite these files
- * (ADR 0060). Returns false for a master, and for a replica that has synchronized since it started: its master may have
- * been empty.
+ * (ADR 0060).
  */
 export function missesItsFiles({ redis }: RedisMember): boolean {
+  // Ignore a master. Also ignore a replica that has synced since its start: it may have copied an empty master.
   const copied = redis.role === "master" || redis.linkDownMs !== Number.MAX_SAFE_INTEGER;
   return redis.report?.holdsKeys === true && redis.keys === 0 && !redis.loading && !copied;
 }
@@ -66,15 +64,15 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
     one.redis.keys > 0 ? 1 : 0,
     // a master with the recorded replication ID: its promotion was begun, but not finished
     one.redis.role === "master" && ofHistory(one, record) ? 1 : 0,
-    // the last master, if offsets cannot be compared: a restart from an append-only file begins a new replication ID
+    // the last master, if it restarted from an append-only file: its replication ID is new, so offsets do not help
     record !== undefined && isLastMaster(one, record) && !comparable(one, record) ? 1 : 0,
     offsetInHistory(one, record),
-    // the offset, if the server has the same replication ID as the restarted last master. A killed master may restart
-    // with an older snapshot than a replica that shut down cleanly
+    // the higher offset among the restarted last master and the servers with its replication ID. A replica can win
+    // here: it may have saved at shutdown, while the master was killed and has an older snapshot
     besideSnapshot(one) ? one.redis.offset : 0,
     // the last master, unless its snapshot is from before its promotion
     hasLastData(one) ? 1 : 0,
-    // the time of the newest data file; a server also gets the file times of all servers that it is ahead of
+    // the newest data file. If A is ahead of B by offset, A's files count as at least as new as B's
     Math.max(fileTime(one), ...behind(one).map(fileTime)),
     // the number of servers that it is ahead of
     behind(one).length,
@@ -94,9 +92,9 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
 }
 
 /**
- * Whether the age of the server's data is known. True if the server has the recorded replication ID. Also true if it
- * loaded a snapshot, because a snapshot with another ID is older than the last master's promotion. An append-only file
- * stores no replication ID, so its age is unknown.
+ * Whether the server's data can be compared with the last master's data. With the recorded replication ID, the offset
+ * decides. A snapshot with another ID predates the last master's promotion. An append-only file stores no replication
+ * ID, so it cannot be compared.
  */
 function comparable(one: RedisMember, record: MasterRecord): boolean {
   return ofHistory(one, record) || one.redis.report?.appendonly === false;
@@ -140,8 +138,8 @@ export function whyChosen(chosen: RedisMember, record: MasterRecord | undefined)
 }
 
 /**
- * Whether the server of a missing member had keys when it last answered, and may still run. redis-ha does not wait for
- * a pod that is being deleted.
+ * Whether an unreachable server may still have keys in memory. Returns false for a terminating pod, so that redis-ha
+ * does not wait for that pod.
  */
 export const mayHoldKeys = ({ pod, redis }: MemberFact): boolean =>
   !pod.terminating &&

@@ -1,6 +1,6 @@
 /**
- * Restores the master record from the sentinels' answers if it was lost while there was no master, for example because
- * a person deleted the Service.
+ * Restores a lost master record from the sentinels' answers while the group has no master. The record is lost, for
+ * example, when a person deletes the Service.
  */
 import {
   lostForMs,

@@ -48,16 +48,15 @@ import { watchAll } from "./sentinels.ts";
 import { fitForFailover, hasMastersData } from "./successor.ts";
 
 /**
- * Whether the server of a missing pod ran before. Its files may still exist: an emptyDir lasts as long as the pod. The
- * kubelet can report a restart late, so an earlier answer at the pod's address counts too.
+ * Whether an unreachable pod may have data files because its Redis has run before. Even an emptyDir survives a
+ * container restart. An earlier answer also proves that Redis has run, in case the kubelet reports the restart late.
  */
 const mayHaveFiles = (member: MemberFact): boolean =>
   !member.pod.terminating && (member.pod.restarts > 0 || member.pod.containerEnded || lastAnswer(member) !== undefined);
 
 /**
- * Acts only if the group had a master and has none now. Leaves the choice to `failover` when a sentinel can vote and a
- * replica stayed connected until the master was lost. Needs answers from a majority of the sentinels, so that a process
- * of redis-ha on the small side of a partition cannot act.
+ * Acts only if the group has lost its master and the policy `failover` cannot replace it. A majority of the sentinels
+ * must answer, so that redis-ha never acts from the minority side of a partition.
  */
 export const recover: Policy = (context): Step => {
   const { facts, found, memory } = context;
@@ -84,8 +83,9 @@ export const recover: Policy = (context): Step => {
 };
 
 /**
- * Makes unconfigured sentinels monitor the last master, but only while another sentinel is silent. The silent sentinel
- * may be electing a master. The new voters let `failover` win a majority first, which prevents a second master.
+ * Makes unconfigured sentinels monitor the last master, so that they can vote. This is needed only while another
+ * sentinel is unreachable, because that sentinel may be running its own election. `failover` then promotes with a
+ * majority of the votes, which prevents a second master.
  */
 function newVoters({ facts, found }: Context): Action[] {
   if (silentSentinels(facts).length === 0 || found.kind !== "named" || found.member === undefined) return [];
@@ -135,8 +135,8 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
     }
     const between = volumesBetweenPods(facts, memory);
     if (between.length > 0) return waitFor(`no pod has the volume ${listed(between)} yet`, up.flatMap(readyWhileWaiting));
-    // Wait for a missing pod's files if the best server is empty, or if servers save their data. But do not wait if the
-    // best server has keys and is terminating: its pod may end during the wait, and its data would be lost.
+    // A missing pod may have better data in its files if `best` is empty or persistence is on. Do not wait for those
+    // files if `best` has keys and is terminating: its data could be lost during the wait.
     const filesMatter = best.redis.keys === 0 || (best.redis.saves && !best.member.pod.terminating);
     const pending = missing.filter((one) => waitedMs < RECOVERY.pendingMs || (filesMatter && mayHaveFiles(one)));
     if (pending.length > 0) return waitFor(`not up yet: ${listed(pending.map(({ pod }) => pod.name))}`);
@@ -173,11 +173,11 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
 }
 
 /**
- * Returns how many votes the promotion needs: a majority if Sentinel could fail over at the same time, otherwise 0.
- * Sentinel could fail over if a majority of the sentinels can vote, and `best` has replicated from the last master
- * since its own start.
+ * Returns how many votes the promotion needs. If Sentinel could fail over at the same time, a majority is needed to
+ * prevent two masters. Otherwise no votes are needed.
  */
 function votesFor(facts: GroupFacts, best: RedisMember, record: MasterRecord): number {
+  // Sentinel can fail over to `best` only if `best` has connected to the last master since it started.
   const neverFollowed = best.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
   const needed = majority(facts);
   return !neverFollowed && hasMastersData(best, record.replid ?? "") && monitoring(facts).length >= needed ? needed : 0;
@@ -197,8 +197,8 @@ interface Found {
 }
 
 /**
- * Returns why a group without data must not start empty, or undefined if it may. It must not while data may still
- * exist: in a silent server, in files that were not loaded, or on a volume that is missing or has lost its files.
+ * Checks whether the group may start with an empty master. Returns undefined if it may. Otherwise returns a message
+ * about the missing data, such as an unreachable server that had keys, or a missing volume.
  */
 function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record }: Found): string | undefined {
   const silent = missing.find(mayHoldKeys);
@@ -208,7 +208,8 @@ function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record
   if (record.volume !== undefined && lasts.length === 0) return `${lastVolume(record)} is not there`;
   if (lasts.some(({ member }) => member.pod.uid === record.uid && member.pod.volume !== undefined)) return undefined;
   if (up.every(({ redis }) => !redis.saves)) return undefined;
-  // During a halt, new data files prove nothing: an empty server also writes files when it shuts down.
+  // If the last master has data files but no keys, the group really was empty. Do not conclude this during a halt: an
+  // empty server may have written the files since, when it shut down.
   const halted = masterService?.halted?.startsWith(REASON.HaltedDataMissing) === true;
   if (!halted && lasts.some((one) => fileTime(one) > 0)) return undefined;
   const absent = missing.find(({ pod }) => pod.volume !== undefined);
@@ -220,8 +221,8 @@ function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record
 }
 
 /**
- * Servers whose pods were deleted by force, and that have data which no server of `up` has. If such a server is
- * promoted, the others copy its data, and `handover` moves the role to one of them.
+ * Returns the orphans (running servers whose pods were force-deleted) that have more data than all servers in `up`. An
+ * orphan is master only briefly: the replicas copy its data, and `handover` then promotes one of them.
  */
 function orphansWithMoreData(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): RedisMember[] {
   const hasMore = (orphan: RedisMember): boolean => up.every((one) => one.redis.keys === 0 || isFurther(orphan, one, record));
@@ -243,12 +244,10 @@ function silentMaster({ facts, found }: Context, record: MasterRecord): MemberFa
   });
 }
 
-/**
- * Reports a silent last master if no sentinel watches it: only a person can then confirm that it is gone. If sentinels
- * watch it, `failover` reports it. Reports nothing without answers from a majority of the sentinels, because this
- * process may be cut off itself.
- */
+/** Asks a person to confirm that the unreachable last master is gone. */
 function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFact): Step {
+  // Report nothing if too few sentinels answer, because this process may be the one that is cut off. Also report
+  // nothing if sentinels watch the master, because `failover` reports that case.
   if (!majorityAnswers(facts) || (found.kind === "named" && votingSentinels(facts, found.address).length > 0)) return NOTHING;
   if (lostForMs(facts, memory.lostAt) < RECOVERY.reportMs) return NOTHING;
   const { name } = silent.pod;
@@ -259,9 +258,8 @@ function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFa
 }
 
 /**
- * Marks a waiting pod as Ready. A StatefulSet may start each pod only when the previous pod is Ready, and the pod with
- * the data may be the last. A pod without a volume is not marked, because a roll-out could then delete the only copy of
- * the data.
+ * Marks a waiting pod as Ready, so that its StatefulSet creates the next pod, which may have the data. Skips a pod
+ * without a volume: readiness would let a roll-out continue, which could delete the only copy of the data.
  */
 export function readyWhileWaiting({ member }: RedisMember): Action[] {
   const { pod } = member;

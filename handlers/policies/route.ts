@@ -1,7 +1,7 @@
 /**
- * Moves the master Service first (law 4 in docs/principles.md). Sentinel's `+switch-master` only starts a round
- * (`onEvent` in handlers/group.ts). `findMaster` then confirms the master from new answers, `route` below plans the
- * action, and `writeRoute` (act/route-service.ts) writes the selector and the master record in one patch.
+ * Points the master Service at the confirmed master, before any other policy acts (law 4 in docs/principles.md).
+ * Sentinel's `+switch-master` event does not move the Service directly. It only starts a round (handlers/group.ts).
+ * This policy plans the move, and `writeRoute` (act/route-service.ts) patches the selector and the master record.
  */
 import { whyNotRouted } from "../../model/master-selector.ts";
 import { memberAt, nameOf, sameAddress } from "../../model/members.ts";
@@ -14,15 +14,12 @@ import { ROUTING } from "../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
- * How many repairs of the selector may follow each other without a pause, while another program keeps changing the
- * selector (ADR 0041).
+ * If another program keeps overwriting the selector, redis-ha writes it this many times without delay. Further repairs
+ * are rate-limited (ADR 0041).
  */
 const AT_ONCE = 3;
 
-/**
- * Counts one more change of the selector to this master. Returns the new `Memory.moved`; undefined: the change must
- * wait.
- */
+/** Rate-limits writes of the selector. Returns the updated counter, or undefined if this write must wait. */
 function nextMove({ facts, found, memory }: Context): Memory["moved"] {
   if (found.kind !== "confirmed") return undefined;
   const { uid } = found.member.pod;
@@ -34,7 +31,7 @@ function nextMove({ facts, found, memory }: Context): Memory["moved"] {
       ? before
       : undefined;
   if (last === undefined) return { uid, epoch, version, count: 1, at: facts.at };
-  // The watch does not show our own patch yet.
+  // The watch does not show the last patch yet. Do not count the same write twice.
   if (last.version === version) return last;
   if (last.count >= AT_ONCE && facts.at - last.at < ROUTING.repairEveryMs) return undefined;
   return { uid, epoch, version, count: last.count + 1, at: facts.at };
@@ -61,8 +58,8 @@ export const route: Policy = (context): Step => {
     record.uid === pod.uid &&
     record.ip === pod.ip &&
     record.epoch >= found.epoch &&
-    // A promotion begins a new replication ID. After a total outage, the recorded ID tells which offsets can be
-    // compared.
+    // Keep the recorded replication ID up to date: it changes with each promotion. A recovery after a total outage
+    // needs the ID to compare offsets.
     (record.replid ?? "") === found.redis.replid &&
     !isClaim(record);
   if (routed && recorded) return NOTHING;

@@ -24,7 +24,8 @@ import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 export const slots: Policy = ({ facts, memory }): Step => {
   if (!facts.leading) return NOTHING;
   const members = sentinelMembers(facts);
-  // Remember recent slots, because the watch may not show them yet. Two pods with one slot would share one identity.
+  // Remember recently assigned slots, because the watch may not show them yet. Otherwise two pods could get the same
+  // slot, and so the same identity.
   const given = new Map([...memory.slotsGiven].filter(([, { at }]) => facts.at - at < SENTINELS.slotSeenMs));
   const taken = new Set(members.flatMap(({ pod }) => pod.slot ?? given.get(pod.uid)?.slot ?? []));
   const actions: Action[] = [];
@@ -95,8 +96,8 @@ export const identity: Policy = (context): Step => {
 };
 
 /**
- * Whether a slot is free below `size` (the expected number of sentinels) or below the highest slot in use. A new pod
- * takes such a slot at once.
+ * Whether the slot numbers have a gap that a new pod can fill at once. `size` is the expected number of sentinels.
+ * Example: with slots 0 and 2 taken, slot 1 is a gap. With 0 and 1 taken and a size of 3, slot 2 is a gap.
  */
 function hasGap(taken: ReadonlySet<number>, size: number): boolean {
   const highest = Math.max(size, ...[...taken].map((slot) => slot + 1));
@@ -146,19 +147,16 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
   return { actions };
 };
 
-/**
- * A sentinel votes only on a master that it watches, so make new and outdated sentinels watch the lost master. Do
- * nothing if that master's epoch is lower than the epoch in the master record. Otherwise one sentinel with an outdated
- * configuration file could spread an old master to a majority.
- */
+/** Makes new and outdated sentinels watch the lost master, so that they can vote in its failover. */
 function newVoters(
   facts: GroupFacts,
   { address: named, epoch }: { readonly address: Address; readonly epoch: number },
 ): Action[] {
   const record = facts.masterService?.record;
+  // Do not spread a master whose epoch is older than the record's. It may come from a stale configuration file.
   if (record === undefined || isClaim(record) || epoch < record.epoch) return [];
   if (!monitoring(facts).some(({ master }) => sameAddress(master.address, named))) return [];
-  // After an outage the sentinels know only old addresses of their peers, and cannot send each other the newer epoch.
+  // Send the newer epoch to outdated sentinels. After an outage their peers cannot, because the addresses have changed.
   const outdated = monitoring(facts).filter(
     ({ master }) => master.configEpoch < epoch && master.sentinels.length > 0 && !sameAddress(master.address, named),
   );
@@ -175,22 +173,21 @@ export function watchAll(facts: GroupFacts, master: Address): Action[] {
 }
 
 /**
- * The names that this group had in Sentinel before a change of `master-name` (ADR 0078). If the sentinels kept watching
- * such a name, they would hold separate elections for it and promote a second master.
+ * Returns the group's old names in Sentinel, left over from a change of `master-name` (ADR 0078). They must be removed:
+ * Sentinel holds a separate election for each name, and could promote a second master.
  */
 function otherNames({ members }: GroupFacts, others: SentinelUp["others"] = []): string[] {
   return others.flatMap(({ name, ip }) => (members.some(({ pod }) => pod.ip === ip) ? name : []));
 }
 
 /**
- * Whether the guard (docs/guard.md) has extended down-after for a master that was busy a moment ago. Keep that value,
- * because the master may answer redis-ha before it answers the sentinel. With the usual down-after, the sentinel would
- * report the master as down in between.
+ * Whether the guard (docs/guard.md) has raised down-after because the master was busy a moment ago. Do not lower it
+ * yet: the sentinel may still be waiting for the master's reply, and would report the master as down.
  */
 const isExtendedByGuard = ({ downAfterMs }: Monitored, answersForMs: number): boolean =>
   downAfterMs === GUARD.downAfterMs.busy && answersForMs < GUARD.restoreMs;
 
-/** Whether to change how often a sentinel sends PING or INFO. Redis 6.2 can neither report nor change these periods. */
+/** Whether a sentinel's PING or INFO period must change. `has` is undefined on Redis 6.2, where both are fixed. */
 const differs = (has: number | undefined, wanted: number): boolean => has !== undefined && has !== wanted;
 
 /** Whether the change of master is so recent that the sentinels may still be announcing it to each other. */
@@ -272,16 +269,16 @@ function sentinelsAgree({ facts, found }: Context): boolean {
     ({ master }) =>
       sameAddress(master.address, found.address) && !master.flags.some((flag) => flag === "s_down" || flag === "o_down"),
   );
-  // A sentinel that was reset learns its replicas from the master's next INFO: up to 1 s later, or 10 s with Redis 6.2.
-  // Until then it cannot fail over.
+  // Check that every sentinel knows all replicas, because it needs them to fail over. After a reset, a sentinel learns
+  // them from the master's next INFO: up to 1 s later, or 10 s with Redis 6.2.
   const replicas = redisUp(facts).filter(
     ({ member, redis }) => member !== found.member && redis.role === "replica" && redis.linkUp,
   );
   const knowAllReplicas = watching.every(({ master }) =>
     replicas.every(({ member }) => master.replicas.some((peer) => peer.ip === member.pod.ip && peer.port === member.pod.port)),
   );
-  // Do not wait for a sentinel that has never run: its pod may wait for a node for hours. Dead peers must be removed
-  // soon, because the sentinels send the group's password to any pod that gets the address of a dead peer.
+  // Ignore sentinels that have never started, so that a Pending pod cannot delay the removal of dead peers for hours.
+  // The removal is urgent: sentinels send the group's password to any pod that reuses a dead peer's address.
   const present = sentinelMembers(facts).filter(({ pod }) => pod.started);
   return (
     knowAllReplicas && agreed.length === watching.length && watching.length >= Math.max(present.length, livingMajority(facts))

@@ -34,7 +34,7 @@ function unlistedReplicas(facts: GroupFacts, master: RedisMember): RedisMember[]
   );
   if (waiting.length === 0 || mayBeReplaced(facts)) return [];
   const listed = master.redis.replicas.map((address) => memberAt(facts, address));
-  // If the master lists an address that no member has, a waiting replica may have announced that address. Return no
-  // replica then, because a reconnection would interrupt the replica's full sync.
+  // If the master lists an unknown address, treat no replica as stuck. A waiting replica may be syncing under that
+  // address, and a reconnect would interrupt its full sync.
   return listed.includes(undefined) ? [] : waiting.filter(({ member }) => !listed.includes(member));
 }

@@ -48,17 +48,17 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
     const data = fit.filter(({ redis }) => redis.keys > 0);
     return data.length > 0 ? data : fit;
   }
-  // A former master that never connected to its successor fails `isFit`, because its link was never up. But it can have
-  // the newest data.
+  // Also accept a replica that is ahead of all fit replicas. Example: a demoted master that has not connected to its
+  // successor yet. `isFit` rejects it because its link was never up, but it can have the newest data.
   const isAhead = (one: RedisMember): boolean =>
     isEligible(one, "") && fit.length > 0 && fit.every((other) => isAheadOf(one, other));
   return up.filter((one) => fit.includes(one) || isAhead(one));
 }
 
 /**
- * Returns the silent servers that a failover waits for; none if the wait is over. These are promotable replicas that
- * went silent with the master, and former masters other than `lost`. After a hand-over, a former master has all writes.
- * A server that refuses connections has ended, so the failover does not wait for it.
+ * Returns the unreachable servers that a failover should still wait for, because they may have the newest data. They
+ * are promotable replicas, or a former master, which has all writes right after a hand-over. `lost` is the failed
+ * master. The failover waits neither for that master nor for a server that refuses connections.
  */
 export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);
@@ -79,8 +79,8 @@ export function silentCandidates(facts: GroupFacts, replid: string, memory: Memo
     const last = { member, redis: redis.last };
     // The state is `unknown` while a closed connection is opened again, for example after CLIENT KILL in a hand-over.
     const isRecent = redis.state === "unknown" || redis.forMs < lostFor + FAILOVER.silentReplicaMs;
-    // If a silent server has more data than all answering candidates, wait until it has been silent for
-    // `silentReplicaMs`. Do so even if its silence began late in the failover (ADR 0052).
+    // A server that had more data than all reachable candidates gets its own timeout. That timeout starts when the
+    // server stops answering, even late in the failover (ADR 0052).
     const isAhead =
       (redis.state === "unknown" || redis.forMs < FAILOVER.silentReplicaMs) && answering.every((other) => isAheadOf(last, other));
     const isFormerMaster = redis.last.role === "master" && member !== lost && !pod.orphan;
@@ -119,7 +119,7 @@ export function newestRevision(facts: GroupFacts): string {
  * Sorts candidates, best first. The criteria, in order: highest offset, has keys, can save, will stay, newest revision,
  * configured role (`master`, then `auto`), lowest priority value (as in Redis), pod name. There are no ties, so all
  * processes of redis-ha choose the same candidate.
- * @param byOffset false if the offsets will be made equal first (hand-over): then the offset comes after the priority
+ * @param byOffset false: compare offsets only after the priority. A hand-over lets the replica catch up anyway
  */
 export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOffset: boolean): RedisMember[] {
   const newest = newestRevision(facts);
@@ -142,9 +142,8 @@ export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOf
 }
 
 /**
- * Whether a replica has reached the offset of the master at this address, but has no keys while the master has some.
- * Such a replica lacks the data although its link is up. An empty replica with a lower offset does not count, because
- * the keys may still be on their way.
+ * Whether a replica looks in sync by its offset, but is empty while its master has keys. Returns false for a replica
+ * that is still catching up, because the keys may yet arrive.
  */
 export function lacksData(facts: GroupFacts, { redis }: RedisMember, master: Address): boolean {
   if (redis.keys > 0) return false;

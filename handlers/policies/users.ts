@@ -1,6 +1,7 @@
 /**
- * Decides which users each Redis and Sentinel of a group must know (ADR 0076). Pure. During a roll-out, pods with and
- * without separate users run together. Every server then accepts the logins of both kinds of pods, with all rights.
+ * Decides which ACL users each Redis and Sentinel of a group needs (ADR 0076). Pure. A roll-out can mix pods that have
+ * separate users (`redis-ha.io/users`) with pods that share the user `default`. Every server then accepts both kinds of
+ * login, with all rights.
  */
 import type { PodFact } from "../../model/facts.ts";
 import type { Users } from "../../model/users.ts";
@@ -8,10 +9,7 @@ import type { Users } from "../../model/users.ts";
 export interface UsersFacts {
   /** every pod that runs or is being created */
   readonly pods: readonly Pick<PodFact, "settings">[];
-  /**
-   * whether outsiders of the workload exchange data with the group (adoption, release): they can log in only as
-   * `default`
-   */
+  /** whether the group replicates from or to an outsider (a plain Redis). An outsider can log in only as `default` */
   readonly outsiders: boolean;
 }
 

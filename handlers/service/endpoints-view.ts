@@ -15,7 +15,7 @@ const PAGE = 100;
 /** Stop reading when the slices take this many bytes: about 500 endpoints. A master Service has one endpoint. */
 const MOST_BYTES = 256 * 1024;
 
-/** Keeps which pods are behind the Service. */
+/** Strips an EndpointSlice down to the fields that say which pods are behind the Service. */
 export const usedOfSlice = (slice: EndpointSlice): EndpointSlice =>
   pick(slice, { metadata: METADATA, endpoints: { addresses: true, conditions: { ready: true }, targetRef: { uid: true } } });
 
@@ -43,8 +43,8 @@ export async function askSlices(kube: Kube, namespace: string, service: string):
 }
 
 /**
- * The addresses to which kube-proxy may send new connections: the ready endpoints. If none is ready, kube-proxy uses
- * pods that are being deleted and still serve (KEP-1669), so all endpoints count.
+ * Returns the addresses to which kube-proxy may send new connections: normally the ready endpoints. If none is ready,
+ * returns all endpoints, because kube-proxy then falls back to terminating pods (KEP-1669).
  */
 export function servedAddresses(slices: readonly EndpointSlice[]): ReadonlySet<string> {
   const all = slices.flatMap(({ endpoints }) => endpoints ?? []);

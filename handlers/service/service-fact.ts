@@ -13,14 +13,14 @@ import { selectorManager } from "./selector-manager.ts";
 export const NO_ADDRESS = "no address yet";
 
 /**
- * The length of the random nonce (in base64) at the start of the encrypted passwords (MARK.passwords). The nonce serves
- * as their version. The fact contains only the nonce, because facts are shown to people.
+ * The length of the base64 nonce at the start of the encrypted annotation MARK.passwords. The nonce identifies the
+ * version of the passwords. Only the nonce is copied into `ServiceFact`, because facts are shown to people.
  */
 export const PASSWORDS_VERSION_LENGTH = 16;
 
 /**
- * The most characters to keep of a Service's annotations, which a tenant can write. A request (hand-over or promotion)
- * can name a pod. Its limit exceeds the longest pod name (253 characters), so a truncated request never matches a pod.
+ * Annotations are truncated to these lengths, because a tenant can write anything into them. `request` is longer than
+ * any pod name (253 characters), so that a truncated request cannot match a pod by accident.
  */
 const LONGEST = { request: 254, halted: 4096, record: 4096 } as const;
 
@@ -85,8 +85,8 @@ function parse(text: string | undefined): unknown {
 }
 
 /**
- * An original selector (MARK.originalSelector) with more labels than this is ignored. A parsed selector needs ten times
- * the memory of its annotation, but the memory budget counts only the annotation.
+ * A saved selector (MARK.originalSelector) with more labels than this is ignored, to limit memory use. The memory
+ * budget counts only the annotation's text, and the parsed selector is ten times as large.
  */
 export const MOST_ORIGINAL_LABELS = 64;
 
@@ -107,7 +107,7 @@ function asHistory(value: unknown): MasterRecord[] {
 const NAME = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
 /** UIDs, labels, addresses, times and replication IDs. */
 const ID = /^[\w.:-]{0,253}$/;
-/** The form of all reasons. A newer version of redis-ha may have written a reason that this version does not know. */
+/** Reasons are checked by pattern, not against a list, because a newer version of redis-ha may add reasons. */
 const REASON_WORD = /^[A-Z][A-Za-z]{0,63}$/;
 
 /**

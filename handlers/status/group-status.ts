@@ -62,8 +62,8 @@ export function groupStatus(seen: Seen): GroupStatus {
 const textOf = ({ reason, message }: Notice): string => `${reason}: ${message}`;
 
 /**
- * Why the group is halted. Uses the first of these that exists: a reason that keeps this process from managing the
- * group, the text on the master Service (the same for all processes), the notice of this round.
+ * Returns why the group is halted. A problem that keeps this process from managing the group comes first. Next comes
+ * the annotation on the master Service, which all processes see. The fallback is this round's notice.
  */
 function haltedOf(seen: Seen): string | undefined {
   if (seen.halted !== undefined && isBlocked(seen)) return textOf(seen.halted);
@@ -72,8 +72,8 @@ function haltedOf(seen: Seen): string | undefined {
 }
 
 /**
- * Converts the notices to notes. Adds the reason for a halt (`why`) if no notice contains it. This is needed on
- * processes that do not lead, because only the leader's plan has that notice.
+ * Converts the notices to status notes, and adds the reason for a halt (`why`) if it is missing. Only the leader's plan
+ * has a notice about the halt, but the other processes must show the reason too.
  */
 function notesOf({ halted, plan }: Seen, why: string | undefined): Note[] {
   const notices = [...(halted === undefined ? [] : [halted]), ...(plan?.notices ?? [])];

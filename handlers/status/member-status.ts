@@ -10,15 +10,13 @@ interface Lag {
   readonly lagSeconds: number;
 }
 
-/**
- * Returns the lag of a replica, or undefined unless a confirmed master lists the replica as online. `lagBytes` uses the
- * higher of two offsets: the replica's acknowledgement to the master (sent once a second), and the replica's own INFO.
- * INFO is usually newer, but is missing if the replica does not answer.
- */
+/** Returns the lag of a replica. undefined: there is no confirmed master, or it does not list the replica as online. */
 export function lagOf(member: MemberFact, found: FoundMaster): Lag | undefined {
   if (found.kind !== "confirmed") return undefined;
   const seen = found.redis.replicas.find((replica) => replica.online && sameAddress(addressOf(member), replica));
   if (seen === undefined) return undefined;
+  // The replica's own offset is usually newer, because it reports to the master only once a second. The master's value
+  // is the fallback if the replica does not answer.
   const offset = Math.max(seen.offset, ownRedis(member)?.offset ?? 0);
   // The two servers were read at slightly different moments, so a replica can seem to be ahead.
   return { lagBytes: Math.max(0, found.redis.offset - offset), lagSeconds: seen.lagS };
@@ -76,8 +74,8 @@ function sentinelStatus({ sentinel }: MemberFact, facts: GroupFacts): SentinelSt
 }
 
 /**
- * The status of a server without a usable answer. `fact` has the state `up` only if `ownRedis` has rejected the answer,
- * because another pod may have this address by now. The status is then `unknown`.
+ * The status of a server without a usable answer. Here the state `up` means that the answer may have come from another
+ * pod at the same address (see `ownRedis`). So `up` is reported as `unknown`.
  */
 function downOf(fact: RedisDown | SentinelDown | { readonly state: "up" } | undefined, { at }: GroupFacts): Down {
   return fact === undefined || fact.state === "up"

@@ -4,13 +4,13 @@ import { join } from "node:path";
 export const TLS_ARGUMENT = "tls-process";
 
 /**
- * In NODE_OPTIONS, because a single executable takes no Node flags. `--expose-gc` is for certs/garbage.ts. The heap
- * limit is far above the memory limit of watchdog.ts, so Node never aborts first. All namespaces share this process,
- * and an abort would be blamed on the namespace whose TLS work was running, even if another one filled the heap.
+ * Node flags for the TLS process. They go into the environment, because a single executable takes no Node flags.
+ * `--expose-gc` is for certs/garbage.ts. The heap limit is high, so that watchdog.ts kills the process before Node runs
+ * out of heap. A crash would be blamed on the namespace being served, even if another namespace filled the heap.
  */
 export const NODE_OPTIONS = "--expose-gc --max-semi-space-size=1 --max-old-space-size=4096";
 
-/** The arguments for `process.execPath`: in a single executable, in the bundle, or in the sources. */
+/** Returns the arguments that start the TLS process, whether from a single executable, a bundle or the sources. */
 export function tlsArguments(): string[] {
   if (process.getBuiltinModule("node:sea").isSea()) return [TLS_ARGUMENT];
   const file = import.meta.filename;

@@ -9,8 +9,8 @@ interface Waiting {
   readonly start: () => void;
   readonly since: number;
   /**
-   * Whether the link reconnects after an interruption of TLS. If such a link waits too long, the groups with TLS in its
-   * namespace make no decisions (`TlsSupervisor.isInterrupted`). Other links may wait without this effect.
+   * Whether the link is reconnecting after TLS was unavailable. If the link stays queued too long, redis-ha pauses its
+   * decisions for the namespace's TLS groups (`TlsSupervisor.isInterrupted`).
    */
   readonly isAfterFailure: boolean;
 }
@@ -18,9 +18,9 @@ interface Waiting {
 const isLate = ({ since, isAfterFailure }: Waiting): boolean => isAfterFailure && steadyNow() - since > CONNECTION.answerMs;
 
 export class ConnectQueue {
-  /** the namespaces in the order of their turns */
+  /** the waiting links of each namespace; the namespaces are served round-robin, in the order of this map */
   readonly #turns = new Map<string, Waiting[]>();
-  /** for each namespace: when a link was last started after it had waited too long (`isLate`) */
+  /** for each namespace: the last time that an overdue link (`isLate`) left the queue */
   readonly #lateAt = new Map<string, number>();
 
   get isEmpty(): boolean {
@@ -44,7 +44,7 @@ export class ConnectQueue {
     waiting.start();
   }
 
-  /** When a link of the namespace last waited too long after a failure, by `steadyNow`; 0: never. */
+  /** The last time (`steadyNow`) that the namespace had an overdue link in the queue; 0: never. */
   lateAt(namespace: string): number {
     const [oldest] = this.#turns.get(namespace) ?? [];
     return oldest !== undefined && isLate(oldest) ? steadyNow() : (this.#lateAt.get(namespace) ?? 0);

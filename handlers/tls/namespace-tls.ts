@@ -30,7 +30,8 @@ export class NamespaceTls {
   /** Runs `inspectGroupCertificate`. undefined: the process is not available, or the namespace has no CPU time left. */
   inspect(secret: Inspect["data"], names: readonly string[], nowMs: number): Promise<InspectedCertificate | undefined> {
     const namespace = this.#namespace;
-    // A Secret can have 1 MiB. Send only enough of each file to show that the file is too large.
+    // Truncate each file, because a Secret can hold 1 MiB. Keep one character more than the limit, so that the TLS
+    // process still detects an oversized file.
     const data = Object.fromEntries(Object.values(TLS_FILES).map((key) => [key, (secret[key] ?? "").slice(0, MOST_BASE64 + 1)]));
     const process = this.#supervisor.processFor(namespace);
     return new Promise((resolve) => {
@@ -69,7 +70,7 @@ export class TlsClient implements TlsConnector {
   readonly #memory: ConnectionMemory | undefined;
   readonly #id = ++lastId;
   readonly #sockets = new Set<RemoteSocket>();
-  /** the bytes that are counted for the identity after `release` */
+  /** the memory charged to the namespace for certificates that open connections still use after `release` */
   #keptBytes = 0;
 
   constructor(supervisor: TlsSupervisor, namespace: string, identity: Identity, memory?: ConnectionMemory) {

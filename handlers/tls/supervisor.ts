@@ -5,15 +5,13 @@ import { ConnectQueue } from "./connect-queue.ts";
 import { type ProcessFailure, TlsProcess } from "./tls-process.ts";
 
 /**
- * The first suspension of a namespace lasts `firstMs`. Each further suspension lasts twice as long, up to `mostMs`. A
- * suspension that ended more than `forgetMs` ago no longer counts.
+ * Exponential backoff for suspensions: the duration starts at `firstMs` and doubles up to `mostMs`. The backoff resets
+ * after `forgetMs` without a suspension.
  */
 const SUSPENSION = { firstMs: 60_000, mostMs: 3_600_000, forgetMs: 86_400_000 } as const;
-/** How long the links need to connect again after an interruption, in ms. They try at least every 500 ms. */
+/** The time allowed for reconnecting to the servers after an interruption, in ms. Retries come within 500 ms. */
 const RECONNECT_MS = 1000;
-/**
- * The shortest time between two starts of the TLS process, in ms. It limits the cost of a process that fails at once.
- */
+/** The minimum time between two starts of the TLS process, in ms. It slows down a crash loop. */
 const BETWEEN_STARTS_MS = 500;
 
 export interface SupervisorOptions {
@@ -34,9 +32,7 @@ export class TlsSupervisor {
   readonly #options: SupervisorOptions;
   readonly #suspensions = new Map<string, Suspension>();
   readonly #queue = new ConnectQueue();
-  /**
-   * true: the next queued link (a connection to a server) waits for the answer to a ping, or for the process to start
-   */
+  /** true: the queue is waiting for the TLS process to start or to answer a ping */
   #isBusy = false;
   #process: TlsProcess | undefined;
   #startedAt = 0;
@@ -69,7 +65,10 @@ export class TlsSupervisor {
     if (!this.#isBusy) this.#nextTurn();
   }
 
-  /** Starts one link. The next link starts when the process has answered a ping, and so has done its earlier work. */
+  /**
+   * Starts one queued connection, then pings the TLS process. The pong shows that the process has caught up, and starts
+   * the next connection.
+   */
   readonly #nextTurn = (): void => {
     this.#isBusy = !this.#queue.isEmpty;
     if (!this.#isBusy) return;
@@ -97,7 +96,7 @@ export class TlsSupervisor {
     return suspension !== undefined && steadyNow() < suspension.until ? suspension : undefined;
   }
 
-  /** Whether the namespace gets no answers from the process now, or its links are still connecting again. */
+  /** Whether TLS is unavailable for the namespace, or came back so recently that reconnects are still under way. */
   isInterrupted(namespace: string): boolean {
     const endedAt = Math.max(this.#interruptedAt(namespace), this.#queue.lateAt(namespace));
     return this.#process?.isAnswering === false || steadyNow() < endedAt + RECONNECT_MS;
@@ -109,7 +108,7 @@ export class TlsSupervisor {
   }
 
   #ended(failure: ProcessFailure | undefined): void {
-    // The answer to the last ping will not come.
+    // Resume the queue, which is waiting for a pong that the dead process will never send.
     if (this.#process !== undefined && this.#isBusy) setImmediate(this.#nextTurn);
     this.#process = undefined;
     if (failure === undefined) return;

@@ -12,7 +12,7 @@ const STDERR_CHARACTERS = 2000;
 /** An administrator or the kernel sends these signals. So do not blame the namespace whose work was running. */
 const FROM_OUTSIDE: ReadonlySet<string | null> = new Set(["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"]);
 
-/** Gets the answers to one request. undefined: the process has ended, which says nothing about a server. */
+/** Receives the answers to one request. undefined: the TLS process has ended; the server may still be healthy. */
 export type Listener = (answer: Answer | undefined) => void;
 
 export interface ProcessFailure {
@@ -50,9 +50,9 @@ export class TlsProcess {
     const child = spawn(process.execPath, options.args, { env: { ...process.env, NODE_OPTIONS } });
     this.#child = child;
     child.on("error", (error) => this.#kill({ what: `could not start (${error.message})` }));
-    // `close` comes after the last message, so the watchdog then knows the last step.
+    // Unlike `exit`, `close` fires after all output is read. So the watchdog knows which work was running last.
     child.once("close", (code, signal) => this.#closed(code, signal));
-    // Without a free file descriptor the child has no pipes.
+    // `stdin` is missing if `spawn` ran out of file descriptors.
     if (child.stdin) {
       child.stdin.on("error", () => undefined);
       readMessages<Report>(child.stdout, (message) => this.#receive(message));
@@ -120,8 +120,9 @@ export class TlsProcess {
       step: FROM_OUTSIDE.has(signal) ? undefined : last,
     };
     const { what, step, isPast } = this.#fault ?? crash;
-    // The watchdog can suspect a step whose end message was still in the pipe. So blame the step's namespace only if
-    // the step was still running at the exit, or if the fault was measured at the step's end (`isPast`).
+    // Blame a namespace only if its step (its piece of work) was still running at the exit. The watchdog reads messages
+    // with a delay, so it may have suspected a step that had already finished. A fault with `isPast` is always blamed
+    // on its step, because the TLS process measured that step itself.
     this.#end({ what, blamed: isPast || step === last ? step?.namespace : undefined, stderr: this.#stderr });
   }
 

@@ -6,15 +6,12 @@ export interface Usage {
   readonly cpuMs: number;
   /** resident memory, in bytes */
   readonly rss: number;
-  /**
-   * Whether the process's own memory exceeds its limit. The limit is the container's limit minus the handlers' memory,
-   * clamped to the range OWN_BYTES.
-   */
+  /** whether the TLS process uses more private memory than the handlers leave free in the container (see OWN_BYTES) */
   readonly isOverLimit: boolean;
 }
 
 const MIB = 1024 * 1024;
-/** Limits of the process's own memory, which excludes the pages of Node that it shares with the handlers. */
+/** The memory limit of the TLS process is clamped to this range. Pages shared with the handlers do not count. */
 const OWN_BYTES = { least: 48 * MIB, most: 2048 * MIB } as const;
 /** The unit of the CPU times in /proc, in ms (USER_HZ). */
 const TICK_MS = 10;
@@ -27,8 +24,8 @@ export function usageReader(pid: number | undefined): () => Usage {
       const [user, system] = readFileSync(`/proc/${pid}/task/${pid}/stat`, "utf8").split(") ")[1]?.split(" ").slice(11) ?? [];
       const status = readFileSync(`/proc/${pid}/status`, "utf8");
       const bytes = (pattern: RegExp): number => 1024 * Number(pattern.exec(status)?.[1] ?? 0);
-      // `process.memoryUsage.rss()` includes about 50 MiB of shared pages, which the kernel can reclaim. So the limit
-      // is about 50 MiB lower than necessary, which leaves a safety margin.
+      // The TLS process may use the container's memory minus the handlers' RSS. This leaves a safety margin, because
+      // that RSS includes about 50 MiB of shared pages that the kernel can reclaim.
       const limit = Math.min(OWN_BYTES.most, Math.max(OWN_BYTES.least, container - process.memoryUsage.rss()));
       const cpuMs = (Number(user) + Number(system)) * TICK_MS;
       return { cpuMs, rss: bytes(/^VmRSS:\s+(\d+)/m), isOverLimit: bytes(/^RssAnon:\s+(\d+)/m) > limit };

@@ -5,9 +5,8 @@ import type { Usage } from "./usage.ts";
 /** How often `check` must be called, in ms. */
 export const CHECK_MS = 50;
 /**
- * Counted in calls of `check` since the last message, not in ms, so that a suspended machine does not look silent.
- * `ping`: send a ping. `late`: set `isLate`. `blocked`: kill the process if it has used STEP.cpuMs in this silence.
- * `stopped` (counts only calls in a row without new CPU time): kill the process, and blame no namespace.
+ * Thresholds for how long the TLS process may send no message. The unit is calls of `check`, not ms, so that a
+ * suspended machine does not cause a timeout.
  */
 const CHECKS = { ping: 2, late: 5, blocked: 10, stopped: 60 } as const;
 /** The limits of one step: a synchronous piece of work for a namespace. A handshake needs 5 ms and under 1 MiB. */
@@ -69,8 +68,10 @@ export class Watchdog {
     if (step !== undefined && rss - step.rss > STEP.bytes) return { what: TOO_LARGE, step };
     // Do not blame the running step: another namespace may have filled the memory in many small steps.
     if (isOverLimit) return { what: TOO_LARGE };
+    // The process is blocked if it keeps using CPU time but sends no message.
     const isBlocked = this.isReady && this.#silent >= CHECKS.blocked && cpuMs - this.#cpuMs.first >= STEP.cpuMs;
     if (isBlocked) return { what: "was blocked", step };
+    // A silent process that uses no CPU time is not running at all. No namespace is to blame for that.
     return this.#stopped >= CHECKS.stopped ? { what: "did not run" } : undefined;
   }
 }

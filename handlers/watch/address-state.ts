@@ -7,13 +7,13 @@ import type { AddressState } from "../observe/address-owner.ts";
 import { hasEnded } from "./pod-fact.ts";
 
 /**
- * Whether the pod has lost its network sandbox. Its address is then free, although its status can keep the address and
- * the phase Running without a time limit (getPodIPs in the kubelet).
+ * Whether the pod has lost its network sandbox, so that another pod can get its IP address. The pod's status may still
+ * show the old address and the phase Running indefinitely (getPodIPs in the kubelet).
  */
 export const hasNoSandbox = ({ status }: Pod): boolean =>
   status?.conditions?.some((one) => one.type === "PodReadyToStartContainers" && one.status === "False") === true;
 
-/** The present state of the address that the pod had in this fact. */
+/** Checks in the watch cache whether the given pod still has the address `ip`. */
 export function addressState(
   pods: Pick<ObjectWatch<Pod>, "items" | "outdatedForMs">,
   namespace: string,

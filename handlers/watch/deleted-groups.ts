@@ -75,7 +75,7 @@ export class DeletedGroups {
 function replicaSetsOf(pods: readonly Pod[]): string[] | undefined {
   const owners = pods.map(({ metadata }) => metadata?.ownerReferences?.find(({ controller }) => controller === true));
   const names = owners.flatMap((owner) =>
-    // A tenant can write a name of any length into the owner of a pod.
+    // Ignore overlong names: a tenant can put any text into a pod's ownerReferences.
     owner?.kind === "ReplicaSet" && owner.name.length <= LONGEST_NAME ? [owner.name] : [],
   );
   return names.length === pods.length ? [...new Set(names)] : undefined;

@@ -12,8 +12,8 @@ import { groupOf } from "./pod-spec.ts";
 type Watched<T> = Pick<ObjectWatch<T>, "indexBy">;
 
 /**
- * Returns a function that finds the objects that may select pods of a group: those whose selector names this group or
- * no group. This skips most objects, because most were created by redis-ha and name another group in their selector.
+ * Returns a lookup for the objects that may select a group's pods. The lookup skips objects whose selector requires
+ * another group's label. That excludes most objects, because redis-ha creates most of them, each for one group.
  */
 function indexBySelector<T extends KubeObject>(
   watch: Watched<T>,

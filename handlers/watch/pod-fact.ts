@@ -75,8 +75,8 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
 export const hasEnded = ({ status }: Pod): boolean => status?.phase === "Succeeded" || status?.phase === "Failed";
 
 /**
- * The container's last message if it exited with an error, otherwise "". A process that was killed by a signal (exit
- * code 128 or higher) has not logged why it ended.
+ * Returns the container's last message if it exited with an error, otherwise "". Also returns "" after a kill by a
+ * signal (exit code 128 or higher), because the log does not explain that exit.
  */
 function lastErrorOf(status: ContainerStatus | undefined): string {
   const end = status?.state?.terminated ?? status?.lastState?.terminated;

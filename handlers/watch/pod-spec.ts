@@ -1,6 +1,6 @@
 /**
- * What the webhook wrote into a pod's spec: the group, its name in Sentinel, and the names of its Secrets. Labels and
- * annotations alone do not decide these, because they can be changed on a running pod.
+ * Reads what the webhook wrote into a pod's spec: the group, its name in Sentinel, and the names of its Secrets. Labels
+ * and annotations are not trusted for these values, because a user can change them on a running pod.
  */
 import type { Pod } from "../../kube/types.ts";
 import { sentinelMasterName } from "../../model/annotation-values.ts";
@@ -21,9 +21,8 @@ export function groupOf(pod: Pod): string | undefined {
 }
 
 /**
- * Replaces the settings that may not change on a running pod: their values come from the pod's spec, not from its
- * annotations. A user who can change pods but not read Secrets could otherwise make redis-ha read any Secret of the
- * namespace. Pure.
+ * Overrides security-relevant settings, such as Secret names, with the values from the pod's immutable spec. Otherwise
+ * a user could edit a pod's annotations to make redis-ha read any Secret of the namespace. Pure.
  */
 export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSettings {
   const { tlsSecret: _, users: __, usersFromSecret: ___, masterName: ____, expose, ...others } = settings;
@@ -31,8 +30,8 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
   const secretOf = (volume: string): string | undefined =>
     pod.spec?.volumes?.find(({ name }) => name === volume)?.secret?.secretName;
   const [tlsSecret, usersFromSecret] = [secretOf(INJECTED.tlsVolume), secretOf(INJECTED.usersVolume)];
-  // A user can set ENV.chosenMasterName in any container to the name of another group. redis-ha could then change that
-  // group's sentinels, unless the passwords differ. So ignore the variable in a pod without a password.
+  // Ignore a custom master name in a pod without a password. A user could choose another group's name, and so make
+  // redis-ha reconfigure that group's sentinels. Only different passwords prevent this.
   const chosen = variables(pod).find(({ name }) => name === ENV.chosenMasterName)?.value ?? "";
   const masterName = auth.kind === "none" ? undefined : sentinelMasterName(chosen);
   return {

@@ -5,19 +5,16 @@
  */
 import { PROXIES } from "../../model/timing.ts";
 
-/**
- * The predicted state of kube-proxy for one assumed duration of a sync, computed from the changes of EndpointSlices.
- * All times are in ms, by the same clock.
- */
+/** A model of kube-proxy's sync loop, assuming a fixed duration for each sync. All times are in ms, by one clock. */
 interface Runner {
   /** the duration of a sync and of the wait after it */
   readonly periodMs: number;
   readonly busyUntil: number;
-  /** a change waits until `busyUntil`; then kube-proxy syncs and is busy for another period */
+  /** true: a change is queued, so kube-proxy starts another sync at `busyUntil` */
   readonly deferred: boolean;
 }
 
-/** The state of kube-proxy, for each possible duration of a sync. */
+/** The real duration of a sync is unknown, so the schedule has one model for each duration in PROXIES.syncMs. */
 export type ProxySchedule = readonly Runner[];
 
 /** Without any information, assume that kube-proxy has just begun a sync. */
@@ -26,7 +23,7 @@ export const unknownSchedule = (at: number): ProxySchedule =>
 
 const began = (runner: Runner, at: number): Runner => ({ ...runner, busyUntil: at + runner.periodMs, deferred: false });
 
-/** The schedule after an EndpointSlice changed at `at`, which must not be earlier than the last noted change. */
+/** Updates the schedule for a change of an EndpointSlice. `at` is the time of the change, and must never decrease. */
 export function afterChange(schedule: ProxySchedule, at: number): ProxySchedule {
   return schedule.map((before) => {
     const now = before.deferred && before.busyUntil < at ? began(before, before.busyUntil) : before;

@@ -1,6 +1,6 @@
 /**
- * Finds the other groups in a namespace that might use the same master Service. A group matches if one of its pods
- * names the Service in an annotation. It also matches if its default Service name is the name of this Service. Pure.
+ * Finds the other groups in a namespace that might use the same master Service. A group matches if the Service has that
+ * group's default master Service name, or if a pod of that group names the Service in an annotation. Pure.
  */
 import type { Pod } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";

@@ -1,4 +1,4 @@
-/** With `--watch-secrets`, a Secret is requested again only if a watch of the metadata shows a change (ADR 0089). */
+/** Caches Secrets for `--watch-secrets` (ADR 0089). A watch of their metadata shows when a cached Secret is stale. */
 import type { Kube, RequestOptions } from "../../kube/client.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { ObjectWatch } from "../../kube/watch.ts";
@@ -13,9 +13,9 @@ const ALL_BYTES = 8 * 1024 * 1024;
 const SILENT_MS = 65_000;
 
 /**
- * Returns a client whose `get` answers from memory for a Secret that has not changed.
- * @param term changes when this process becomes the leader. Each Secret is then requested again, because the watch may
- *   be behind what the former leader has read
+ * Returns a client whose `get` answers from the cache for a Secret that has not changed.
+ * @param term returns a number that changes when this process becomes the leader. A change invalidates the cache,
+ *   because the former leader may have read newer Secrets than this watch has seen
  * @param isComplete whether all Secrets of the namespace fit into the memory budget of the watch
  */
 export function withSecretCache(
@@ -24,8 +24,8 @@ export function withSecretCache(
   term: () => number,
   isComplete: (namespace: string) => boolean,
 ): Kube {
-  // The cached Secrets, by API path. The watch creates a new object for each version of a Secret. So a Secret is
-  // unchanged while the watch still has the object in `watched`.
+  // The cached Secrets, by API path. `watched` is the watch's object for the Secret at the time of caching. The watch
+  // replaces its object at each change, so a comparison by identity detects a stale entry.
   const kept = new Map<string, { readonly watched: KubeObject; readonly secret: KubeObject; readonly term: number }>();
   let bytes = 0;
   const forget = (path: string): void => {
@@ -44,7 +44,7 @@ export function withSecretCache(
     const secret = await kube.get<KubeObject>(path, options);
     const size = sizeOf(secret);
     if (secret.metadata?.resourceVersion !== watched.metadata?.resourceVersion || size > MOST_BYTES) return secret as T;
-    // Another request for this Secret may have ended meanwhile.
+    // A concurrent request may have cached this Secret meanwhile. Remove that entry, so that its bytes count only once.
     forget(path);
     kept.set(path, { watched, secret, term: now });
     bytes += size;

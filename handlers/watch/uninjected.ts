@@ -1,6 +1,6 @@
 /**
- * Reports pods that ask for redis-ha but run without it. Such a pod was created while the webhook was not installed, or
- * in a namespace that opted out, or it was annotated while it ran. It looks like a member but is not protected.
+ * Reports pods that ask for redis-ha but were not injected. They look like members, but are not protected. Possible
+ * causes: the webhook was not installed, the namespace opted out, or the pod was annotated after its creation.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -115,7 +115,7 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
         log.warn({ err: error }, "the pods that the webhook did not inject could not be listed");
         return 0;
       });
-      // Check less often in a very large cluster, so that the checks take at most a twentieth of the time.
+      // Check less often in a very large cluster, so that the checks take at most 5 % of the time.
       await pause(Math.max(everyMs, 20 * tookMs));
     }
   }
@@ -139,7 +139,7 @@ async function* listUninjected(kube: Kube, namespace: string | undefined, signal
     yield* found.splice(0);
 }
 
-/** The parts of a pod that its report needs. A tenant can make the metadata a megabyte large. */
+/** Keeps only the fields that the report needs, because a tenant can make a pod's metadata a megabyte large. */
 function forReport({ metadata = {} }: Pod): Pod {
   const { name = "", namespace = "", uid = "", annotations = {}, labels = {} } = metadata;
   const ownerReferences = metadata.ownerReferences?.filter(({ controller }) => controller === true) ?? [];

@@ -56,13 +56,13 @@ export function usedOfPod(whole: Pod): Pod {
   return pod;
 }
 
-/** A Service with more ports or more keys in its selector is oversized. Its facts and patches would be large too. */
+/** The most ports, and the most selector keys, in a Service. The limit keeps facts and patches small. */
 export const MOST_IN_SERVICE = 100;
 const OF_MANAGER = { manager: true, time: true, fieldsV1: { "f:spec": { "f:selector": {} } } as object } as const;
 
 /**
- * Reduces the managed fields to what shows who wrote the selector. Keeps one entry more than MOST_IN_SERVICE of the
- * ports and the selector, so that callers can detect an oversized Service.
+ * Shrinks a Service. Of `managedFields`, keeps only the parts that show who wrote the selector. Truncates the ports and
+ * the selector to MOST_IN_SERVICE + 1 entries. The extra entry lets callers detect an oversized Service.
  */
 export function usedOfService(service: Service): Service {
   const [metadata, spec] = [{ ...service.metadata }, { ...service.spec }];

@@ -19,7 +19,7 @@ export function settingsPod(pods: readonly PodFact[]): PodFact | undefined {
   return sorted.find(({ settingsInvalid }) => !settingsInvalid) ?? sorted[0];
 }
 
-/** Why redis-ha must leave the group unchanged; undefined: valid settings are known. */
+/** Returns a notice that halts the group if no Redis pod has valid settings. Otherwise returns undefined. */
 export function withoutValidSettings(pods: readonly PodFact[]): Notice | undefined {
   const pod = settingsPod(pods);
   if (!pod?.settingsInvalid) return undefined;

@@ -19,7 +19,7 @@ import { hasNoSandbox } from "./address-state.ts";
 type Labels = Readonly<Record<string, string>>;
 
 /**
- * Limits for what is kept about workloads until this process ends. A tenant can create any number of workloads, with
+ * Limits for the cache of workloads, whose entries never expire. A tenant can create any number of workloads, with
  * owner names and selectors of up to a megabyte.
  */
 const MOST = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: LONGEST_NAME, selector: 8192 } as const;
@@ -41,8 +41,8 @@ export interface OutsiderPods {
   /** true: another outsider is starting, and the Service may send clients to it at any moment */
   readonly isOneStarting?: boolean;
   /**
-   * when these pods were listed, by `steadyNow`: the start of the first list request that found a running outsider.
-   * Later pages of a list are no newer, because the API server returns all pages from one snapshot
+   * the start time (`steadyNow`) of the first list request that found a running outsider. This time applies to all
+   * pages of that list, because the API server returns them from one snapshot
    */
   readonly listedAt?: number | undefined;
 }
@@ -65,7 +65,7 @@ export class WorkloadRefs {
   readonly #known = new Map<string, Owner>();
   /** the estimated memory of `#known` */
   #bytes = 0;
-  /** Runs one list of pods at a time in each namespace, because many groups of a tenant may list at the same time. */
+  /** Allows one pod search at a time in each namespace. Otherwise all groups of a tenant could list pods at once. */
   readonly #inTurn = fewAtOnce(1);
 
   constructor(kube: Kube) {
@@ -93,15 +93,16 @@ export class WorkloadRefs {
   }
 
   /**
-   * Returns the running outsiders of the same Deployments, and those that match the original selector of `service`.
-   * Rejects if the API server does not answer, because the caller would take an empty list for "no outsiders".
-   * @param signal ends the search, also while it waits for the lists of other groups
+   * Returns the running outsiders in the Deployments of `pods`. Also searches with the selector that `service` had
+   * before redis-ha changed it. Rejects if the API server does not answer, because an empty list would mean "no
+   * outsiders".
+   * @param signal aborts the search, even while it is queued behind the searches of other groups
    */
   outsiders(pods: readonly Pod[], service: Service | undefined, signal = new AbortController().signal): Promise<OutsiderPods> {
     const namespace = pods[0]?.metadata?.namespace;
     if (namespace === undefined) return Promise.resolve({ pods: [], selector: undefined });
     const original = service === undefined ? undefined : serviceFact(service)?.originalSelector;
-    // Not async: a waiting async function would keep the pods and the Service in memory after their deletion.
+    // This method is deliberately not async. An async method would keep `pods` and `service` in memory while it waits.
     return this.#search(namespace, replicaSetsOf(pods), selectorText({ matchLabels: original ?? {} }), signal);
   }
 
@@ -133,7 +134,7 @@ export class WorkloadRefs {
       if (outsider !== undefined) found.set(outsider.uid, outsider);
       isOneStarting ||= isStartingPlain(pod);
     };
-    // All lists share one turn, so that a waiting search holds no pods in memory.
+    // Queue all list requests as one task. Otherwise a search would hold partial results in memory while it is queued.
     const listAll = async (): Promise<void> => {
       for (const labelSelector of selectors) await this.#eachPod(namespace, { query: { labelSelector }, signal }, add);
     };
@@ -181,7 +182,8 @@ export class WorkloadRefs {
   }
 
   async #lookUp(namespace: string, name: string): Promise<Owner | undefined> {
-    // Keep only the short reference: many lookups can wait for their Deployment, and a ReplicaSet can have a megabyte.
+    // Extract the owner reference in `then`, so that the ReplicaSet is not kept in memory during the next request. A
+    // ReplicaSet can be a megabyte large, and many lookups can run at once.
     const ref = await this.#kube
       .get<ReplicaSet>(PATH.replicaSets(namespace, name))
       .then((one) => deploymentRefOf(one, namespace));
@@ -240,9 +242,8 @@ export function outsiderOf(pod: Pod): OutsiderPod | undefined {
 }
 
 /**
- * Returns the Redis port of an outsider: 6379 if the Redis container declares that port or none, else its first port.
- * The Redis container is the first one with a name like redis or valkey, else the first that declares 6379, else the
- * first with a port. The pod's first container is not always Redis: it may be a metrics exporter.
+ * Guesses the Redis port of an outsider. First finds the Redis container by its name or its ports, because the pod may
+ * also run a metrics exporter. Returns 6379, unless that container declares only other ports.
  */
 function serverPort({ spec }: Pod): number {
   const containers = spec?.containers ?? [];

@@ -10,7 +10,8 @@ spec:
   failurePolicy: Fail
   matchConstraints:
     resourceRules:
-      # The webhook gets only new pods, so it cannot change a running pod or add an ephemeral container.
+      # Checking CREATE is enough. The webhook is called only for new pods, so it cannot change a running pod or add an
+      # ephemeral container.
       - apiGroups: [""]
         apiVersions: [v1]
         resources: [pods]
@@ -18,7 +19,8 @@ spec:
   variables:
     - name: annotations
       expression: "has(namespaceObject.metadata.annotations) ? namespaceObject.metadata.annotations : {}"
-    # The messages put names into a command. So the lists keep only names without a special meaning for a shell.
+    # The next three lists drop names with shell metacharacters, because the error messages below put these names into a
+    # kubectl command.
     - name: allowedAccounts
       expression: >-
         variables.annotations[?'redis-ha.io/allowed-service-accounts'].orValue('default')
@@ -38,8 +40,7 @@ spec:
       expression: object.spec.containers + object.spec.?initContainers.orValue([])
     - name: volumes
       expression: object.spec.?volumes.orValue([])
-    # The time of a CEL loop grows with the square of its length. So each expression with a loop checks this variable
-    # first.
+    # CEL loops take quadratic time. So the expressions below skip their loops if the pod is too large.
     - name: isTooLarge
       expression: >-
         [object.spec.containers.size(), object.spec.?initContainers.orValue([]).size(), variables.volumes.size(),
@@ -48,7 +49,8 @@ spec:
         object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).size()].max() > 250 ||
         variables.containers.map(container, container.?env.orValue([]).size() + container.?envFrom.orValue([]).size()).sum() +
         variables.volumes.map(volume, volume.?projected.?sources.orValue([]).size()).sum() > 3000
-    # One list of names for each container and volume. Kubernetes allows any text as the name of a volume's Secret.
+    # The names of the Secrets that the pod uses, as one list for each container and volume. Kubernetes does not
+    # validate the Secret name in a volume, so a name can be any text.
     - name: secrets
       expression: >-
         variables.isTooLarge ? [] :
@@ -57,7 +59,8 @@ spec:
         container.?envFrom.orValue([]).map(one, one.?secretRef.?name.orValue(''))) +
         variables.volumes.map(volume, [volume.?secret.?secretName.orValue('')] +
         volume.?projected.?sources.orValue([]).map(one, one.?secret.?name.orValue('')))
-    # Pods need only two of the three Secrets of a group: GROUP-redis-ha-key is only for the handlers.
+    # A group's Secrets GROUP-redis-ha and GROUP-redis-ha-system are always allowed. GROUP-redis-ha-key is not, because
+    # only the handlers need it.
     - name: refusedSecrets
       expression: >-
         variables.secrets.map(names, names.filter(name, name.size() > 253 ||
@@ -70,8 +73,8 @@ spec:
         object.spec.?imagePullSecrets.orValue([]).map(one, one.?name.orValue(''))
         .filter(name, name != '' && !(name in variables.allowedPullSecrets))
         .map(name, name.size() <= 253 && name.matches('^[a-z0-9.-]+$') ? name : 'NAME')
-    # Lists the allowed types of volumes and sources, so that the policy also refuses types of a later Kubernetes.
-    # Kubernetes 1.30 cannot flatten lists, so the expression joins and splits the names of the fields.
+    # Finds the types of volumes and sources that are not on an allowlist, including types of future Kubernetes
+    # versions. CEL in Kubernetes 1.30 cannot flatten lists, so the expression uses join and split instead.
     - name: refusedFields
       expression: >-
         variables.isTooLarge ? [] :
@@ -86,8 +89,8 @@ spec:
         .join(',')).join(',')) +
         (has(object.spec.resourceClaims) ? ['resourceClaims'] : []))
         .join(',').split(',').filter(field, field != '')
-    # The Priority admission plugin does not run again after the last call of the webhook. So the priority of a pod can
-    # differ from the value of its class.
+    # Check the number, not only the PriorityClass. The webhook could change spec.priority after the last run of the
+    # Priority admission plugin.
     - name: priority
       expression: object.spec.?priority.orValue(0)
     - name: highestPriority
@@ -100,7 +103,8 @@ spec:
       message: >-
         This namespace is dedicated to redis-ha, and this pod is too large to check. Use at most 250 annotations, containers,
         volumes and tolerations, and at most 3000 environment variables and projected sources.
-    # The kubelet evicts other pods to admit a critical pod. It also treats mirror pods and static pods as critical.
+    # Refuse critical pods, because the kubelet evicts other pods to admit them. The annotations kubernetes.io/config.*
+    # mark mirror pods and static pods, which also count as critical.
     - expression: >-
         variables.isTooLarge ||
         variables.priority <= 1000000000 && !object.spec.?priorityClassName.orValue('').startsWith('system-') &&
@@ -115,11 +119,11 @@ spec:
         'This namespace is dedicated to redis-ha, and its pods cannot have the priority ' + string(variables.priority) +
         ', which can evict other pods. An administrator can allow it: kubectl annotate namespace ' + request.namespace +
         ' --overwrite redis-ha.io/highest-priority=' + string(variables.priority)
-    # The scheduler sets the node later, through the subresource pods/binding.
+    # This rule does not affect the scheduler, which sets nodeName later through the subresource pods/binding.
     - expression: object.spec.?nodeName.orValue('') == ''
       reason: Forbidden
       message: This namespace is dedicated to redis-ha, and its pods cannot bypass the scheduler with nodeName. Use a nodeSelector.
-    # A toleration without a key matches each taint.
+    # Also refuse an empty key, because a toleration without a key matches every taint.
     - expression: >-
         variables.isTooLarge || object.spec.?tolerations.orValue([]).all(one,
         !(one.?key.orValue('') in ['', 'node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master']))
@@ -127,7 +131,7 @@ spec:
       message: >-
         This namespace is dedicated to redis-ha, and its pods cannot tolerate the taint of the control plane.
         Give each toleration the key of another taint.
-    # The scheduler also applies the anti-affinity of a running pod to new pods.
+    # The anti-affinity of a running pod also keeps new pods off its node. So it must not cover other namespaces.
     - expression: >-
         variables.isTooLarge ||
         object.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).all(term,
@@ -174,8 +178,8 @@ spec:
       matchLabels:
         redis-ha.io/dedicated: "true"
 ---
-# The webhook also gets some changes of master Services. With externalIPs it could receive the traffic to any address of
-# the cluster. With an external name it could lead an Ingress to any server.
+# Limits what a compromised webhook can write into a master Service. By setting externalIPs, an attacker could intercept
+# the traffic to any address of the cluster. By setting externalName, an attacker could point an Ingress at any server.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -191,7 +195,8 @@ spec:
         resources: [services]
         operations: [UPDATE]
   matchConditions:
-    # The webhook services.redis-ha.io has the same condition, and cannot change the old object.
+    # The webhook services.redis-ha.io is called only for these Services. It cannot evade this condition, because it
+    # cannot change oldObject.
     - name: was-a-master-service
       expression: oldObject.spec.?selector[?'redis-ha.io/instance'].hasValue()
   validations:
@@ -202,7 +207,7 @@ spec:
       message: >-
         This namespace is dedicated to redis-ha, and its master Services cannot get externalIPs or an external name.
         They can only keep or remove all their externalIPs. Create another Service.
-    # Each kube-proxy of the cluster writes rules for each port.
+    # Limit the ports, because each port adds kube-proxy rules on every node.
     - expression: object.spec.?ports.orValue([]).size() <= 100 || object.spec.?ports == oldObject.spec.?ports
       reason: Forbidden
       message: This namespace is dedicated to redis-ha, and its master Services can have at most 100 ports.
@@ -221,8 +226,8 @@ spec:
       matchLabels:
         redis-ha.io/dedicated: "true"
 ---
-# The webhook also gets the workloads. kube-controller-manager builds all pods of a StatefulSet in its memory before a
-# quota applies. So a huge number of replicas would stop all controllers of the cluster.
+# Keeps a compromised webhook from giving a workload a huge number of replicas. kube-controller-manager builds all pods
+# of a StatefulSet in memory before a quota applies. Running out of memory would stop all controllers of the cluster.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

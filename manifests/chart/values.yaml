@@ -1,8 +1,8 @@
 # Replicas of the webhook, and of the handlers. With two, one can be replaced while the other works.
 replicas: 2
 
-# The image of redis-ha. No registry has the name registry.invalid: put yours here (docs/images.md). An empty tag means
-# the version of the chart. With a digest: "0.1.0@sha256:…"
+# The image of redis-ha. registry.invalid is a placeholder: replace it with your registry (docs/images.md). An empty tag
+# means the version of the chart. To pin a digest, write the tag as "0.1.0@sha256:…".
 image:
   repository: registry.invalid/redis-ha
   tag: ""
@@ -19,7 +19,7 @@ bootImage:
   # Names of pull Secrets in the namespaces of the groups.
   pullSecrets: []
 
-# false: redis-ha can read Secrets, write and inject pods only in the namespaces where you bind the ClusterRole
+# false: redis-ha can read Secrets, write objects and inject pods only in the namespaces where you bind the ClusterRole
 # redis-ha-groups (docs/security.md).
 allNamespaces: true
 # Binds redis-ha-groups in these namespaces instead of cluster-wide. The namespaces must exist.

@@ -5,8 +5,8 @@ export const CONNECTION = {
   /** A server that has not answered for this long counts as silent. The fork of a busy server can take 100 ms. */
   answerMs: 300,
   /**
-   * How long a new connection may take until its first answer. A stopped server accepts connections, but does not
-   * answer.
+   * The timeout for the first reply on a new connection. Connecting alone proves nothing: a frozen server accepts
+   * connections, but does not reply.
    */
   handshakeMs: 1000,
   /**
@@ -14,22 +14,31 @@ export const CONNECTION = {
    * failure, TCP may retransmit on the old connection only seconds later, while a new connection works at once.
    */
   besideMs: 700,
-  /** How long the second connection may take to open, and the pause before the next one. */
+  /** The connect timeout of the second connection (see `besideMs`), and the delay between two attempts. */
   besideOpenMs: 200,
   besidePauseMs: 50,
   /** A connection that has been silent for this long is replaced. */
   reopenMs: 10_000,
   /**
-   * How long to wait for the connection to a plain Redis that still follows the last master of a group. This time
-   * leaves room for a whole handshake.
+   * The timeout for connecting to a Redis outside the group that still replicates from the group's last master. It is
+   * longer than `handshakeMs`, so that one handshake can finish.
    */
   plainReplicaMs: 2000,
 } as const;
 
-/** How long the handlers open connections to an address that may no longer belong to its pod, in ms (ADR 0103). */
+/**
+ * How long the handlers trust a pod's IP address without fresh information, in ms. Kubernetes may give the address to
+ * another pod, which must not receive the group's password (ADR 0103).
+ */
 export const ADDRESS = {
-  /** How long an address stays trusted while a watch event of its pod waits, or after a connection to it is lost. */
+  /**
+   * The address stays trusted while the pod watch lags by at most this time. The handlers may also reconnect within
+   * this time after they lose a connection.
+   */
   doubtMs: 2000,
-  /** How long an outsider's address stays trusted after its list request began. Listing 1,000 pods takes 10 s. */
+  /**
+   * For pods that the handlers list but do not watch: how long the address stays trusted, counted from the start of the
+   * list request. Listing 1,000 pods takes 10 s.
+   */
   listedMs: 15_000,
 } as const;

@@ -7,11 +7,11 @@ export const FAILOVER = {
    * 0052). TCP repeats lost packets after 0.2, 0.4 and 0.8 s.
    */
   silentReplicaMs: 1000,
-  /** The longest total wait for silent replicas in one failover. `silentReplicaMs` can apply to each new silence. */
+  /** The limit for all waits of `silentReplicaMs` in one failover. Replicas can go silent one after another. */
   silentReplicasInAllMs: 3000,
   /**
-   * redis-ha can choose a master only while a majority of the sentinels and at least one Redis answer. After a gap of
-   * this length in those answers, the waits for missing data start again from 0 (ADR 0073).
+   * redis-ha can choose a master only while a majority of the sentinels and one Redis answer. If too few servers answer
+   * for this long, timers such as `silentReplicaMs` restart when the servers return (ADR 0073).
    */
   majorityGapMs: 3000,
   /**
@@ -25,36 +25,40 @@ export const FAILOVER = {
   voteMs: 400,
   /** A majority of the sentinels should accept a new master within this time. Measured: 2–9 ms, with an fsync. */
   agreeMs: 600,
-  /** After Sentinel's event that a promotion has begun (the hint), redis-ha expects the promotion for this long. */
+  /** How long redis-ha expects a new master after Sentinel has announced the start of a promotion (the hint). */
   hintMs: 3000,
   /** How long a master that Sentinel is replacing stays paused. Each round renews the pause until `hintMs` is over. */
   pauseMs: 1500,
-  /** The wait before the next try of a promotion, by what happened in the last try. */
+  /** The delay before a promotion is retried. It depends on the previous attempt. */
   nextTryMs: {
     /** Another replica of redis-ha or a sentinel is promoting. */
     refused: 150,
-    /** redis-ha tried to promote a replica itself. The try has ended, so there is no result to wait for. */
+    /** redis-ha tried to promote a replica itself, and failed. No result is pending, so the delay is short. */
     votes: 150,
-    /** SENTINEL FAILOVER promotes within 0.3 s, and the other sentinels learn of it a second later. */
+    /** redis-ha sent SENTINEL FAILOVER. The promotion takes up to 0.3 s, and the other sentinels see it 1 s later. */
     sentinel: 3000,
-    /** Time for Sentinel's own election, in addition to down-after and 2 × failover-timeout. */
+    /** All attempts failed, so let Sentinel elect a master. This time is added to down-after + 2 × failover-timeout. */
     election: 5000,
   },
-  /** A sentinel that asks for votes counts them every 100 ms. After this time it has counted all votes already sent. */
+  /**
+   * The polling interval while redis-ha checks whether a sentinel has won an election. A sentinel counts its votes
+   * every 100 ms, so this interval is slightly longer.
+   */
   countVotesMs: 120,
 } as const;
 
 /** The choice of a master after a total outage (handlers/policies/recover.ts). See also `recovery-wait`. */
 export const RECOVERY = {
   /**
-   * How long to wait for the next pod of a volume. A StatefulSet creates that pod only after the former pod is gone.
+   * How long to wait when a volume has no pod. A short gap is normal: a StatefulSet creates the replacement only after
+   * the old pod is gone.
    */
   volumeWithoutPodMs: 5000,
   /** A silent last master is reported after this time: a restarted node is not reachable at once. */
   reportMs: 5000,
   /**
-   * How long to wait for a pod that has no volume and whose Redis is not up. The longer `recovery-wait` applies if that
-   * Redis times out, or if the pod may hold data files that the group needs, such as in an emptyDir.
+   * How long to wait for Redis to start in a pod without a volume. The longer `recovery-wait` applies instead if
+   * requests to that Redis time out. It also applies if the group may need the pod's data files, as in an emptyDir.
    */
   pendingMs: 5000,
 } as const;
@@ -67,7 +71,8 @@ export const BOOTSTRAP = {
    */
   preferredMs: 8000,
   /**
-   * A StatefulSet that starts its pods one by one creates the next pod well within this time after the previous one.
+   * How long to wait for more pods after the newest pod was created. A StatefulSet may start its pods one by one, and
+   * the next pod may have newer data.
    */
   nextPodMs: 15_000,
 } as const;

@@ -6,25 +6,26 @@ export const GUARD = {
   /** The time between two heartbeats. */
   tickMs: 100,
   /**
-   * After this silence, the guard of another pod makes the handlers query the master. The query starts this early so
-   * that, for a lost master, it times out before `lostMs` is reached.
+   * When the master has been silent for this long, the guard of another pod makes the handlers query the master. If the
+   * master is lost, that query has already timed out when `lostMs` is reached.
    */
   lateMs: 300,
   /** After this silence, the master's guard pauses writes. A single lost packet causes only 200 ms of silence. */
   isolatedMs: 500,
   /**
-   * After this silence, the guard of another pod shortens down-after of its own sentinel. This time is longer than
-   * `isolatedMs`, so the master is paused by then.
+   * When the master has been silent for this long, each other guard shortens its sentinel's down-after to speed up the
+   * failover. This time is longer than `isolatedMs`, so the master has already paused writes.
    */
   lostMs: 800,
   /** After this silence, the guard closes the connection. By then the default down-after has passed. */
   closeMs: 5000,
   /**
-   * For groups whose down-after is longer than `closeMs`. After `closeMs`, the short down-after stays while the
-   * sentinel's PING has had no answer for this long. The sentinel sends that PING up to 1 s after the silence began.
+   * After `closeMs`, the guard keeps down-after short if the sentinel's PING to the master has been pending this long.
+   * The value is below `closeMs`, because the sentinel may send that PING up to 1 s after the master went silent. The
+   * rule applies only if the configured down-after is longer than `closeMs`.
    */
   stillLostMs: 3500,
-  /** A server that a signal has stopped for this long is replaced. */
+  /** A master that has been frozen by a signal, such as SIGSTOP, for this long is replaced. */
   stoppedMs: 1000,
   /**
    * If a server has been computing or waiting for its disk for this long, the guard sends a PING. The server counts as
@@ -32,18 +33,21 @@ export const GUARD = {
    */
   workingMs: 1000,
   /**
-   * A server counts as busy for this long after it has failed to answer the guard's PING (see `workingMs`). The
-   * sentinels need this time to get a reply from the server before down-after returns to its usual value.
+   * How long a server stays marked as busy after it has missed the guard's PING (see `workingMs`). Meanwhile a busy
+   * master's down-after stays raised, so that the sentinels have time to get a reply.
    */
   busyMs: 3000,
   /**
-   * The handlers reset a down-after of `downAfterMs.busy` once the master has answered for this long. The guard usually
-   * resets the value earlier, but the guard may have died.
+   * The guard raises down-after for a busy master, and normally restores it. In case the guard has died, the handlers
+   * restore down-after once the master has been answering for this long.
    */
   restoreMs: 10_000,
   /** How often the guard renews a pause, and checks whether the sentinel names another master. */
   repeatMs: 200,
-  /** After a connection has closed, the guard waits this long to read its peers, which would slow a failover down. */
+  /**
+   * After a connection has closed, the guard waits this long before it refreshes its list of peers. A failover may be
+   * in progress, and the refresh would slow it down.
+   */
   failoverMs: 500,
   /** The length of one CLIENT PAUSE. */
   pauseMs: 1000,

@@ -9,8 +9,8 @@ export const LEADERSHIP = {
   /** A holder that cannot renew the Lease stops acting this long before another process may take the Lease. */
   marginMs: 500,
   /**
-   * A new leader disconnects the former master's clients only within this time after a change of master. By then those
-   * clients were disconnected, or have reconnected.
+   * If the master changed within this time, a new leader disconnects the former master's clients. The previous leader
+   * may not have finished that step. After an older change, the clients are already gone or have reconnected.
    */
   inheritMs: 60_000,
 } as const;
@@ -20,23 +20,23 @@ export const ROUTINE = {
   /** A round is due this long after the last one. */
   roundMs: 1000,
   /**
-   * A healthy group counts as calm after this time without an event or an action. A calm group may get few rounds, so
-   * it could notice the end of a policy's wait late. Therefore this time is longer than most of those waits.
+   * A healthy group counts as calm after this time without an event or an action. Calm groups may get fewer rounds,
+   * which would delay a pending timeout. So this time is longer than most timeouts in handlers/policies.
    */
   calmAfterMs: 15_000,
   /**
-   * Groups wait for their routine round in one of two queues: `calm` for calm groups, `unsettled` for all others. Each
-   * queue starts at most one round in this time.
+   * A rate limit: the minimum interval between two rounds that start from the same queue. Calm groups wait in the queue
+   * `calm`, and all other groups in the queue `unsettled`.
    */
   everyMs: { calm: 25, unsettled: 20 },
   /**
-   * `atOnce` groups may open their first connections at the same time. The next group starts when one of them is `ok`,
-   * or after `turnMs`.
+   * Limits how many groups open their first connections concurrently (`atOnce`). A group makes room for the next group
+   * when it reaches the state `ok`, or after `turnMs`.
    */
   first: { atOnce: 8, turnMs: 250 },
   /**
-   * The time between two reads of a group's Secrets: `least`, plus `forEachGroup` for each group that waits in the
-   * queues, but at most `most`. The time grows with many groups to limit the requests to the API server.
+   * The interval between two reads of a group's Secrets: `min(least + forEachGroup × queued groups, most)`. The
+   * interval grows with the number of groups to limit the load on the API server.
    */
   secretMs: { least: 30_000, forEachGroup: 1000, most: 270_000 },
 } as const;

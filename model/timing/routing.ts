@@ -5,8 +5,8 @@ export const PROXIES = {
   /** The default of minSyncPeriod: after a sync, kube-proxy applies nothing for this time. */
   minSyncMs: 1000,
   /**
-   * Possible durations of one sync. The real duration is unknown and differs between nodes, and a few ms decide which
-   * sync applies a change. So redis-ha computes the schedule of kube-proxy for each of these durations.
+   * redis-ha predicts when kube-proxy is idle, which depends on how long one sync takes. That duration is unknown and
+   * differs between nodes. So redis-ha computes the prediction for each of these durations.
    */
   syncMs: [5, 10, 20, 40, 80, 120],
   /** kube-proxy may see a change this much later than redis-ha does. */
@@ -16,19 +16,19 @@ export const PROXIES = {
   /** If a terminating master has a shorter grace period than this, the hand-over does not wait for kube-proxy. */
   shortGraceMs: 10_000,
   /**
-   * The deletion of a pod changes EndpointSlices, which starts a sync of kube-proxy. redis-ha sees that change within
-   * this time.
+   * The minimum wait if the master's pod is terminating. The deletion changes EndpointSlices and so starts a sync of
+   * kube-proxy. redis-ha must see that change before it can tell when kube-proxy is idle.
    */
   deletionMs: 500,
-  /** A drain usually follows a cordon. Its evictions change EndpointSlices within this time. */
+  /** The minimum wait if the master's node is cordoned. A drain usually follows, and its evictions also start syncs. */
   evictionMs: 2000,
 } as const;
 
 /** From the patch of the master Service until no client is connected to the old master. */
 export const ROUTING = {
   /**
-   * The total time limit of the patch. If an admission webhook does not answer, the API server delays every write by up
-   * to 30 s (`timeoutSeconds`). With a shorter limit, no try would then succeed (ADR 0054).
+   * The total timeout of the patch, including retries. It exceeds 30 s, because an unresponsive admission webhook can
+   * delay every write for that long (`timeoutSeconds`, ADR 0054).
    */
   patchMs: 31_000,
   /**
@@ -43,7 +43,7 @@ export const ROUTING = {
   waitMs: 3000,
   /** How long the wait in the background lasts: kube-controller-manager may be down for minutes. */
   waitLateMs: 300_000,
-  /** After this time without news from the EndpointSlice watch, ask the API server, and again at this interval. */
+  /** If the EndpointSlice watch reports nothing for this long, poll the API server at this interval. */
   askMs: 1000,
   /**
    * The old master's clients are disconnected again after each of these pauses, because a slow kube-proxy still sends a
@@ -56,27 +56,26 @@ export const ROUTING = {
    */
   disconnectLateMs: [900, 1500],
   /**
-   * Replaces `disconnectLateMs` for an old master that becomes reachable again. Its whole node may have been cut off,
-   * and kube-proxy there learns of the change up to a minute later (ADR 0040). Each pause is about the sum of the
-   * earlier ones.
+   * Replaces `disconnectLateMs` for an old master that becomes reachable again. The pauses grow exponentially to cover
+   * a minute. If the whole node was cut off, its kube-proxy can take that long to see the change (ADR 0040).
    */
   disconnectReturnedMs: [900, 1000, 2000, 4000, 8000, 16_000, 32_000],
   /**
-   * The shortest time between two repairs of the selector, after the first few. It limits the writes while another
-   * program keeps changing the selector (ADR 0041).
+   * A rate limit for restoring the Service's selector while another program keeps changing it: one repair in this time.
+   * The first few repairs are not delayed (ADR 0041).
    */
   repairEveryMs: 1000,
   /** The count of repairs starts again after this time without a repair: the other program has stopped. */
   repairQuietMs: 10_000,
-  /** After this time, another try of the patch starts while the earlier try continues: its connection may be dead. */
+  /** If a patch has no answer after this time, its connection may be dead. A retry then starts in parallel. */
   tryMs: 2000,
-  /** The time limit for reading the Service after a try has exceeded `tryMs`. Short, because the next try waits. */
+  /** The timeout for rereading the Service after a patch has exceeded `tryMs`. Short, because it delays the retry. */
   readAfterTryMs: 500,
   /** The longest wait before the next try, even if the API server asks for more (Retry-After): clients are waiting. */
   maxRetryAfterMs: 1000,
   /**
-   * After a release, the Service may no longer have the group's label, so the watch may miss its new endpoints.
-   * redis-ha then asks the API server every `askMs`, for up to `withinMs`.
+   * When a group gives its Service back to plain Redis pods (a release), the Service may lose the group's label. The
+   * watch would then miss the new endpoints. So redis-ha polls the API server every `askMs`, for up to `withinMs`.
    */
   unwatched: { withinMs: 2000, askMs: 50 },
 } as const;

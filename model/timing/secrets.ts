@@ -3,11 +3,11 @@
 /** Reads of the Secrets with passwords and certificates. `ROUTINE.secretMs` has the usual period. */
 export const SECRETS = {
   /**
-   * The shortest time between two reads while a login to a server fails: the Secret may have changed. It also applies
-   * after a failed read while pods run with the known password.
+   * How often to reread the Secret while logins to a server fail, because the Secret may have changed. This is also the
+   * retry delay after a failed read, as long as pods run with the cached password.
    */
   deniedMs: 5000,
-  /** How often to read a TLS Secret that is not known yet. Without it, redis-ha cannot connect to the servers. */
+  /** The retry interval for the first read of a TLS Secret. redis-ha needs the Secret to connect to the servers. */
   unknownTlsMs: 2000,
 } as const;
 

@@ -1,13 +1,13 @@
 /**
- * A planned change of master: hand-over, adoption and release (ADR 0005, ADR 0068). The waits of a hand-over by votes:
- * `PROXIES.waitMs`, `equalMs`, `FAILOVER.voteMs`, `equalMs` again, `FAILOVER.agreeMs`, `demoteMs`, `ROUTING.patchMs`
- * (31 s) and `ROUTING.waitMs`. At most 45 s in all, with paused writes from `equalMs` on. See also `bySentinelMs`.
+ * Time limits for a planned change of master (ADR 0005, ADR 0068). A hand-over moves the master within the group. An
+ * adoption moves it from a plain Redis into the group, and a release moves it back. If redis-ha promotes the replica
+ * itself, all waits of a hand-over add up to at most 45 s. The largest part is `ROUTING.patchMs` (31 s).
  */
 export const TRANSFER = {
   /**
-   * The length of the CLIENT PAUSE that begins directly before the promotion. This pause outlasts all steps up to the
-   * first try to demote the old master. Each further try renews the pause. A hand-over begins with an earlier, shorter
-   * pause (`firstPause` in handlers/act/transfer.ts).
+   * A hand-over first pauses writes briefly (`firstPause` in handlers/act/transfer.ts). Directly before the promotion,
+   * it extends the CLIENT PAUSE to this length. That covers all steps up to the first attempt to demote the old master.
+   * Each retry of the demotion renews the pause.
    */
   pauseMs: 10_000,
   /** How long a replica may take to reach the offset of the paused master. On a healthy link it takes under 1 ms. */
@@ -23,7 +23,7 @@ export const TRANSFER = {
   answerMs: 500,
   /** How long to repeat the demotion of the old master. */
   demoteMs: {
-    /** Short, because the Service moves only after these tries, and a stopped server must not delay that for long. */
+    /** Short, because the Service is patched only afterwards. A frozen old master must not delay the patch for long. */
     handover: 1000,
     /** After this time the adoption is undone. */
     adopt: 2000,
@@ -49,11 +49,15 @@ export const TRANSFER = {
   },
   /** The pause before the next try of a hand-over that failed. */
   nextTryMs: 1000,
-  /** How long `fence` waits for the offsets of both masters. A server that was stopped answers slowly at first. */
+  /**
+   * The timeout for reading the offsets of both masters before a second master is demoted. The offsets show how many
+   * bytes are lost. A server that was frozen answers slowly at first.
+   */
   fenceOffsetsMs: 600,
   /**
-   * The wait between two tries to lift the pause after a failed change. If the sentinels took longer than this to
-   * answer, they are asked again: another server may have been promoted meanwhile.
+   * The retry interval for unpausing the old master after a failed change. Before each attempt, redis-ha asks the
+   * sentinels whether the master has changed. If that takes longer than this time, it asks again to avoid stale
+   * answers.
    */
   resumeMs: 100,
 } as const;

@@ -3,9 +3,9 @@
 /** The sentinels of a group (handlers/policies/sentinels.ts). */
 export const SENTINELS = {
   /**
-   * How often the sentinels ping. Sentinel's default is 1000; SENTINEL DEBUG changes it until a restart. down-after
-   * starts at the first unanswered ping, so a shorter period detects a failure sooner. Below about 250 ms, Sentinel
-   * would treat the replicas' INFO as outdated in an election (ADR 0007).
+   * How often the sentinels ping, set with SENTINEL DEBUG until a restart. It is below the default of 1000 to detect
+   * failures sooner. Do not go below about 250 ms: in a failover, Sentinel rejects replicas whose INFO is older than
+   * five ping periods (ADR 0007).
    */
   pingMs: 500,
   /**
@@ -18,9 +18,8 @@ export const SENTINELS = {
   /** If a sentinel's PING has had no answer for this long, the sentinel is cut off from the master (ADR 0099). */
   unansweredMs: 1000,
   /**
-   * If a sentinel goes silent or loses contact with the master, the master may be cut off. Once that has lasted this
-   * long, redis-ha no longer takes it as a sign of a partition (`mayBeCutOff` in handlers/policies/attach.ts, ADR
-   * 0099).
+   * How long redis-ha suspects a network partition after a sentinel goes silent or loses contact with the master. See
+   * `mayBeCutOff` in handlers/policies/attach.ts, and ADR 0099.
    */
   cutOffMs: 60_000,
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
@@ -31,11 +30,11 @@ export const SENTINELS = {
    * starts with an identity derived from the pod's UID (ADR 0003).
    */
   slotMs: 30_000,
-  /** The watch shows a written slot within this time. If it does not, the write counts as failed and is repeated. */
+  /** After the handlers write a slot to a pod, the pod watch must show it within this time. Otherwise they retry. */
   slotSeenMs: 3000,
   /**
-   * A sentinel's peer without a living pod is removed after this time. The delay is needed because the sentinels may
-   * know a new pod before the watch shows it.
+   * If a sentinel lists a peer that has no living pod, redis-ha removes the peer after this time. The delay protects
+   * new pods, which the sentinels may discover before the pod watch shows them.
    */
   deadPeerMs: 5000,
   /**
@@ -44,8 +43,8 @@ export const SENTINELS = {
    */
   resetMs: 3000,
   /**
-   * How long a sentinel may take to come back after a restart for a new slot. The kubelet updates the slot in the pod's
-   * downward API volume only at its next sync.
+   * redis-ha restarts a sentinel to apply a new slot, and waits this long before another restart. The sentinel reads
+   * its slot from a downward API volume, which the kubelet updates only at its next sync.
    */
   restartMs: 20_000,
   /** How long a sentinel may take to answer a hello from redis-ha. Short, because a promotion waits for it. */
@@ -71,8 +70,8 @@ export const ROLL_OUT = {
    */
   replacedMs: 60_000,
   /**
-   * Different settings are reported only this long after the newest pod was created. During a roll-out, old and new
-   * pods are expected to differ.
+   * Pods with different settings are reported only once the newest pod is this old. During a roll-out, old and new pods
+   * are expected to differ.
    */
   settledMs: 120_000,
 } as const;

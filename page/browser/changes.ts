@@ -22,7 +22,7 @@ function changeView(change: Timeline, open: boolean, now: number): Piece {
   const chart = chartOf(change);
   return h(
     "details",
-    // render() writes `open` only when its value changes, so an entry that the user opened or closed stays so.
+    // A redraw does not undo the user's expanding or collapsing: render() writes `open` only when this value changes.
     { class: "change", open, key: `${change.startedAt}${change.to}`, "data-kind": change.kind },
     h(
       "summary",

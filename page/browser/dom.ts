@@ -1,7 +1,6 @@
 /**
- * Describes elements and updates the document to match. `render` reuses existing elements, so they keep their focus,
- * selection and scroll position. An element loses these if `render` inserts it again. That happens when the order
- * changes, or when an earlier sibling is removed.
+ * A minimal virtual DOM. `render` reuses existing elements, so they keep their focus, selection and scroll position.
+ * The exception is an element that `render` must move, because the order changed or an earlier sibling was removed.
  */
 
 export type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;

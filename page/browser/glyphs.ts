@@ -27,7 +27,7 @@ export const glyph = (shape: Shape, tone: Tone): Piece =>
     h("path", { d: PATH[shape] }),
   );
 
-/** Draws `all` dots, but at most 9. The first `up` dots are filled. */
+/** Draws a count as at most 9 dots. For example, `dots(2, 3)` draws two filled dots and one hollow dot. */
 export function dots(up: number, all: number): Piece {
   const shown = Math.min(all, 9);
   return h(

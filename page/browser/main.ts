@@ -30,7 +30,7 @@ let overview: Overview | undefined;
 /** undefined: no message yet; null: this replica has no such group */
 let group: GroupDetail | null | undefined;
 let news: readonly NewsItem[] = [];
-/** when the replica's process started; a new value means a restart, after which the `seq` of the news starts at 1 */
+/** the start time of the replica's process; used to detect a restart, which resets the sequence numbers in `news` */
 let startedAt = 0;
 /** the replica's clock minus the browser's, in ms */
 let ahead = 0;
@@ -41,7 +41,7 @@ let toTitle = false;
 /** the text in the search field of the overview */
 let search = "";
 
-/** `namespace/cluster` from the address, or undefined for all groups. Valid names need no decoding. */
+/** Returns `namespace/cluster` from the URL fragment; undefined for the overview. Valid names need no URL decoding. */
 function chosen(): string | undefined {
   const [, namespace, cluster] = location.hash.split("/");
   return namespace && cluster ? `${namespace}/${cluster}` : undefined;
@@ -180,7 +180,8 @@ addEventListener("input", ({ target }) => {
   draw();
 });
 addEventListener("resize", draw);
-// Draw at once: a hidden page would never get the animation frame that `draw` may be waiting for.
+// Draw immediately when the tab is hidden or shown. `draw` may be waiting for an animation frame, and hidden tabs get
+// none.
 document.addEventListener("visibilitychange", drawNow);
 byId("skip").addEventListener("click", (event) => {
   // Do not follow the link: it would replace the URL fragment, which names the selected group.

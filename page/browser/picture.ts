@@ -117,7 +117,7 @@ function wire({ from, at, reach }: Link): string {
   return `M0 ${start}H${reach - radius}Q${reach} ${start} ${reach} ${start + turn * radius}V${at - turn * radius}Q${reach} ${at} ${reach - radius} ${at}H3`;
 }
 
-/** where each arrow is drawn now, and the animation frame that moves it next; 0: it is at rest */
+/** For each arrow: its current y coordinate, and the ID of its pending animation frame (0 if it is not moving). */
 const positions = new WeakMap<Element, { y: number; frame: number }>();
 
 /** Moves every arrow from its drawn position to its target. Call it after each rendering. */

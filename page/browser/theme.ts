@@ -22,7 +22,7 @@ export function startTheme(button: HTMLElement): void {
   show();
 }
 
-/** If the browser forbids storage, the choice lasts until the page is closed. */
+/** The user's choice in memory, as a fallback if the browser blocks localStorage. */
 let chosen: string | undefined;
 
 function stored(): string | undefined {

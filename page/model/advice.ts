@@ -69,7 +69,10 @@ function halted(group: GroupDetail): Advice {
   };
 }
 
-/** Offers no button for the command in the message, because a tenant or a compromised pod can forge that message. */
+/**
+ * The advice for a missing Secret. The HaltedSecretMissing message can contain a command, but the page offers no copy
+ * button for it. A tenant or a compromised pod could have forged that message.
+ */
 function secretMissing(group: GroupDetail): Advice {
   return {
     text: "redis-ha cannot log in without the Secret. Running servers keep their password, but no server can start. Put the Secret back, as docs/runbooks.md says under HaltedSecretMissing.",

@@ -17,8 +17,8 @@ export interface Loss {
 
 const NONE = "None";
 /**
- * The time of the change on the master Service and the time of a WritesLost notice can come from different clocks. The
- * clocks may differ by this many ms.
+ * The tolerance for clock skew, in ms. The timestamps of a change of master and of its WritesLost notice can come from
+ * different clocks.
  */
 const CLOCKS_MS = 2000;
 
@@ -38,7 +38,7 @@ export function lossOf(group: GroupDetail, record: MasterPeriod, news: readonly 
       text: reported.map(({ message }) => `${message}.`).join(" "),
     };
   }
-  // Check the reason first, because the timeline of a promotion by a user has the kind `failover`.
+  // Handle a manual promotion first. Its timeline has the kind `failover`, so the lookup below would misreport it.
   if (record.reason === REASON.PromotedByPerson) return lossByKind("person");
   return lossByKind(changeOf(record, group.changes)?.kind ?? kindOfReason(record.reason));
 }

@@ -28,8 +28,8 @@ export const isLive = ({ state, heardAt }: Connection, now: number): boolean =>
   state === "open" && heardAt !== undefined && now - heardAt < SILENT_MS;
 
 /**
- * The warning at the top of the page; undefined if the page is up to date. The text stays the same while nothing
- * changes, because screen readers read each change.
+ * The warning at the top of the page; undefined if the page is up to date. The text contains no relative time such as
+ * "5 s ago", because screen readers would announce every update.
  */
 export function bannerOf(connection: Connection, replica: Replica | undefined, now: number): Banner | undefined {
   const { heardAt } = connection;

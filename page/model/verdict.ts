@@ -37,8 +37,8 @@ export function verdictOf(group: GroupDetail, news: readonly NewsItem[]): Verdic
 type Answers = Pick<Verdict, "master" | "lastMaster" | "since" | "why" | "loss">;
 
 function withMaster(group: GroupDetail, master: string, news: readonly NewsItem[]): Answers {
-  // `record` is the master as recorded on the Service. After a change it names the old master until the Service is
-  // patched.
+  // Ignore the record on the Service if it names another pod. After a change of master, the record is stale until the
+  // Service is patched.
   const record = group.record?.pod === master ? group.record : undefined;
   const change = record === undefined ? undefined : changeOf(record, group.changes);
   const reason = record === undefined ? "" : reasonOfChange(record.reason, change?.kind);

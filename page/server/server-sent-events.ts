@@ -43,8 +43,8 @@ export interface Streams {
 }
 
 /**
- * A result about all groups that takes t ms to compute is reused for REUSE_FACTOR × t ms. This applies to the overview
- * here, and to the answers of the admin port (cli/admin.ts).
+ * Limits the CPU time for results that cover all groups. For example, a result that took 20 ms to compute is cached for
+ * 200 ms. This applies to the overview here, and to the answers of the admin port (cli/admin.ts).
  */
 export const REUSE_FACTOR = 10;
 
@@ -76,11 +76,11 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
 
   const reportedErrors = new Set<string>();
   let overview = "";
-  /** When to compute the overview again. Set LOOK_MS early, because look() checks this time only every LOOK_MS. */
+  /** When the cached overview expires. LOOK_MS is subtracted, because look() may notice the expiry that much later. */
   let overviewDueAt = Number.NEGATIVE_INFINITY;
 
   const newsAfter = (seq: number): string => message(MESSAGE.news, JSON.stringify(source.news.after(seq)));
-  /** Serialised once for all new readers. */
+  /** The message with all notices, for new readers. It is cached until another notice arrives. */
   const allNews = readAgain(
     () => source.news.newest,
     () => newsAfter(0),
@@ -105,8 +105,8 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
   }
 
   /**
-   * If a group's facts (what was read from Kubernetes, Redis and Sentinel) cause an error, shows the group without
-   * them. So one bad group does not hide the others.
+   * Calls `show` for one group. If it throws, retries without the group's facts (the data from Kubernetes, Redis and
+   * Sentinel). So one bad group does not hide the others.
    */
   function shown<T>(view: GroupView, show: (view: GroupView) => T): T {
     try {

@@ -4,8 +4,8 @@ import { groupSummary, type Seen } from "../../handlers/status/group-summary.ts"
 import type { GroupDetail, GroupRow } from "../wire.ts";
 
 /**
- * A status is out of date if the handlers last read the group more than this many ms ago. If the group had to wait
- * behind other groups, the time counts from the end of that wait.
+ * A status is stale if the handlers last read the group more than this many ms ago. Queueing behind other groups does
+ * not make a status stale: the timer restarts when the group leaves the queue.
  */
 export const STALE_MS = 5000;
 

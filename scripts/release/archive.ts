@@ -17,7 +17,7 @@ export interface Entry {
 
 export interface Archive {
   readonly compressed: Buffer;
-  /** the digest before compression, which the configuration of an image lists */
+  /** the digest of the uncompressed tar, for `rootfs.diff_ids` in an OCI image configuration */
   readonly diffId: string;
 }
 

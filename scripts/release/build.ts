@@ -52,8 +52,8 @@ export async function buildRelease(out: string, { registry, downloads, tag }: Bu
   write(`redis-ha-${VERSION}.tgz`, archive);
   const chart = writeChart(layoutOf(out, "chart"), VERSION, metadata, archive);
 
-  // `redis-ha install` in the executables must name the images with their digests. The digests were not known at the
-  // first build, because the server image contains the program. So build the program a second time.
+  // Build the program again, so that `redis-ha install` in the executables pins the images by digest. The first build
+  // could not know the digests, because that build is itself part of the server image.
   await step("build the program with the names of the images", () => buildProgram(out, images));
   for (const system of SYSTEMS)
     write(archiveOf(system), await step(`build ${archiveOf(system)}`, () => executableArchive(system, out)));

@@ -27,8 +27,8 @@ const INJECT = `require(process.argv[1]).inject("redis-ha", "NODE_SEA_BLOB", fs.
 })`;
 
 /**
- * Returns the folder of the target system's Node (`node`), and a Node of the same version that runs on this machine
- * (`builder`). The builder packs the program into a blob, which only the same version of Node can run.
+ * Returns `node`, the folder with Node for the target system, and `builder`, a Node executable for this machine. The
+ * builder packs the program into a blob. Both have the same version, because no other version can run the blob.
  */
 async function nodesFor({ os, arch }: System): Promise<{ node: string; builder: string }> {
   if (os === "linux") return { node: await nodePackage(arch), builder: execPath };
@@ -47,7 +47,7 @@ export async function executableArchive(system: System, program: string): Promis
   return await inTemporaryFolder(async (cwd) => {
     await copyFile(join(program, PROGRAM), join(cwd, PROGRAM));
     await copyFile(join(node, "bin", fileOn(system, "node")), join(cwd, "redis-ha"));
-    // The executable contains the path of `main`, so the path must be relative.
+    // Use a relative path for `main`. Node embeds the path, so the random folder name would make each build differ.
     await writeFile(
       join(cwd, "sea.json"),
       JSON.stringify({ main: PROGRAM, output: "blob", disableExperimentalSEAWarning: true }),

@@ -58,7 +58,7 @@ export function signAdHoc(unsigned: Buffer, identifier: string): Buffer {
   const command = code.subarray(HEADER.size + commandBytes).subarray(0, BYTES.command);
   if (commandsOf(code, LC_CODE_SIGNATURE).length > 0) throw new Error("the executable has a signature already");
   if (command.some((byte) => byte !== 0)) throw new Error("the executable has no room for a signature");
-  // Compute the size first: the header contains the signature's size, and the final hashes must cover that header.
+  // Sign once only to learn the signature's size. The size goes into the header, which the real signature must cover.
   const size = signatureOf(code, identifier).length;
   for (const [index, word] of [LC_CODE_SIGNATURE, BYTES.command, code.length, size].entries())
     command.writeUInt32LE(word, 4 * index);

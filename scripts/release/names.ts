@@ -24,7 +24,7 @@ export const FILE = {
   checksums: "SHA256SUMS",
 } as const;
 
-/** RFC 2606 reserves .invalid, so no server has these names. */
+/** Placeholders for a build without --registry or --downloads. Names in .invalid never resolve (RFC 2606). */
 export const NO_REGISTRY = "registry.invalid";
 export const NO_DOWNLOADS = "https://downloads.invalid";
 

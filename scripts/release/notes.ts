@@ -1,4 +1,4 @@
-/** The release notes. Pure. */
+/** Builds the text of the release notes. All functions are pure. */
 import { SYSTEM_NAMESPACE } from "../../model/names.ts";
 import { FILE, REPOSITORY, type Release, referencesOf } from "./names.ts";
 

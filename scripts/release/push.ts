@@ -47,7 +47,10 @@ export async function pushRelease(folder: string, { to, insecure = false }: Push
   return { ...release, registry };
 }
 
-/** Returns the flags of skopeo for the login. The password is never an argument, because errors print the arguments. */
+/**
+ * Logs in to the registry if credentials are set, and returns the flags that make skopeo use this login. The password
+ * goes through stdin, because error messages print the arguments.
+ */
 async function logIn(registry: string, verify: string, file: string): Promise<string[]> {
   const { REGISTRY_USER: user, REGISTRY_PASSWORD: password } = env;
   if (!user && !password) return [];

@@ -38,7 +38,7 @@ function writeSources({ base, sources }: Flags): void {
     const copy = join(srcDir, sitePath(path));
     cpSync(join(ROOT, path), copy);
     if (path.endsWith(".md")) writeFileSync(copy, sitePage(path, read(path), { onSite, exists, sources }));
-    // VitePress copies a picture that a page shows, but not one to which a page only links.
+    // Copy each picture to `public` too. VitePress publishes embedded pictures, but skips linked pictures.
     else cpSync(copy, join(srcDir, "public", path));
   }
   const sidebar = sidebarOf(read("README.md"), read("docs/compatibility.md"));

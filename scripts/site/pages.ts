@@ -36,7 +36,7 @@ export function sitePage(path: string, markdown: string, { onSite, exists, sourc
     });
 }
 
-/** The sections of the README's list "Documentation", and a section with the charts of docs/compatibility.md. */
+/** Builds the sidebar from the README's list "Documentation" and from the charts in docs/compatibility.md. */
 export function sidebarOf(readme: string, compatibility: string): Section[] {
   const lists = [...readme.matchAll(/^- \*\*(\w+)\*\*:(.*(?:\n {2}.*)*)/gm)];
   const charts = pagesIn(compatibility, "/docs").filter(({ link }) => link.startsWith("/docs/charts/"));

@@ -4,7 +4,7 @@ import { slug } from "github-slugger";
 
 const { sidebar, ...paths } = JSON.parse(readFileSync(new URL("../dist/settings.json", import.meta.url), "utf8"));
 
-/** Turns each block of Mermaid into the component of theme/index.js. */
+/** Renders each Mermaid code block with the component `Diagram` of theme/index.js. */
 function diagrams({ renderer, utils }) {
   const { fence } = renderer.rules;
   renderer.rules.fence = (tokens, index, ...rest) => {
@@ -19,7 +19,7 @@ export default {
   description: "Highly available Redis and Valkey on Kubernetes",
   // The same anchors as on GitHub, so that a link works in both places.
   markdown: { anchor: { slugify: slug }, config: diagrams },
-  // Mermaid measures its labels without the theme's line height, so the labels must be drawn without it too.
+  // Turn off the theme's line height in diagrams. Mermaid sizes its boxes without it, so the labels would not fit.
   head: [["style", {}, ".vp-doc .diagram p { line-height: inherit }"]],
   themeConfig: {
     sidebar,

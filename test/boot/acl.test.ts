@@ -1,6 +1,6 @@
 /**
- * ACL rules for the user `default` in the configuration or an aclfile. The server starts only if this user has the
- * group's password (with `auth: none`: no password) and the rights that redis-ha needs.
+ * Tests ACL rules for the user `default`, in the configuration or in an aclfile. The server starts only if this user
+ * has the group's password and the rights that redis-ha needs. With `auth: none`, the user must have no password.
  */
 import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
@@ -24,7 +24,7 @@ interface Case {
   readonly conf?: string;
   /** the expected refusal; absent: the server starts */
   readonly refused?: RegExp;
-  /** "": the group has `auth: none`; absent: it has PASSWORD */
+  /** set to "" for a group with `auth: none`; by default the group uses PASSWORD */
   readonly password?: "";
   /** run on every version; the other cases run on one version */
   readonly everywhere?: true;

@@ -38,7 +38,7 @@ test.each(SUPPORTED)(
     expect(await pod.probe(...ping)).not.toBe(0);
     expect(await pod.probe("sh", "-c", "exit 3")).toBe(3);
 
-    // The server needs 10 ms to load each key, and answers clients after each KiB of the file.
+    // Slow down loading to 10 ms per key, so that the probe gets LOADING. The server answers clients after each KiB.
     pod.startRedis(["--appendonly", "no", "--key-load-delay", "10000", "--loading-process-events-interval-bytes", "1024"]);
     await until("the server loads its data", async () => (await pod.redis.log()).includes("Loading RDB"));
     expect(await pod.probe(...ping)).toBe(0);

@@ -1,7 +1,7 @@
 /**
- * All Redis servers of a group die while its sentinels run, without handlers, and only the replicas restart. After a
- * restart with an AOF, the offsets do not show which server has the data, and Sentinel could promote an empty server.
- * So a server must not be electable until it has followed a master.
+ * Sentinel must not promote a restarted server until that server has followed a master. After a restart with an AOF,
+ * the replication offsets do not show which server has the data, so Sentinel could choose an empty server. The test
+ * kills all Redis servers and restarts only the replicas. The sentinels keep running; there are no handlers.
  */
 import { mkdir, rm } from "node:fs/promises";
 import { beforeAll, expect, test } from "vitest";
@@ -16,8 +16,8 @@ beforeAll(async () => {
 });
 
 /**
- * How long the test waits for a wrong promotion, in ms. This time covers down-after, the start of an election and two
- * failover attempts of Sentinel.
+ * How long the test watches for an unwanted promotion, in ms. This is long enough for down-after to expire and
+ * for Sentinel to attempt two failovers.
  */
 const ELECTION_MS = 12_000;
 const AOF = ["--appendonly", "yes"];

@@ -1,6 +1,6 @@
 /**
- * How the boot script treats a container's command and arguments. The server must start with the user's settings, as a
- * replica that waits for a master (law 1: no server starts as a master). Otherwise the script must say why it refuses.
+ * Tests how the boot script treats a container's command and arguments. The server must start with the user's settings,
+ * and always as a replica (law 1 in docs/principles.md). If the script refuses the start, it must say why.
  */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";

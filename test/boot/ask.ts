@@ -9,15 +9,15 @@ export interface Login {
   readonly username?: string;
   readonly password: string;
   /**
-   * `folder` has the certificate, the key and the CA of the servers. The tests trust the CA `authority` (PEM) and
-   * expect `name` in the certificate. If `tls` is undefined, the servers use no TLS.
+   * The TLS settings, or undefined without TLS. `folder` contains the servers' certificate, key and CA.
+   * `authority` is the CA that the client trusts (PEM). `name` is the host name that the client verifies.
    */
   readonly tls: { readonly folder: string; readonly authority: string; readonly name: string } | undefined;
 }
 
 /**
- * Sends one command on its own connection. Returns the reply as lines, as redis-cli prints it: nested replies flat,
- * errors as text. Rejects if there is no answer.
+ * Sends one command on a new connection, and returns the reply as lines. Like redis-cli, it flattens nested replies and
+ * returns error replies as text. Rejects if there is no answer.
  */
 export async function ask(
   host: string,

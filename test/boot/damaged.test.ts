@@ -46,8 +46,8 @@ test.for(SUPPORTED)("%s moves only damaged files, and only while the group has a
     const [aside = "none"] = await foldersAside(pod);
     expect(await readdir(join(pod.data, aside), { recursive: true })).toContainEqual(expect.stringContaining(file));
 
-    // The file `unsettled` makes the boot script check the data files at the next start. The snapshot from the master
-    // is intact, so the script must leave it in place.
+    // Check that the boot script leaves intact files in place: the pod now has a good snapshot from the master. The
+    // marker file `unsettled` makes the script check the data files at the next start.
     pod.kill();
     await pod.redis.ended;
     await writeFile(join(pod.home, "redis", "unsettled"), "");

@@ -12,8 +12,8 @@ const OFF = ["--appendonly", "no"];
 const ON = ["--appendonly", "yes"];
 const NEVER_SAVES = ["--save", ""];
 /**
- * With the default `everysec` and a slow disk, Redis may acknowledge a command and write it to the AOF up to 2 s later
- * (flushAppendOnlyFile in aof.c). A crash then loses the command.
+ * Makes Redis write each command to the AOF before it replies, so that a killed server loses nothing. With the default
+ * `everysec` and a slow disk, the write can be up to 2 s late (flushAppendOnlyFile in aof.c).
  */
 const AT_ONCE = ["--appendfsync", "always"];
 
@@ -46,8 +46,8 @@ async function live(
 const SLOW = "config set rdb-key-save-delay 1000000";
 
 /**
- * Waits until the AOF is 2 s old. With `appendonly yes` a snapshot counts as newer only if it began more than 1 s after
- * the last write to the AOF (docker/boot/data.sh).
+ * Waits until the AOF is 2 s old, so that the boot script treats the next snapshot as newer than the AOF. With
+ * `appendonly yes`, the script requires a difference of more than 1 s (docker/boot/data.sh).
  */
 async function untilOld(pod: Pod): Promise<void> {
   const folder = join(pod.data, "appendonlydir");
@@ -194,8 +194,8 @@ describe("the newest data is loaded", () => {
   );
 });
 
-// After a total outage the handlers compare the modification times of the data files to choose the master. The
-// simulator (test/simulation) assumes the behaviour that this test checks.
+// A restart must not make old data look new: after a total outage, the handlers choose the master by the modification
+// times of the data files. The simulator (test/simulation) relies on this behaviour too.
 test.concurrent.each([...SUPPORTED])("%s: a restart without writes does not change the time of the AOF", async (name) => {
   const sandbox = await Sandbox.make(await serverBinary(name));
   try {

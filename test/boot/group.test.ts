@@ -42,8 +42,8 @@ test.concurrent.each([
 );
 
 /**
- * Checks waiting replicas: each follows the placeholder address, gets no answer there, logs the reason, and then logs
- * at most one line in 6 s.
+ * Checks the servers while the group has no master. Each server replicates from a placeholder address that never
+ * answers. The server must log why it waits, and must not flood the log afterwards.
  */
 async function waitsQuietly(pods: readonly Pod[]): Promise<void> {
   for (const pod of pods) {
@@ -92,8 +92,8 @@ async function bootstraps([first, second, third]: readonly [Pod, Pod, Pod]): Pro
 }
 
 /**
- * The master's container restarts with an empty folder, and no sentinel notices (down-after is a minute). No data may
- * be lost, and the restarted pod itself must request a failover.
+ * Restarts the master with an empty data folder, and returns the new master. No data may be lost. The test raises
+ * down-after so that no sentinel notices the restart. So the restarted pod must request the failover.
  */
 async function restartOfAnEmptyMaster(pods: readonly [Pod, Pod, Pod]): Promise<Pod> {
   const [first] = pods;
@@ -170,8 +170,7 @@ async function handOver(sandbox: Sandbox, pods: readonly Pod[], master: Pod): Pr
   reader.disconnect();
   expect(present).toBe(acknowledged.length);
 
-  // preStop must not delay the pod if its server has ended, or if the master has no replica and the Service lists no
-  // other pod.
+  // preStop must not delay the shutdown in two more cases: the server is already dead, or the master is the last pod.
   master.redis.kill();
   await master.redis.ended;
   const dead = await master.preStop();

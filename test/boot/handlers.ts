@@ -1,6 +1,6 @@
 /**
- * The handlers' real loop for the pods of a sandbox, with real servers, sentinels and boot scripts, and an API server
- * in memory.
+ * Runs the real reconcile loop of the handlers for the pods of a Sandbox (sandbox.ts). The servers, sentinels and boot
+ * scripts are real too. The API server is an in-memory fake.
  */
 
 import type { GroupOptions, GroupSource } from "../../handlers/group/source.ts";
@@ -69,7 +69,7 @@ export class Handlers {
     this.api.put(SECRET, { metadata: { name: secretName(ID.cluster) }, data } as Secret);
   }
 
-  /** Starts the group's loop without memory, as a new process of redis-ha does. All state is in the API server. */
+  /** Starts a new loop for the group, as after a restart of redis-ha. Only the state in the API server is kept. */
   start(replica = "a"): void {
     const options = {
       kube: this.api.kube,
@@ -100,7 +100,7 @@ export class Handlers {
     await this.api.close();
   }
 
-  /** whether the passwords are stored on the master Service */
+  /** whether the handlers have saved the group's encrypted passwords in an annotation of the master Service */
   get keptPasswords(): boolean {
     return this.#service()?.metadata?.annotations?.[MARK.passwords] !== undefined;
   }

@@ -1,4 +1,4 @@
-/** Users of applications from a Secret (`redis-ha.io/users-from`), and changes of this Secret while the server runs. */
+/** Tests ACL users that come from a Secret (`redis-ha.io/users-from`). The Secret changes while the server runs. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "vitest";
@@ -55,7 +55,7 @@ test.concurrent.for(SUPPORTED)("%s", { timeout: 120_000 }, async (version, { exp
     expect(await as("app", "changed", "set", "app:1", "y")).toMatch(/NOPERM/);
     await until("the end of the user reader", async () => NO_LOGIN.test(await as("reader", "r", "get", "app:1")));
 
-    // The server refuses the first attempt to delete a user.
+    // The boot script must retry if it cannot delete a user. Deny the ACL command for a while to cause this failure.
     await pod.call("acl", "setuser", "admin", "on", ">a", "+@all");
     await as("admin", "a", "acl", "setuser", "default", "-acl");
     await writeFile(join(folder, USERS_FILE), "# no users\n");

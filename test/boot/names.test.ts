@@ -13,7 +13,7 @@ import { RULES, replicaPassword, USER } from "../../model/users.ts";
 const run = promisify(execFile);
 const boot = join(import.meta.dirname, "../../docker/boot");
 
-/** Environment variables of the boot scripts that are not in the model, with their purpose. */
+/** The environment variables of the boot scripts that model/names.ts does not define, each with its purpose. */
 const OWN: Readonly<Record<string, string>> = {
   REDIS_HA_HOME: "where the volume is mounted (tests)",
   REDIS_HA_POD_INFO: "where the downward API volume is mounted (tests)",

@@ -61,7 +61,10 @@ interface TestGroup {
   readonly handlers: Handlers;
 }
 
-/** Runs `steps` with a whole group whose passwords are stored on the Service; then stops everything. */
+/**
+ * Starts a group, calls `steps`, and stops the group. Before the call, waits until the group is healthy and the
+ * handlers have saved its password on the master Service.
+ */
 async function withGroup(
   version: string,
   words: (pod: Pod) => Promise<readonly string[]>,
@@ -105,7 +108,7 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
   300_000,
 );
 
-/** Waits until this pod's sentinel reports a matching value in `field` for both other sentinels. */
+/** Polls SENTINEL SENTINELS on this pod until `matches` accepts the value of `field` for both peers. */
 async function untilOtherSentinels(
   what: string,
   pod: Pod,
@@ -141,8 +144,8 @@ async function changeAndRestart(pods: readonly Pod[], handlers: Handlers): Promi
   await untilOtherSentinels("refused logins", replica, SECOND, "flags", connected);
   handlers.start();
   await whole(pods, handlers, SECOND);
-  // Sentinel does not repeat a refused login by itself, so this checks that the handlers have repaired the logins.
-  // `last-ping-sent` is 0 only after a valid answer to PING.
+  // Check that the handlers have made the restarted sentinel log in to its peers again. Sentinel itself does not retry
+  // a refused login. `last-ping-sent` is 0 only after a valid answer to PING.
   await untilOtherSentinels("the new sentinel to log in to the others", replica, SECOND, "last-ping-sent", (ms) => ms === "0");
   await all(PASSWORD, true);
 
@@ -177,7 +180,7 @@ test.concurrent("another replica of redis-ha becomes the leader in the middle of
     async () => [],
     async ({ pods, handlers }) => {
       handlers.start("b");
-      // The second replica of redis-ha reads the Secret now, and then again only when it becomes the leader.
+      // Let replica "b" read the Secret before the password changes. Its copy stays stale until "b" becomes the leader.
       await until("the second replica sees the group", async () => handlers.stateOf("b") === "ok");
       handlers.setPassword(SECOND);
       await handlers.untilNotice("PasswordChanging");

@@ -8,7 +8,7 @@ import { until } from "./wait.ts";
 export const GROUP = "default.cache";
 
 export interface Start {
-  /** true: the words begin with the container's `command`; false: they are only its `args` */
+  /** true: the container spec sets `command`, which comes first in `words`; false: the spec sets only `args` */
   readonly command?: boolean;
   readonly env?: Variables;
 }
@@ -26,8 +26,9 @@ export class Pod {
   readonly home: string;
   readonly uid: string;
   /**
-   * The sentinel's slot that the test handlers (test/boot/handlers.ts) see. The boot script does not use this field: it
-   * reads the file that `giveSlot` writes. In a test with handlers, pass this number to `Sandbox.pod` or `giveSlot`.
+   * The slot (the number that gives a sentinel its identity), as test/boot/handlers.ts reports it to the handlers. The
+   * boot script reads its slot from a file instead. In a test with handlers, pass the same number to `Sandbox.pod` or
+   * `giveSlot`, which write that file.
    */
   readonly slot: number;
   #redis: Running | undefined;
@@ -184,8 +185,8 @@ export class Pod {
   }
 
   /**
-   * Waits until this pod's sentinel has read from INFO that all replicas can be elected. A replica has priority 0 until
-   * it has followed a master, and by default a sentinel reads INFO every 10 s.
+   * Waits until this pod's sentinel sees a priority above 0 for every replica, so that it can promote any replica. A
+   * replica has priority 0 until it has followed a master. The sentinel can take 10 s to see the change in INFO.
    */
   async seesElectable(): Promise<void> {
     const priorities = async (): Promise<string[]> => {
@@ -199,7 +200,7 @@ export class Pod {
     await until("electable replicas", all, 25_000);
   }
 
-  /** True if a process listens on this pod's placeholder port. */
+  /** True if a process listens on the placeholder port. A server replicates from that port until it has a master. */
   async placeholderListens(): Promise<boolean> {
     const hex = this.ip
       .split(".")

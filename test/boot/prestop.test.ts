@@ -31,7 +31,7 @@ async function addReplica(master: Pod): Promise<Pod> {
   return other;
 }
 
-/** Opens a connection with the name by which preStop recognizes the handlers. */
+/** Makes preStop assume that the handlers are connected: opens a connection with their client name. */
 async function connectAsHandlers(master: Pod): Promise<Socket> {
   const handlers = connect({ host: master.ip, port: 6379 });
   handlers.write(`AUTH ${JSON.stringify(PASSWORD)}\r\nCLIENT SETNAME redis-ha\r\n`);
@@ -137,7 +137,7 @@ test("preStop also checks a replica to which the sentinel is about to connect ag
 test("preStop waits longer for connected handlers, and does not interfere if another process has paused the writes", async () => {
   const pods = await startPair(sandbox);
   const [master] = pods;
-  // Sentinel reports a server as down if its writes are paused for longer than down-after.
+  // Raise down-after, so that Sentinel does not report the master as down during the long write pause.
   for (const pod of pods) await pod.callSentinel("sentinel", "set", GROUP, "down-after-milliseconds", "60000");
   await master.call("client", "pause", "60000", "write");
   const handlers = await connectAsHandlers(master);
@@ -156,8 +156,8 @@ test("preStop of a master without a replica waits for the group's other pods, an
   replica.redis.kill();
   await until("no replica", async () => (await master.info("replication")).connected_slaves === "0");
   const hook = master.preStop({ REDIS_HA_GRACE_S: "35", REDIS_HA_PRESTOP_HANDLERS_S: "1" });
-  // If the group had no other pod, preStop would end within these 6 s. Here preStop must keep waiting, because the
-  // Service still lists a pod whose Redis is not running.
+  // preStop must keep waiting, because the sentinel Service still lists the pod of the killed replica. Without that
+  // pod, preStop would end within these 6 s.
   await pause(6000);
   expect(await master.role()).toBe("master");
   replica.startRedis([]);

@@ -17,7 +17,7 @@ const scripts = join(import.meta.dirname, "../../docker/boot");
 
 export type Shell = "dash" | "ash";
 
-/** Contains characters that a shell, a quoted word of a configuration or a pattern could misread. */
+/** The password has special characters, to reveal quoting bugs in shell code, configuration files and patterns. */
 export const PASSWORD = `p"a\\ss 'w$o#r*d\``;
 
 export class Sandbox {
@@ -57,7 +57,7 @@ export class Sandbox {
     return sandbox;
   }
 
-  /** The loopback interface has all addresses of 127.0.0.0/8, but IPv6 addresses must be added one by one. */
+  /** Adds or removes a pod's IPv6 address on the loopback interface. For IPv4, all of 127.0.0.0/8 is already there. */
   async #assign(change: "replace" | "delete", ip: string): Promise<void> {
     if (this.#ipv6) await run("ip", ["-6", "address", change, `${ip}/128`, "dev", "lo"]);
   }
@@ -69,7 +69,7 @@ export class Sandbox {
     await chmod(path, 0o755);
   }
 
-  /** Creates the programs of an Alpine image. `path` then lists their folder instead of /usr/bin and /bin. */
+  /** Creates a link for each BusyBox command, as in an Alpine image. The links replace /usr/bin and /bin in PATH. */
   async #applets(): Promise<void> {
     const busybox = await busyboxBinary();
     const folder = join(this.#folder, "applets");

@@ -1,6 +1,6 @@
 /**
- * A server never starts as a master (law 1), not even if its process restarts itself with the rewritten configuration.
- * In such a restart no boot script runs.
+ * A server must never start as a master (law 1 in docs/principles.md). This also applies to DEBUG RESTART, which
+ * bypasses the boot script and reads the file that CONFIG REWRITE wrote.
  */
 import { expect, test } from "vitest";
 import { parseBootReport } from "../../model/boot-report.ts";
@@ -11,28 +11,28 @@ import { until } from "./wait.ts";
 
 test("a master that restarts itself with its rewritten configuration is a waiting replica", async () => {
   for (const binary of await serverBinaries()) {
-    // CONFIG REWRITE of Valkey 8.1.1 does not escape quotes in passwords. With such a password, the server could not
-    // read its own file, and would end instead of restarting itself.
+    // Use a password without quotes. CONFIG REWRITE of Valkey 8.1.1 does not escape them, so the server could not read
+    // its own configuration at the restart.
     const sandbox = await Sandbox.make(binary, "dash", "a-plain-password");
     try {
       const pod = await sandbox.pod();
       pod.startRedis(["--enable-debug-command", "yes", "--save", "", "--replica-priority", "70"]);
       await pod.up();
       expect(await pod.call("replicaof", "no", "one")).toEqual(["OK"]);
-      // When the server stops waiting for a master, the watcher (docker/boot/watch.sh) restores the user's settings. It
-      // restores replica-serve-stale-data last.
+      // After the promotion, wait until the watcher (docker/boot/watch.sh) has restored the user's settings. The
+      // watcher restores replica-serve-stale-data last.
       const stale = async (): Promise<string | undefined> => Object.values(await pod.config("replica-serve-stale-data"))[0];
       await until("the end of the waiting", async () => (await stale()) === "yes");
       expect(await pod.config("replica-priority")).toEqual({ "replica-priority": "70" });
       expect(parseBootReport((await pod.config("syslog-ident"))["syslog-ident"] ?? "")?.priority).toBe(70);
       expect(await pod.call("set", "key", "value")).toEqual(["OK"]);
-      // Sentinel sends CONFIG REWRITE to every server that it reconfigures.
+      // Send CONFIG REWRITE, as Sentinel does after it has reconfigured a server.
       expect(await pod.call("config", "rewrite")).toEqual(["OK"]);
       await pod.call("debug", "restart");
       await until("the server again", async () => (await pod.role()).startsWith(`slave ${pod.ip} ${PLACEHOLDER.port}`));
       expect((await pod.call("get", "key"))[0], `${binary.name} ${binary.version}`).toContain("MASTERDOWN");
       expect((await pod.call("set", "key", "value"))[0]).toContain("READONLY");
-      // The watcher is still running and treats the server like a server that has just started.
+      // The watcher survives the restart, and handles the next promotion as it does after a normal start.
       expect(await pod.call("replicaof", "no", "one")).toEqual(["OK"]);
       await until("the end of the waiting", async () => (await pod.call("get", "key"))[0] === "");
     } finally {

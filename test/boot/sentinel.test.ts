@@ -49,7 +49,7 @@ describe("identity", () => {
   test("the identity comes from the slot, even if the pod gets its slot late, else from the pod's uid; the group's password is required", async () => {
     sandbox = await Sandbox.make(await serverBinary("redis 7.0"));
     const [early, late, none] = [await sandbox.pod("0"), await sandbox.pod(), await sandbox.pod()];
-    // Two groups can have the same `master-name`, but their sentinels must have different identities.
+    // The identity must not depend on the annotation `master-name`, because two groups can choose the same name.
     early.startSentinel({ [ENV.chosenMasterName]: "mymaster" });
     late.startSentinel({ REDIS_HA_SLOT_WAIT_S: "10" });
     none.startSentinel({ REDIS_HA_SLOT_WAIT_S: "1" });
@@ -91,8 +91,8 @@ describe("identity", () => {
     });
     const log = await pod.sentinel.log();
     expect(log).toContain(`the slot is 2 now: the identity ${idOf("1")} becomes ${idOf("2")}`);
-    // Sentinel writes passwords to its configuration without quotes, and PASSWORD contains a space. The restarted
-    // sentinel must still be able to log in to the master.
+    // Check that the restarted sentinel can still log in to the master. The restart could break the password: PASSWORD
+    // contains a space, and Sentinel saves passwords without quotes.
     await until("a link to the master", async () => (await pod.monitored()).flags === "master");
   });
 });
@@ -181,8 +181,7 @@ test("a new sentinel follows the promoted server while its peer still leads the 
     await until(
       "one replica that can be promoted",
       async () => {
-        // The boot script's watcher (docker/boot/watch.sh) restores replica-priority once, and could overwrite this
-        // value. So set the priority again in each try.
+        // Set the priority on every retry, because docker/boot/watch.sh overwrites it once after the server's start.
         await third.call("config", "set", "replica-priority", "0");
         const lines = await first.callSentinel("sentinel", "replicas", GROUP);
         const valuesOf = (name: string): string =>
@@ -194,8 +193,8 @@ test("a new sentinel follows the promoted server while its peer still leads the 
       },
       25_000,
     );
-    // The failover lasts until every replica follows the new master or counts as down. So a stopped replica keeps the
-    // failover in progress.
+    // Freeze one replica to keep the failover in progress. Sentinel waits until every replica follows the new master or
+    // is marked as down.
     await first.callSentinel("sentinel", "set", GROUP, "down-after-milliseconds", "30000");
     process.kill(Number((await third.info("server")).process_id), "SIGSTOP");
     expect(await first.callSentinel("sentinel", "failover", GROUP)).toEqual(["OK"]);

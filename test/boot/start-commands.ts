@@ -4,7 +4,10 @@ import type { Variables } from "./running.ts";
 
 export interface StartCommand extends Start {
   readonly title: string;
-  /** {server}: the name of the server's program; {bin}: the folder of this program; {home}: the pod's folder */
+  /**
+   * The command line. The test replaces {server} with the name of the server binary, {bin} with the folder of that
+   * binary, and {home} with the pod's folder.
+   */
   readonly words: readonly string[];
   readonly files?: Variables;
   readonly expected?: Variables;
@@ -259,8 +262,8 @@ export const START_COMMANDS: readonly StartCommand[] = [
     title: "settings of the group",
     words: ["--min-replicas-to-write", "0"],
     env: { REDIS_HA_MIN_REPLICAS_TO_WRITE: "1", REDIS_HA_MIN_REPLICAS_MAX_LAG: "7", REDIS_HA_PRIORITY: "42" },
-    // The priority stays 0 until the server follows a master or becomes one. Only then does it get the annotation's
-    // priority (42). all-restart.test.ts explains why.
+    // Expect priority 0, not 42. The server gets its configured priority only after it follows a master or is promoted.
+    // all-restart.test.ts explains why.
     expected: { "min-replicas-to-write": "1", "min-replicas-max-lag": "7", "replica-priority": "0" },
   },
 ];

@@ -17,7 +17,7 @@ import { until } from "./wait.ts";
 
 const NAME = "cache-master.default.svc";
 const HOUR_MS = 3_600_000;
-/** After a renewal the sentinels restart one at a time. Each gets 5 s instead of 10 s, to shorten the test. */
+/** After a certificate renewal the sentinels restart one by one. To save time, they restart 5 s apart, not 10 s. */
 const TURN = { REDIS_HA_TURN_S: "5" };
 
 let servers: readonly ServerBinary[] = [];

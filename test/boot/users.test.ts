@@ -20,7 +20,7 @@ const REFUSED = /NOPERM/;
 const as = (pod: Pod, port: number, username: string, password: string, ...words: string[]): Promise<string[]> =>
   ask(pod.ip, port, { username, password, tls: undefined }, words).catch((error: unknown) => [String(error)]);
 
-/** Commands of an application that work as in a group without the annotation, each with a pattern of its reply. */
+/** Commands that an application may still use with separate users, each with the expected reply. */
 const SERVED: readonly (readonly [string[], RegExp])[] = [
   [["set", "k", "v"], /^OK$/],
   [["info", "replication"], /role:master/],
@@ -70,8 +70,8 @@ describe("what an application may do", () => {
         for (const words of DENIED)
           expect((await pod.call(...words)).join("\n"), words.join(" ")).toMatch(/NOPERM|ACL failure|can't publish/);
 
-        // ACL rules cannot hide the settings masteruser and masterauth, so an application can read this login. The
-        // login must allow nothing but replication.
+        // Check that the replication user can do nothing but replicate. An application can read this user's
+        // credentials, because ACL rules cannot hide the settings masteruser and masterauth.
         const { masteruser = "", masterauth = "" } = await pod.config("masteruser", "masterauth");
         expect([masteruser, masterauth]).toEqual([USER.replica, replicaPassword(SYSTEM_PASSWORD)]);
         for (const words of [
@@ -156,8 +156,8 @@ async function start(handlers: Handlers, pod: Pod, more: Variables = {}): Promis
 }
 
 /**
- * For each server and sentinel: whether the application has all rights. With separate users the application may not use
- * ACL, so the reply is an error.
+ * Returns, for each server and sentinel, whether the application has all rights. The check sends ACL WHOAMI, which is
+ * denied with separate users.
  */
 const rights = async ({ pods }: Handlers): Promise<boolean[]> =>
   (await Promise.all(pods.flatMap((pod) => [pod.call("acl", "whoami"), pod.callSentinel("acl", "whoami")]))).map(
@@ -181,8 +181,8 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
       await handlers.untilNotice("UsersChanged");
       expect(await rights(handlers)).not.toContain(true);
 
-      // Each sentinel counts the sentinels of the replaced pods as voters until redis-ha resets its list of peers. Wait
-      // for that reset, because a failover needs a majority of the voters.
+      // Wait until redis-ha has made the sentinels forget the replaced pods. Dead peers still count as voters, so they
+      // could prevent a majority for the failover below.
       const listsTwoPeers = async (one: Pod): Promise<boolean> => (await one.monitored())["num-other-sentinels"] === "2";
       await until("two peers each", async () => (await Promise.all(handlers.pods.map(listsTwoPeers))).every(Boolean), 90_000);
 
@@ -192,9 +192,8 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
       await until("another master", async () => handlers.master !== undefined && handlers.master !== master, 30_000);
       master.startRedis([], { env: await environmentOf(handlers, master) });
       const newMaster = await whole(handlers);
-      // The application changes a setting that redis-ha manages, and redis-ha must restore the value 1. Test this on a
-      // replica. On the master, redis-ha would first lower the value to the number of replicas, and would restore 1
-      // only after a minute (ADR 0070).
+      // If the application changes min-replicas-to-write, redis-ha must set it back to 1. Test this on a replica,
+      // because on the master the return to 1 takes a minute (ADR 0070).
       const pod = handlers.pods.find((one) => one !== newMaster);
       await pod?.call("config", "set", "min-replicas-to-write", "7");
       await until(
@@ -275,7 +274,7 @@ test.concurrent("a plain Redis with data becomes a group with separate users, an
     const replicates = async (): Promise<boolean> => (await master.config("masteruser")).masteruser === USER.replica;
     await until("the replicas' user in masteruser again, after the copy from the plain Redis", replicates);
 
-    // The workload leaves the group. The last pod is being deleted, and a plain Redis takes over its data.
+    // The user turns redis-ha off for the workload. The last pod terminates, and a plain Redis takes over its data.
     for (const pod of pods) if (pod !== master) pod.kill();
     handlers.pods = [master];
     await sandbox.publish(handlers.pods);
@@ -317,7 +316,7 @@ test.concurrent("with separate users a new password in the Secret changes only t
     handlers.start();
     await handlers.untilNotice("PasswordChanging");
     expect([...(await accept(PASSWORD)), ...(await accept("changed"))]).not.toContain(false);
-    // The servers and the sentinels keep their own logins: they replace a dead master without redis-ha.
+    // The change must not affect the logins of the servers and sentinels. So a failover must work without the handlers.
     const own = await first.config("masteruser", "masterauth");
     expect(own).toEqual({ masteruser: USER.replica, masterauth: replicaPassword(handlers.systemPassword ?? "") });
     await Promise.all(pods.map((pod) => pod.seesElectable()));

@@ -1,6 +1,6 @@
 /**
- * The overlay cert-manager with the real cert-manager: admission works, also while the certificate is renewed under
- * load. Run it with `npm run test:cert-manager`.
+ * Tests the kustomize overlay `cert-manager` with the real cert-manager. Admission requests must succeed even while the
+ * certificate is renewed under load. Run the test with `npm run test:cert-manager`.
  */
 import { spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
@@ -135,8 +135,8 @@ test("cert-manager makes the certificate, and no admission fails while it is ren
       expect(failures.slice(0, 20)).toEqual([]);
       expect(second.ca, "the CA stays").toBe(first.ca);
     });
-    // Check only the new replicas. The old replicas managed their own certificate, and the overlay removed their right
-    // to do so while they were still running.
+    // Check only the API requests of the new webhook replicas. The old replicas still managed their own certificate
+    // after the overlay had removed their permissions, so some of their requests may have been denied.
     const pods = replicas.map(({ name }) => name);
     const asked = await askedBy(SYSTEM, [cluster], { name: "redis-ha-webhook", pods });
     expect([...asked.used.keys(), ...asked.denied.keys()], "the webhook needs no rights").toEqual([]);

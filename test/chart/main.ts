@@ -1,7 +1,7 @@
 /**
- * `npm run test:chart [-- --cluster NAME]` tests the Helm chart: it is valid, renders the objects of kustomize, and
- * refuses wrong values. With a cluster of test/cluster, the chart is also installed, upgraded and removed while a group
- * runs.
+ * `npm run test:chart [-- --cluster NAME]` tests the Helm chart. The chart must be valid, render the same objects as
+ * kustomize, and refuse wrong values.
+ * With `--cluster`, the test also installs, upgrades and removes the chart on a real cluster with a Redis group.
  */
 import { argv, env } from "node:process";
 import { parseArgs } from "node:util";

@@ -1,7 +1,6 @@
 /**
- * Connections that stay open until the server closes them, like those of an idle pool, a reader or a subscriber. Each
- * holder reconnects and records the run_id of its server. So a test sees which clients stay connected to a former
- * master.
+ * A holder keeps a connection open until the server closes it, as an idle pool, a reader or a subscriber does. The
+ * holder then reconnects. It stores the run_id of its server, so tests can find clients that stay on a former master.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Locator, type Where } from "./locate.ts";
@@ -28,14 +27,11 @@ interface Holder {
   readonly closed: { at: number; server: string }[];
 }
 
-/**
- * The time limit of a command. A timeout closes the connection, so the limit is longer than the time for which any
- * test stops a server.
- */
+/** The command timeout. It is long, so that a holder does not disconnect while a test has frozen the server. */
 const MAX_WAIT_MS = 60_000;
 const CONNECT_MS = 1000;
 const READ_PAUSE_MS = 20;
-/** The pause is very short, to test the hardest case: a client reconnects before kube-proxy has moved the Service. */
+/** Reconnect almost at once, to test the worst case: kube-proxy still routes the Service to the old master. */
 const RECONNECT_MS = 2;
 
 export class Holders {

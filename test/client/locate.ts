@@ -14,8 +14,8 @@ export interface ByName {
 export type Where = Target | ByName;
 
 /**
- * Opens connections to the master. `timeoutMs` limits each attempt to connect and each answer of a sentinel,
- * `commandMs` each command to the master.
+ * Opens connections to the master. In `open`, `timeoutMs` is the timeout for connecting and for a sentinel's reply.
+ * `commandMs` is the timeout for commands to the master.
  */
 export class Locator {
   readonly #where: Where;

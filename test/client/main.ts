@@ -49,7 +49,7 @@ function plain(reply: Reply): unknown {
   return Array.isArray(reply) ? reply.map(plain) : reply;
 }
 
-/** Does for many servers at once what `/commands` does for one, and returns all answers. */
+/** Runs `commands` on several servers in parallel, and returns all answers. */
 const askAll = async (body: Parameters<typeof commands>[0][]): Promise<unknown> =>
   await Promise.all(body.map((one) => commands(one).catch(failure)));
 

@@ -18,7 +18,7 @@ export interface Pace {
   readonly waitFor?: number;
 }
 
-/** What happened since the last reset. */
+/** Statistics of the writes since the last reset (see `Writers.window`). */
 export interface Window {
   readonly startedAt: string;
   readonly ms: number;
@@ -27,11 +27,11 @@ export interface Window {
   readonly sinceAckMs: number;
   /** the longest time in which no writer had an acknowledged write */
   readonly gapMs: number;
-  /** the time of the last acknowledged write before that gap, or of the reset if there was none */
+  /** when the gap of `gapMs` began: at an acknowledged write, or at the reset */
   readonly gapStartedAt: string;
-  /** the longest time within that gap in which this process did not run */
+  /** like `stallMs`, but only during the gap of `gapMs` */
   readonly gapStallMs: number;
-  /** the longest time in which this process did not run, because the machine was busy */
+  /** the longest stall: a time in which this process did not run, because the machine was busy */
   readonly stallMs: number;
   readonly errors: Readonly<Record<string, number>>;
   /** the last time of each kind of error */
@@ -69,7 +69,7 @@ export class Writers {
   #gapMs = 0;
   #gapStartedAt = 0;
   #gapStallMs = 0;
-  /** since the last acknowledged write: the longest time in which this process did not run */
+  /** the longest stall of this process since the last acknowledged write */
   #stallSinceAckMs = 0;
   /** the time of the last call of #checkStall */
   #checkedAt = 0;
@@ -160,8 +160,8 @@ export class Writers {
   }
 
   /**
-   * Records how long this process did not run. Also called for each acknowledged write, so that a stall just before the
-   * write is attributed to the gap before that write.
+   * Measures how long this process was stalled. Runs on each timer tick, and also on each acknowledged write. Otherwise
+   * a stall just before a write would be attributed to the next gap between writes.
    */
   #checkStall(now: number): void {
     this.#stallSinceAckMs = Math.max(this.#stallSinceAckMs, now - this.#checkedAt - TICK_MS);
@@ -200,8 +200,7 @@ export class Writers {
       await set;
       return true;
     }
-    // WAIT is sent together with the SET. The server's time limit for WAIT is shorter than the client's, so the server
-    // answers first.
+    // Pipeline WAIT with the SET. Give WAIT half of the client's timeout, so that WAIT times out first.
     const wait = connection.command(["WAIT", String(waitFor), String(Math.floor(timeoutMs / 2))]);
     const [, replicas] = await Promise.all([set, wait]);
     return typeof replicas === "number" && replicas >= waitFor;

@@ -21,8 +21,7 @@ const NODES = 4;
 const CUT_OFF_MS = 30_000;
 const OTHER_MASTER_MS = 60_000;
 /**
- * kube-proxy syncs at most once a second. After this pause no earlier change of the Service is pending when the fault
- * begins.
+ * The pause before a fault. It lets kube-proxy apply earlier Service changes; kube-proxy syncs at most once a second.
  */
 const REST_MS = 3000;
 const BATCH = 500;
@@ -121,8 +120,8 @@ async function make(stack: RedisHaStack, name: string): Promise<void> {
   if (fault === undefined) throw new Error(`no fault is called ${name}`);
   const { pod, node } = await stack.master();
   if (name === "partition") {
-    // The partition lasts longer than the failover. So a client that keeps its old connection has a longer gap in
-    // writes than a client that reconnects.
+    // Keep the node cut off until well after the failover. This reveals clients that hang on their old connection:
+    // their writes stop for longer than those of clients that reconnect.
     await partition(node, { name: stack.cluster });
     try {
       await sleep(CUT_OFF_MS);

@@ -1,8 +1,8 @@
 /** The lines that a client program prints on stdout: one JSON object a line (README.md). */
 
 /**
- * An acknowledged write of the key `ack`. `from` and `to` are the start and the end of the call, in ms since 1970, with
- * fractions, from a clock that never goes back.
+ * An acknowledged write. `ack` is the key. `from` and `to` are the start and end times of the call, in fractional ms
+ * since 1970, from a monotonic clock.
  */
 export interface Ack {
   readonly ack: string;

@@ -86,8 +86,8 @@ function counts(samples: readonly Sample[]): string[] {
 }
 
 /**
- * The table of the index: for each fault the longest gap of a single writer and the number of errors, first with the
- * default and then with the recommended settings.
+ * Returns the overview table of docs/clients/README.md. A cell shows the longest write gap of any writer and the number
+ * of errors. Its format is "result with default settings → result with recommended settings".
  */
 function indexTable(results: Results): string {
   const faults = Object.entries(FAULT_TITLES);

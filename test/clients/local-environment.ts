@@ -1,7 +1,6 @@
 /**
- * Two servers on this machine behind a relay, for developing client programs. The relay changes its target as the
- * master Service does. The relay loses no packets, so settings such as TCP_USER_TIMEOUT can be tested only in a
- * cluster.
+ * Runs two local servers behind a TCP relay, for developing client programs. The relay stands in for the master
+ * Service. It cannot simulate packet loss, so settings such as TCP_USER_TIMEOUT can be tested only in a cluster.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -21,7 +20,7 @@ const SILENT_MS = 12_000;
 const PAUSE_MS = 60;
 const LOCAL = "127.0.0.1";
 
-/** A TCP relay. As with a Service, only new connections go to the current target. */
+/** A TCP relay. As with a Service, a change of the target affects only new connections. */
 class Relay {
   readonly #pairs = new Set<{ client: Socket; server: Socket; port: number }>();
   readonly #server: Server;

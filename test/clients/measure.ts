@@ -1,4 +1,4 @@
-/** Computes from a program's lines what its application experienced during one fault. */
+/** Computes the write gaps and the errors during one fault from the output of a client program. */
 import { type Ack, type Failure, isAck, isFailure, type Line } from "./contract.ts";
 
 export interface Measured {
@@ -26,7 +26,7 @@ export interface During {
   readonly faultAtMs: number;
   readonly endMs: number;
   readonly writers: number;
-  /** a writer without an acknowledged write in this last part of the run is stuck */
+  /** a writer counts as stuck if its last acknowledged write is older than this at the end of the run */
   readonly stuckAfterMs: number;
 }
 

@@ -20,7 +20,7 @@ export interface Program {
   readonly connections: string;
   /** the file that pins the version, and the pattern that finds the version there */
   readonly pin: readonly [file: string, version: RegExp];
-  /** the source file; the code between docs:begin and docs:end is recommended in docs/clients */
+  /** the source file; docs/clients shows the code between docs:begin and docs:end as the recommended settings */
   readonly source: string;
   /** what the machine must have */
   readonly needs: string;
@@ -176,8 +176,8 @@ export async function build(name: string): Promise<void> {
 }
 
 /**
- * Returns the command that starts redis-benchmark. The installed redis-cli is a wrapper script, so the command runs the
- * text of that script with `redis-benchmark` in place of `redis-cli`.
+ * Returns the command that starts redis-benchmark. It reuses the wrapper script that starts redis-cli, and replaces the
+ * name of the program in that script.
  */
 async function benchmarkCommand(): Promise<string[]> {
   const binary = (await serverBinaries()).find(({ name }) => name === "redis");

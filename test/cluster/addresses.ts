@@ -1,6 +1,6 @@
 /**
- * The pod addresses of a node. The CNI plugin host-local keeps a file for each address in use, and one file with the
- * address that was assigned last. A new pod gets the first free address after that last address.
+ * Controls which IP address a node's next pod gets, through the state files of the CNI plugin host-local. The plugin
+ * keeps one file for each address in use. It assigns the first free address after the address in `last_reserved_ip.0`.
  */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

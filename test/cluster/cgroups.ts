@@ -4,17 +4,17 @@ import { kill } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /**
- * Each machine (the control plane or a node) has a control group with all its daemons and containers. The control group
- * is used to find and kill these processes. A kubelet creates the groups of its pods below the group of its node.
+ * The host's cgroup mounts. Each machine of the test cluster (the control plane or a node) has one cgroup, so that all
+ * its daemons and containers can be found and killed. The cgroups of pods are nested in their node's cgroup.
  */
 type Hierarchies = {
   /** true if the host has only cgroup v2 */
   unified: boolean;
-  /** where groups for pods are made */
+  /** the mount points under which the cgroups of machines and pods are created */
   roots: string[];
   /** the hierarchy in which the processes of a machine are looked up */
   tracking: string;
-  /** where groups may exist, including those of container runtimes */
+  /** all mount points to clean up; a container runtime may also create cgroups outside `roots` */
   all: string[];
 };
 
@@ -38,7 +38,7 @@ function hierarchies(): Hierarchies {
   return { unified: false, roots: v1Roots, tracking, all: unified === undefined ? v1Roots : [...v1Roots, unified] };
 }
 
-/** Creates a group in every hierarchy, ready for the pods of a kubelet. */
+/** Creates a cgroup in every hierarchy, and prepares it so that a kubelet can add the cgroups of pods. */
 export function makeCgroup(path: string): void {
   const { roots, unified } = hierarchies();
   for (const root of roots) {
@@ -47,7 +47,7 @@ export function makeCgroup(path: string): void {
       if (unified) enableControllers(current);
       current = join(current, part);
       mkdirSync(current, { recursive: true });
-      // In cgroup v1 a new cpuset group has no CPUs and no NUMA nodes. No process can join until both are set.
+      // Copy the parent's CPUs and NUMA nodes. In cgroup v1 a new cpuset has neither, so no process could join it.
       for (const file of ["cpuset.cpus", "cpuset.mems"]) inherit(current, file);
     }
     if (unified) enableControllers(current);
@@ -70,14 +70,14 @@ function inherit(group: string, file: string): void {
   if (inherited !== "") writeFileSync(own, inherited);
 }
 
-/** Creates the control group for a machine's daemons. Returns the file to which a process writes its ID to join it. */
+/** Creates the cgroup for a machine's daemons. A process joins by writing its PID to the returned file. */
 export function daemonsFile(cgroup: string): string {
   const group = join(hierarchies().tracking, cgroup, "daemons");
   mkdirSync(group, { recursive: true });
   return join(group, "cgroup.procs");
 }
 
-/** All processes in a group and the groups below it. */
+/** Returns the IDs of all processes in a cgroup and its descendants. */
 export function processesIn(cgroup: string): number[] {
   return groupsBelow(join(hierarchies().tracking, cgroup)).flatMap((group) => readProcesses(group));
 }
@@ -89,19 +89,21 @@ function readProcesses(group: string): number[] {
       .filter((line) => line !== "")
       .map(Number);
   } catch {
-    // The group is gone.
+    // The cgroup is gone.
     return [];
   }
 }
 
-/** A group and all groups below it, the innermost first. */
+/** Returns a cgroup and all its descendants, the innermost first. */
 function groupsBelow(group: string): string[] {
   if (!existsSync(group)) return [];
   const inner = readdirSync(group, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   return [...inner.flatMap((entry) => groupsBelow(join(group, entry.name))), group];
 }
 
-/** Kills all processes of a group at once, so that none can react to the end of another. Returns when they are gone. */
+/**
+ * Kills all processes of a cgroup at once, so that they cannot react to each other's exit. Returns when they are gone.
+ */
 export async function killCgroup(cgroup: string): Promise<void> {
   const { tracking, unified } = hierarchies();
   const group = join(tracking, cgroup);
@@ -132,11 +134,11 @@ function killQuietly(id: number): void {
   }
 }
 
-/** Removes a group and all groups below it from every hierarchy. Its processes must have ended. */
+/** Removes a cgroup and its descendants from every hierarchy. Their processes must have exited. */
 export async function removeCgroup(cgroup: string): Promise<void> {
   const end = performance.now() + MAX_WAIT_MS;
   for (const root of hierarchies().all) {
-    // A group stays busy for a moment after its last process has ended.
+    // Retry, because a cgroup stays busy for a moment after its last process has exited.
     while (!tryRemove(join(root, cgroup))) {
       if (performance.now() > end) throw new Error(`the control group ${join(root, cgroup)} stays busy`);
       await sleep(20);

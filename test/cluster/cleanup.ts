@@ -7,7 +7,7 @@ import { removeNetwork } from "./network.ts";
 import { STATE } from "./paths.ts";
 import { listClusters } from "./state.ts";
 
-/** Removes everything of a cluster from the machine, also after a crash. */
+/** Removes a cluster's processes, mounts, network and files from the host. Works even if the cluster has crashed. */
 export async function removeCluster(layout: Layout): Promise<void> {
   await killCgroup(layout.cgroup);
   await unmountBelow(layout.dir);

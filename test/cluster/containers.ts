@@ -91,7 +91,7 @@ export function limitWrites(pid: number, bytes: number): void {
   }
 }
 
-/** @param controller the controller's name in cgroup v1 */
+/** Finds the cgroup folder of a process. `controller`, such as "memory", selects the hierarchy in cgroup v1. */
 function cgroupOf(pid: number, controller: string): { folder: string; isV1: boolean } {
   const groups = readFileSync(`/proc/${pid}/cgroup`, "utf8")
     .split("\n")

@@ -47,7 +47,7 @@ export async function startApiServer(layout: Layout, binaries: Pick<Binaries, "k
     "--enable-admission-plugins=NodeRestriction",
     `--admission-control-config-file=${writeAdmissionConfiguration(layout)}`,
     "--allow-privileged=true",
-    // Call webhooks at their pods' addresses, because no kube-proxy runs beside the API server.
+    // Call webhooks by pod IP. The control plane runs no kube-proxy, so the API server cannot reach a ClusterIP.
     "--enable-aggregator-routing=true",
     ...(auditLog ? auditFlags(layout) : []),
   ]);
@@ -91,7 +91,7 @@ function auditFlags(layout: Layout): string[] {
     apiVersion: "audit.k8s.io/v1",
     kind: "Policy",
     omitStages: ["RequestReceived"],
-    // Requests of nodes and controllers would be nine tenths of the log, and no test reads them.
+    // Do not log the requests of nodes and controllers. They would be 90% of the log, and no test reads them.
     rules: [{ level: "None", userGroups: ["system:nodes", "system:serviceaccounts:kube-system"] }, { level: "Metadata" }],
   };
   writeFileSync(policy, JSON.stringify(rules));
@@ -133,8 +133,8 @@ export async function startControllers(layout: Layout, binaries: Binaries): Prom
   writeFileSync(corefile, corefileText(kubeconfig("coredns")));
   await startInside(layout, machine, [join(binaries.kubernetes, "coredns"), "-conf", corefile]);
   const provisioner = [execPath, join(SOURCES, "volumes.ts"), layout.name];
-  // The provisioner makes folders on the nodes, so it runs on the host. It is in the control group of the control
-  // plane, so it ends with the cluster.
+  // Run the volume provisioner on the host, because it creates the nodes' volume folders there. It still joins the
+  // control plane's cgroup, so it is killed when the cluster is removed.
   await startInside(layout, machine, provisioner, { name: "volumes", hostNetwork: true });
 }
 

@@ -5,7 +5,7 @@ import { type RunResult, run } from "./process.ts";
 
 const TIMEOUT_MS = 180_000;
 
-/** Runs containerd's client in the namespace that the kubelet uses. */
+/** Runs ctr, containerd's client, in the containerd namespace of Kubernetes (k8s.io). */
 export async function ctr(binaries: Pick<Binaries, "containerd">, socket: string, args: readonly string[]): Promise<RunResult> {
   const program = join(binaries.containerd, "ctr");
   return await run(program, ["--address", socket, "--namespace", "k8s.io", ...args], { timeoutMs: TIMEOUT_MS });

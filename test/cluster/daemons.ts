@@ -9,19 +9,20 @@ import { commandOf, startDaemon } from "./process.ts";
 const JOIN = 'echo $$ > "$1" && shift && exec "$@"';
 
 /**
- * With these settings a Go program uses less CPU time, and up to about 600 MiB of memory (https://go.dev/doc/gc-guide).
+ * Makes the Go daemons collect garbage less often, to save CPU time. In return, each daemon may use about 600 MiB of
+ * memory (https://go.dev/doc/gc-guide).
  */
 const LESS_GARBAGE_COLLECTION = { GOGC: "600", GOMEMLIMIT: "600MiB" };
 
-/** A dozen daemons share the processors. With fewer threads each, they use about a seventh less CPU time. */
+/** Limits each Go daemon to half of the CPUs. A dozen daemons share the host, and this saves about 14% of CPU time. */
 const FEWER_THREADS = { GOMAXPROCS: String(Math.ceil(availableParallelism() / 2)) };
 
 /** A process that has just started may need this long to join its machine's control group. */
 const JOINING_MS = 2000;
 
 /**
- * Restarts a program when it ends, as a service manager does. Gives up after five runs in a row that were shorter than
- * 10 s.
+ * A shell script that restarts a program when it exits. The script gives up if the program exits within 10 s five times
+ * in a row.
  */
 const KEEP = `short=0
 while [ $short -lt 5 ]; do
@@ -38,8 +39,8 @@ export function withRestarts(command: readonly string[]): string[] {
 }
 
 /**
- * The command line that runs a program in a machine's control group and network, and in the mount namespace of the
- * process `mountsOf`.
+ * Returns the command line that runs a program in a machine's control group and network namespace.
+ * @param mountsOf a process ID; if set, the program also joins the mount namespace of that process
  */
 export function insideMachine(machine: Machine, command: readonly string[], mountsOf?: number): string[] {
   // Use nsenter, because `ip netns exec` would mount /sys again, without the control groups that a kubelet needs.
@@ -79,7 +80,7 @@ export function daemonPid(machine: Machine, name: string): number | undefined {
   return processesIn(machine.cgroup).find((id) => basename(commandOf(id)[0] ?? "") === name);
 }
 
-/** Returns a `keepWaiting` function for `waitFor`: true while the new daemon, or the loop that restarts it, runs. */
+/** Returns a `keepWaiting` callback for `waitFor`. It returns true while the daemon or its restart loop runs. */
 export function stillRuns(machine: Machine, name: string): () => boolean {
   const started = performance.now();
   const runs = (): boolean => processesIn(machine.cgroup).some((id) => commandOf(id).some((word) => basename(word) === name));

@@ -24,7 +24,7 @@ export type Machine = {
   hardwareAddress: string;
   /** the file of its network namespace */
   netns: string;
-  /** the path of its control group, below each hierarchy */
+  /** the path of its control group, relative to a cgroup mount point */
   cgroup: string;
 };
 
@@ -41,7 +41,7 @@ export type Layout = {
   switchNetns: string;
   controlPlane: Machine;
   nodes: NodeMachine[];
-  /** the link between the host and the control plane: its name and the addresses of its ends (a /30 network) */
+  /** the veth pair between the host and the control plane: the device name and both IP addresses (a /30 network) */
   hostLink: { device: string; host: string; controlPlane: string };
 };
 

@@ -32,10 +32,7 @@ export type UpOptions = {
   /** images that every node has at the start, by name or as tar files; default: redis:7 */
   images?: readonly string[];
   auditLog?: boolean;
-  /**
-   * the longest pause, in s, before a container is restarted (needs Kubernetes 1.35), for tests that kill a container
-   * again and again
-   */
+  /** the maximum CrashLoopBackOff delay in s, for tests that kill a container repeatedly; needs Kubernetes 1.35 */
   restartBackoffMaxS?: number;
   /** the mode of kube-proxy; default: iptables */
   proxyMode?: string;

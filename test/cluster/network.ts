@@ -7,8 +7,8 @@ const BRIDGE = "switch";
 const TIMEOUT_MS = 20_000;
 
 /**
- * Creates the network of a cluster: one namespace with a bridge, one namespace for each machine, linked to the bridge,
- * and a link between the host and the control plane. There is no route to other networks.
+ * Creates the network of a cluster. Each machine gets a network namespace, and a bridge in a separate namespace
+ * connects them. The host has a link to the control plane. There is no route to other networks.
  */
 export async function makeNetwork(layout: Layout): Promise<void> {
   const machines: Machine[] = [layout.controlPlane, ...layout.nodes];
@@ -59,8 +59,8 @@ async function connect(layout: Layout, machine: Machine): Promise<void> {
     // Without a route, local connections to a Service fail before they reach the rules of kube-proxy.
     services,
     ...pods,
-    // With fixed ARP entries, traffic to a disconnected machine gets no answer, as behind a router. Without the
-    // entries, a connection would fail with "no route to host" after some seconds.
+    // Use static ARP entries, so that connections to a disconnected machine time out, as they would behind a router.
+    // With dynamic ARP they would fail with "no route to host" after a few seconds.
     ...neighbours,
   ]);
   await inNamespace(layout.switchNetns, [`link set ${machine.name} master ${BRIDGE}`, `link set ${machine.name} up`]);

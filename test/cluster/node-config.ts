@@ -95,7 +95,7 @@ export function kubeletConfig(layout: Layout, node: NodeMachine, restartBackoffM
     failCgroupV1: false,
     failSwapOn: false,
     serializeImagePulls: false,
-    // The node shares its disk with the host, so a full disk must not evict pods.
+    // Turn off eviction for disk pressure. The node shares the host's disk, which may be nearly full for other reasons.
     evictionHard: { "memory.available": "50Mi", "nodefs.available": "0%", "nodefs.inodesFree": "0%", "imagefs.available": "0%" },
     imageGCHighThresholdPercent: 100,
     imageGCLowThresholdPercent: 99,

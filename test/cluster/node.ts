@@ -13,8 +13,8 @@ import { readRecord } from "./state.ts";
 const SOCKET_TIMEOUT_MS = 20_000;
 
 /**
- * A node has its own mount namespace with its own /run and /var/log. Its programs can then use their usual paths
- * without changing the host's /run and /var/log. The mounts end with the last process of the node.
+ * A shell script that gives a node its own /run and /var/log, in the node's mount namespace. The node's programs can
+ * use their usual paths without touching the host's files. The mounts disappear when the node's last process exits.
  */
 const OWN_MOUNTS = 'mount --make-rshared / && mount --bind "$1/run" /run && mount --bind "$1/log" /var/log && shift && exec "$@"';
 
@@ -60,7 +60,7 @@ export async function importImages(binaries: Binaries, node: NodeMachine, archiv
   for (const archive of archives) await ctr(binaries, containerdSocket(node), ["images", "import", archive]);
 }
 
-/** Starts the kubelet and kube-proxy of a node, with the mounts of its containerd. */
+/** Starts the kubelet and kube-proxy of a node, in the mount namespace of the node's containerd. */
 export async function startKubelet(layout: Layout, binaries: Binaries, node: NodeMachine, containerdPid: number): Promise<void> {
   const kubeconfig = join(node.dir, "kubelet.kubeconfig");
   writeKubeconfig(layout, node.name, innerServer(layout), kubeconfig);
@@ -94,7 +94,7 @@ export async function startKubelet(layout: Layout, binaries: Binaries, node: Nod
       `--hostname-override=${node.name}`,
       `--proxy-mode=${readRecord(layout.name)?.proxyMode ?? "iptables"}`,
       `--cluster-cidr=${POD_NETWORK}`,
-      // All nodes share the host's connection table, so kube-proxy must not change its size.
+      // All nodes share the host's conntrack table, so kube-proxy must not change its size.
       "--conntrack-max-per-core=0",
     ]),
     { ...inside, name: "kube-proxy" },

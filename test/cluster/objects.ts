@@ -35,7 +35,9 @@ async function bind(api: Api, name: string, role: string, subject: object): Prom
   await api.create(`${RBAC}/clusterrolebindings`, { metadata: { name }, roleRef, subjects: [subject] });
 }
 
-/** CoreDNS is a process beside the API server. So its Service has no selector, and its endpoints are written here. */
+/**
+ * Creates the DNS Service with a manual EndpointSlice. A selector would not work, because CoreDNS is not a pod here.
+ */
 async function dnsService(api: Api): Promise<void> {
   const ports = (["UDP", "TCP"] as const).map((protocol) => ({ name: `dns-${protocol.toLowerCase()}`, port: 53, protocol }));
   const labels = { "k8s-app": "kube-dns" };

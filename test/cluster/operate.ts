@@ -35,14 +35,12 @@ export function kubeconfigPath(choice: Choice = {}): string {
   return layoutFor(choice).kubeconfig;
 }
 
-/**
- * Returns the files of the API server's audit log, the oldest first. Only clusters started with `auditLog` have one.
- */
+/** Returns the files of the API server's audit log, the oldest first. Needs a cluster started with `auditLog`. */
 export function auditLogPaths(choice: Choice = {}): string[] {
   return auditLogFiles(layoutFor(choice));
 }
 
-/** Returns the files of the client certificate of one of the cluster's parts (certs.ts). */
+/** Returns the paths of a component's client certificate and key. certs.ts lists the components, such as "admin". */
 export function certificateFiles(part: string, choice: Choice = {}): { cert: string; key: string } {
   const { certs } = layoutFor(choice);
   return { cert: join(certs, `${part}.crt`), key: join(certs, `${part}.key`) };
@@ -60,7 +58,7 @@ export async function kubectlCommand(
 ): Promise<{ command: string; args: string[]; env: NodeJS.ProcessEnv }> {
   const binaries = await binariesFor(choice);
   const layout = layoutFor(choice);
-  // Else kubectl would keep its cache in the user's home.
+  // KUBECACHEDIR keeps kubectl's cache out of the user's home folder.
   const own = { KUBECONFIG: layout.kubeconfig, KUBECACHEDIR: join(layout.dir, "kubectl") };
   return { command: join(binaries.kubernetes, "kubectl"), args: [...args], env: { ...env, ...own, ...QUICK_START } };
 }

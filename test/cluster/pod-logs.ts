@@ -5,12 +5,12 @@ import type { Choice } from "./operate.ts";
 import { runningLayout } from "./state.ts";
 
 /**
- * The log of one run of a container. Until the pod is gone, the kubelet keeps at least the current run and the one
- * before.
+ * A container's log file. Each restart begins a new file. While the pod exists, the kubelet keeps at least the current
+ * and the previous file.
  */
 export type PodLog = { namespace: string; pod: string; container: string; path: string };
 
-/** Returns the logs of all containers on all nodes, including ended runs, of pods that still exist. */
+/** Returns the container logs of all existing pods, including logs from before a container's restart. */
 export function podLogs(choice: Choice = {}): PodLog[] {
   return runningLayout(choice.name ?? DEFAULT_NAME).nodes.flatMap(({ dir }) => logsBelow(join(dir, "log", "pods")));
 }

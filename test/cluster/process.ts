@@ -43,7 +43,7 @@ export async function run(command: string, args: readonly string[], options: Run
       if (timedOut) stderr += `\n(killed after ${options.timeoutMs ?? 600_000} ms)`;
       resolve({ stdout, stderr, code: code ?? (signal === null ? 1 : 128) });
     });
-    // A command may end before it has read its input.
+    // Ignore EPIPE: a command may exit before it has read its input.
     child.stdin.on("error", () => {});
     child.stdin.end(options.input ?? "");
   });
@@ -73,7 +73,7 @@ export async function runAttached(
 ): Promise<number> {
   return await new Promise((resolve, reject) => {
     const child = spawn(command, args, { stdio: "inherit", env });
-    // The terminal also sends Ctrl-C to the command. Wait until the command has handled it.
+    // Ignore Ctrl-C in this process. The command gets the same signal from the terminal, and decides when to exit.
     const ignore = (): void => {};
     process.on("SIGINT", ignore);
     child.on("error", reject);

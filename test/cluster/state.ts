@@ -8,12 +8,12 @@ import { CACHE, STATE } from "./paths.ts";
 /** The saved record of a cluster. `layoutOf` computes the cluster's addresses and folders from this record. */
 export type ClusterRecord = {
   name: string;
-  /** the cluster's number on this machine; its addresses on the host depend on it */
+  /** unique among the clusters on this host; determines the IP addresses of the link between host and cluster */
   index: number;
   nodes: number;
   kubernetes: string;
   auditLog: boolean;
-  /** the longest pause in seconds before a container is restarted; without it, Kubernetes' default (300) */
+  /** the maximum CrashLoopBackOff delay in seconds; default: 300, as in Kubernetes */
   restartBackoffMaxS?: number;
   /** the mode of kube-proxy; without it, iptables */
   proxyMode?: string;
@@ -25,7 +25,7 @@ export type ClusterRecord = {
 
 const NAME = /^[a-z0-9]([a-z0-9-]{0,18}[a-z0-9])?$/;
 
-/** Throws if a name cannot be part of the names of folders and control groups. */
+/** Validates a cluster name and returns it. Throws unless the name is safe for use in folder and cgroup names. */
 export function checkName(name: string): string {
   if (!NAME.test(name)) throw new Error(`"${name}" cannot name a cluster: use 1 to 20 of a-z, 0-9 and "-", not "-" at an end`);
   return name;
@@ -50,7 +50,7 @@ export function runningLayout(name: string): Layout {
   return layoutOf(name, record.index, record.nodes);
 }
 
-/** Takes a free number on this machine for a new cluster, and writes its record. */
+/** Assigns the lowest unused `index` to a new cluster, and saves the cluster's record. */
 export async function createRecord(wanted: Omit<ClusterRecord, "index" | "ready">): Promise<ClusterRecord> {
   checkName(wanted.name);
   if (!Number.isInteger(wanted.nodes) || wanted.nodes < 1 || wanted.nodes > MAX_NODES) {

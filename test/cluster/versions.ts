@@ -15,7 +15,7 @@ export const CNI_PLUGINS = "1.7.1";
 export const COREDNS = "1.12.4";
 /** Only for the official binaries. A build from source takes the etcd that Kubernetes requires. */
 export const ETCD = "3.7.0";
-/** The oldest suite of Debian with containerd 2. Only for the demo. */
+/** The oldest Debian release that has containerd 2. The demo downloads its container runtime from this release. */
 export const RUNTIME_SUITE = "forky";
 /** The architecture of this machine, as Go and OCI name it. */
 export const ARCHITECTURE = process.arch === "arm64" ? "arm64" : "amd64";

@@ -54,7 +54,7 @@ async function reconcile(layout: Layout, api: Api): Promise<void> {
   const folderOn = (node: string, name: string): string => {
     const folder = join(nodeOf(layout, node).dir, "volumes", name);
     mkdirSync(folder, { recursive: true });
-    // Containers can run as any user. Use chmod, because the umask would reduce a mode that is passed to mkdir.
+    // Make the folder writable for any container user. mkdir's mode option would not work, because the umask applies.
     chmodSync(folder, 0o777);
     return folder;
   };

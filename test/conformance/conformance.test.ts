@@ -1,6 +1,6 @@
 /**
- * Runs the same scripts on real servers and on the models of the simulator. Where a model differs from the server, the
- * simulation proves nothing.
+ * Checks that the simulator's models of Redis and Sentinel behave like real servers, by running the same scripts on
+ * both. The simulation tests are only valid if the models are accurate.
  */
 import { describe, expect, test } from "vitest";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
@@ -12,8 +12,8 @@ async function compare(version: string, script: Script, password?: string): Prom
   const real = await realServers(await serverBinary(version), password);
   try {
     const wanted = await script(real);
-    // `until` returns "(never …" after a timeout. No wait may time out on the real servers. Otherwise a model that
-    // times out too would pass the comparison.
+    // Check that no step timed out on the real servers; a timeout gives a result that starts with "(never". Otherwise a
+    // model that also times out would pass the comparison.
     expect(Object.values(wanted).filter((value) => String(value).startsWith("(never"))).toEqual([]);
     for (const seed of [1, 2, 3]) expect(await script(await simulatedServers(seed, password))).toEqual(wanted);
   } finally {

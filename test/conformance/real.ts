@@ -1,4 +1,4 @@
-/** The real servers of a version, on addresses of the loopback range. */
+/** Implements `TestServers` with real Redis or Valkey processes, each on its own loopback address. */
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,15 +12,16 @@ import { reserveNetwork } from "../servers/network.ts";
 import { asText, NO_ANSWER, type ServerName, type TestConnection, type TestServers } from "./servers.ts";
 
 /**
- * Settings that Redis and Valkey have for their own tests: the server needs 20 ms to load each key, and answers clients
- * after each KiB of the file.
+ * Slows down the loading of a snapshot, with test settings of Redis and Valkey. Each key takes 20 ms to load, and the
+ * server answers clients after each KiB of the file.
  */
 const LOAD_SLOWLY = ["--key-load-delay", "20000", "--loading-process-events-interval-bytes", "1024"];
 /** The last part of each server's address. */
 const NUMBER: Readonly<Record<ServerName, number>> = { r1: 1, r2: 2, s1: 3, s2: 4, s3: 5 };
 
 /**
- * @param password the password of all servers. A conformance test must itself set it as `auth-pass` on the sentinels.
+ * Starts two Redis servers and three sentinels.
+ * @param password the password of all servers. The caller must still set it as `auth-pass` on the sentinels.
  */
 export async function realServers(binary: ServerBinary, password?: string): Promise<TestServers> {
   const folder = await mkdtemp(join(tmpdir(), "redis-ha-conformance-"));
@@ -102,7 +103,7 @@ export async function realServers(binary: ServerBinary, password?: string): Prom
     freeze: (server) => running.get(server)?.signal("SIGSTOP"),
     thaw: (server) => running.get(server)?.signal("SIGCONT"),
     reload: async (server) => {
-      // The server refuses SAVE until it has reaped the child process that wrote the snapshot for a replica.
+      // Retry SAVE. The server refuses it until the child process of an earlier full sync has been reaped.
       const saving = await connection(server);
       await until("the snapshot", async () => (await saving.send("SAVE")) === "OK");
       const old = running.get(server);

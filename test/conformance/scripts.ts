@@ -8,7 +8,7 @@ import { GROUP, info, type ServerName, type TestServers, until, watched } from "
 
 export type Script = (servers: TestServers) => Promise<Readonly<Record<string, unknown>>>;
 
-/** Behaviour of Redis: roles, histories, refusals, pauses, connections. */
+/** Observes Redis: roles, replication IDs ("histories"), refused writes, CLIENT PAUSE and CLIENT KILL. */
 export const redis: Script = async (servers) => {
   const seen: Record<string, unknown> = {};
   const r1 = await servers.connection("r1");
@@ -82,8 +82,8 @@ export const loading: Script = async (servers) => {
   const replica = await servers.connection("r2");
   await replica.send(`REPLICAOF ${servers.ip("r1")} ${REDIS_PORT}`);
   seen["a replica, so that the file names the history"] = await until(servers, "up", () => info(replica, "master_link_status"));
-  // In this test, a loading server answers commands once for each KiB that it reads (LOAD_SLOWLY in real.ts). These
-  // values cannot be compressed, so the file is large enough for many answers.
+  // Use hashes as values, so that compression cannot shrink the snapshot. The file must be large, because the loading
+  // server answers commands only once per KiB that it reads (LOAD_SLOWLY in real.ts).
   const value = (key: number): string => createHash("sha512").update(String(key)).digest("hex");
   for (let key = 0; key < keys; key += 1) await before.send(`SET key:${key} ${value(key)}`);
   const [history, offset] = [await info(before, "master_replid"), await info(before, "master_repl_offset")];
@@ -174,7 +174,7 @@ export const sentinel: Script = async (servers) => {
   seen["the others hear of it"] = await until(servers, "r2 r2 r2", addresses);
   seen["the former master is a replica"] = await until(servers, "1 1 1", () => all("num-slaves"));
 
-  // The hello of another sentinel can arrive between SENTINEL RESET and SENTINEL MASTER. Then repeat both commands.
+  // Retry because of a race: a hello message can add another sentinel again right after SENTINEL RESET.
   seen["after RESET no other sentinel is known"] = await until(servers, "0", async () => {
     seen.RESET = await s2.send(`SENTINEL RESET ${GROUP}`);
     return await watched(s2, "num-other-sentinels");
@@ -183,8 +183,7 @@ export const sentinel: Script = async (servers) => {
   seen["the others come back"] = await until(servers, "2", () => watched(s2, "num-other-sentinels"));
   seen["so does the replica"] = await until(servers, "1", () => watched(s2, "num-slaves"), 15_000);
 
-  // After its votes for other candidates, s3 starts no failover of its own for 2 × failover-timeout (6 s). Wait for the
-  // end of that time.
+  // Wait until s3 can start a failover again. Its votes above block it for 2 × failover-timeout (6 s).
   await until(servers, "up", () => freshly(servers, "r1", "master_link_status"));
   await servers.wait(7000);
   const listeners = await Promise.all(
@@ -214,8 +213,8 @@ export const sentinel: Script = async (servers) => {
   seen["epochs agree"] = new Set((await all("config-epoch")).split(" ")).size;
   seen["FAILOVER without a good replica"] = await s1.send(`SENTINEL FAILOVER ${GROUP}`);
 
-  // A sentinel counts another sentinel's answer "the master is down" for 5 s, even if the master changes meanwhile. So
-  // the leader still reaches the quorum of 2 for the new master, although the other sentinels are frozen.
+  // Freeze the new master and all sentinels except the leader. The leader still reaches the quorum of 2: the other
+  // sentinels' "master is down" replies about the old master stay valid for 5 s.
   const alone = leader === undefined ? undefined : connections[listeners.indexOf(leader)];
   for (const name of ["r1", ...SENTINELS] as const) if (connections[SENTINELS.indexOf(name)] !== alone) servers.freeze(name);
   const flags = alone === undefined ? "(never: no leader)" : await until(servers, /o_down/, () => watched(alone, "flags"));
@@ -224,8 +223,8 @@ export const sentinel: Script = async (servers) => {
 };
 
 /**
- * Behaviour of Sentinel with passwords, with servers that are stalled for a short or a long time, and in TILT mode. The
- * quorum is too high for a failover.
+ * Observes how Sentinel handles passwords, stalled servers and TILT mode. Two sentinels run with a quorum of 3, so no
+ * failover can start.
  */
 export const watching: Script = async (servers) => {
   const seen: Record<string, unknown> = {};
@@ -294,8 +293,8 @@ export const watching: Script = async (servers) => {
 };
 
 /**
- * Turns a master into a replica that waits for a master, as the boot script would start it. The server's former replica
- * then tries to reconnect again and again (ADR 0056).
+ * Observes a replica (r2) whose master (r1) refuses to sync. r1 becomes a replica of an unreachable address, which is
+ * how redis-ha's boot script starts a server. r2 then keeps trying to reconnect (ADR 0056).
  */
 async function refused(servers: TestServers): Promise<Record<string, unknown>> {
   const seen: Record<string, unknown> = {};

@@ -8,7 +8,7 @@ export type ReplyText = string;
 export interface TestConnection {
   /** Sends a command and returns the reply, or "(no answer)" if there is none within `withinMs`. */
   send(command: string, withinMs?: number): Promise<ReplyText>;
-  /** The reply to a command for which `send` has returned "(no answer)". */
+  /** Keeps waiting for the reply after `send` has returned "(no answer)". */
   late(withinMs: number): Promise<ReplyText>;
   readonly closed: boolean;
   /** the channels of all messages received so far */
@@ -35,14 +35,14 @@ export interface TestServers {
 export const NO_ANSWER = "(no answer)";
 export const GROUP = "default.cache";
 
-/** A reply in one line: nested lists flat, errors as their first word. */
+/** Formats a reply as text. Nested arrays are flattened, and an error is reduced to its code, such as "-READONLY". */
 export function asText(reply: unknown): ReplyText {
   if (reply instanceof Error) return `-${/^[A-Z]+/.exec(reply.message)?.[0] ?? reply.message}`;
   if (Array.isArray(reply)) return reply.map(asText).join(" ");
   return String(reply);
 }
 
-/** Polls until the answer is as wanted, and returns it. After `ms` returns a text that begins with "(never". */
+/** Polls until the reply matches `wanted`, and returns the reply. On timeout, returns a text starting with "(never". */
 export async function until(
   servers: TestServers,
   wanted: string | RegExp,

@@ -1,7 +1,7 @@
 /**
- * A pod of one group gets the address that a pod of another group had shortly before. The groups have the same name in
- * two namespaces, or share one namespace. With plain Sentinel, the group that remembers the address would make the new
- * pod its replica, and the pod would lose its data within 12 s.
+ * Tests IP address reuse: a new pod of group B gets the address of a deleted pod of group A. With plain Sentinel, group
+ * A would make that pod its replica within 12 s, and the pod would lose its data. The two groups either share a
+ * namespace, or have the same name in different namespaces.
  */
 import { join } from "node:path";
 import { expect } from "vitest";
@@ -67,7 +67,7 @@ const clusterOf = ({ where }: K8s): string => {
   return where.cluster;
 };
 
-/** Pods of the group whose sentinel lists a replica at this address. */
+/** Returns the names of the pods whose sentinel has this address in SENTINEL REPLICAS. */
 async function podsThatList(group: Group, address: string): Promise<string[]> {
   const command = ["SENTINEL", "REPLICAS", masterName(group.namespace, group.cluster)];
   const asked = (await group.pods()).map(async ({ metadata, status }) => {
@@ -85,8 +85,8 @@ async function podsThatList(group: Group, address: string): Promise<string[]> {
 }
 
 /**
- * Checks both groups after the new group's pod has got the address of the first group's former master. `start` creates
- * the new group on the given node, and returns the group.
+ * Deletes a group's master, and gives its IP address to the pod of a second group. Checks that both keep their data.
+ * @param start creates the second group on the given node
  */
 async function checkAddressReuse(k8s: K8s, space: Space, start: (node: string) => Promise<Group>): Promise<void> {
   const first = space.group();
@@ -103,8 +103,8 @@ async function checkAddressReuse(k8s: K8s, space: Space, start: (node: string) =
     if (found.name === master) throw new Error(`it is ${master}`);
     return found;
   });
-  // Stop one sentinel, so that the other sentinels keep the old address. The handlers reset sentinels only if all of
-  // them answer.
+  // Freeze one sentinel, so that the other sentinels keep the old address. The handlers would remove that address with
+  // SENTINEL RESET, but they send the command only while all sentinels answer.
   const stopped = old.find((name) => name !== master && name !== successor) ?? "";
   await signal(k8s, space.namespace, stopped, INJECTED.sentinelContainer, "SIGSTOP");
   await freed(address, clusterOf(k8s), node);
@@ -123,8 +123,8 @@ async function checkAddressReuse(k8s: K8s, space: Space, start: (node: string) =
   );
   expect(listing, "sentinels of the first group that remember the address").not.toEqual([]);
 
-  // `waitUntil` repeats the checks for WATCHED_MS and ignores failed requests. It ends with the first successful check
-  // after that time.
+  // Watch the new pod for WATCHED_MS. The callback throws until that time is over, so that `waitUntil` keeps polling.
+  // Failed requests are retried too.
   const until = performance.now() + WATCHED_MS;
   const disturbed = new Set<string>();
   await waitUntil("both groups to be watched", 2 * WATCHED_MS, async () => {

@@ -1,6 +1,6 @@
 /**
- * A plain Redis with data in memory becomes a group, grows, and becomes a plain Redis again: with the same Service and
- * data, while clients write.
+ * Tests adoption and release: a plain in-memory Redis becomes a redis-ha group, grows, and becomes a plain Redis again.
+ * It must keep its Service and its data, while clients write.
  */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
@@ -128,7 +128,7 @@ async function expectNothingLost(group: Adopted, what: string): Promise<void> {
   expect(seeds).toBe(KEYS);
 }
 
-/** The longest time without an acknowledged write, minus the time in which the client did not run; in ms. */
+/** Logs and returns the longest time without an acknowledged write, in ms. A stall of the client does not count. */
 async function gap(group: Group, what: string): Promise<number> {
   const window = await group.client.window();
   const { acked, errors, firstErrors } = window;

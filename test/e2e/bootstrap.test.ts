@@ -1,7 +1,7 @@
 /**
- * Bootstrap with faults. The preferred first master starts slowly. The leading replica of the handlers is stopped right
- * after it has recorded its choice (the claim), and resumes after another replica has taken the Lease. The group must
- * be bootstrapped exactly once, even if it loses all pods later.
+ * Tests that a group gets its first master exactly once, despite faults. The preferred pod starts slowly. The handlers'
+ * leader is frozen right after it has recorded its choice of master (the claim). It resumes after it has lost the
+ * Lease. Later the group loses all pods, which must not cause a second bootstrap.
  */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
@@ -18,7 +18,7 @@ import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const TEST_MS = 240_000;
-/** Time limit in ms for another replica to take the Lease of the stopped holder. */
+/** Timeout in ms for another handler pod to take over the Lease from the frozen leader. */
 const OVERTAKEN_MS = 30_000;
 const KEYS = 1000;
 /** How long an init container delays the preferred first master, in s. */
@@ -51,7 +51,7 @@ async function record(group: Group): Promise<{ pod: string; reason: string }> {
   return JSON.parse(text) as { pod: string; reason: string };
 }
 
-/** The messages of the Events so far that name a first master. */
+/** Returns the distinct messages of the Bootstrapped Events. Each message says which pod became the first master. */
 async function firstMasters(group: Group): Promise<Set<string>> {
   const events = await eventsSoFar(group.k8s, group.namespace, "Service", masterServiceName(group.cluster));
   return new Set(events.filter(({ reason }) => reason === REASON.Bootstrapped).map(({ message }) => message));

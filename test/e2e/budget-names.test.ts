@@ -1,4 +1,7 @@
-/** A tenant cannot create a PodDisruptionBudget whose name breaks the lists of the handlers. */
+/**
+ * Tests that a PodDisruptionBudget with an overlong or unprintable name is refused. The name could break pagination
+ * when the handlers list budgets, because the `continue` token contains an object's name.
+ */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { LONGEST_NAME } from "../../model/names.ts";

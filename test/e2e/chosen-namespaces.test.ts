@@ -1,6 +1,7 @@
 /**
- * The settings for a cluster of many tenants (docs/security.md). Groups work only in namespaces where an administrator
- * has granted the rights and enforces Pod Security. The API server sends the webhook no objects of other namespaces.
+ * Tests the settings for multi-tenant clusters (docs/security.md). An administrator chooses a namespace by granting
+ * redis-ha rights there. Groups work only in chosen namespaces that enforce Pod Security. The API server sends the
+ * webhook no objects of other namespaces.
  */
 import { join } from "node:path";
 import { expect } from "vitest";
@@ -38,14 +39,17 @@ async function restore(k8s: K8s, cli: CommandLine): Promise<void> {
   await inOtherNamespace(k8s, async (namespace) => await untilInjected(k8s, namespace));
 }
 
-/** Grants the handlers only `patch pods/status`. The webhooks use this right to tell whether a namespace is chosen. */
+/**
+ * Grants the handlers only `patch pods/status`. This right alone makes the namespace count as chosen. So pods are
+ * injected, while the handlers still lack their other rights.
+ */
 async function grantInPart(k8s: K8s, namespace: string): Promise<void> {
   await k8s.kubectl(["-n", namespace, "create", "role", "part", "--verb=patch", "--resource=pods/status"]);
   await k8s.kubectl(["-n", namespace, "create", "rolebinding", "part", "--role=part", `--serviceaccount=${SYSTEM}:redis-ha`]);
   await untilInjected(k8s, namespace);
 }
 
-/** Waits for the Event RightsMissing, and runs its command. */
+/** Waits for the Event RightsMissing, and runs the kubectl commands that its message suggests. */
 async function runCommandOfEvent(k8s: K8s, namespace: string): Promise<void> {
   const message = await waitUntil(`the Event ${REASON.RightsMissing}`, WHOLE_MS, async () => {
     const query = { fieldSelector: `reason=${REASON.RightsMissing}` };
@@ -113,7 +117,7 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
     expect(await install(cli), "an upgrade").toContain("only Secrets that you grant by name");
     expect((await cli.run("doctor", "-n", namespace)).stdout).not.toContain("can read Secrets");
 
-    // Dedicate the namespace (docs/security.md), so that this test also checks that a group's pods can start there.
+    // Also check that a group's pods can start under the stricter policies of a dedicated namespace (docs/security.md).
     await dedicate(k8s, namespace, ["own", TLS_SECRET]);
     const more = [`${ANNOTATION.tls}: secret:${TLS_SECRET}`, `${ANNOTATION.users}: separate`];
     await apply({ yaml: annotatedQuickstart(ANNOTATION.auth, ["secret:own/password", ...more].join("\n        ")) });
@@ -123,8 +127,8 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
     for (const name of ["own", TLS_SECRET, "cache-redis-ha-system"])
       expect(await asHandlers("get", "secret", name, "-o", "name")).toBe(`secret/${name}\n`);
     expect(await asHandlers("get", "secret", "release")).toContain(refused);
-    // The account must not be able to widen its rights. The refusal of the RoleBinding is long, and the error text
-    // contains only its last lines. These lines list the missing rights, so the pattern also accepts "Verbs:".
+    // The handlers must not be able to widen their own rights. The long error for the RoleBinding is truncated and
+    // loses "is forbidden". So the pattern also accepts "Verbs:", from the list of missing rights at the error's end.
     for (const words of [
       ["create", "role", "wider", "--verb=get", "--resource=secrets"],
       ["create", "rolebinding", "wider", "--clusterrole=admin", `--serviceaccount=${account}`],
@@ -137,8 +141,8 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
 });
 
 /**
- * Checks that the webhook's account cannot remove the rules that limit the webhook to chosen namespaces. The account
- * also cannot change a namespace so that the namespace meets these rules.
+ * Checks that the webhook's service account cannot extend the webhook to more namespaces. The account can neither
+ * remove the restrictions, nor give a namespace the required label or RoleBinding.
  */
 async function expectRulesProtected(k8s: K8s, namespace: string): Promise<void> {
   const attempt = (...words: string[]): Promise<string> =>
@@ -167,8 +171,8 @@ async function createPods(k8s: K8s, namespace: string): Promise<void> {
 }
 
 /**
- * Checks that no pod or Service can get a label that the handlers watch. An object that already has such a label can
- * still get other labels, or lose that label.
+ * Checks that `policy` refuses to set redis-ha's instance or cluster label on a pod or Service. Removing these labels
+ * and adding unrelated labels must still work.
  */
 async function expectLabelsRefused(k8s: K8s, namespace: string, policy: string): Promise<void> {
   const refused = `ValidatingAdmissionPolicy '${policy}'`;
@@ -203,8 +207,8 @@ test("the webhook gets only objects of chosen namespaces with Pod Security; else
 
         await k8s.kubectl(await untilRefused(k8s, chosen, WITH_POD_SECURITY));
         await untilReached(k8s, chosen);
-        // Pod Security checks a pod after the webhook, so it would also refuse a privileged container that the webhook
-        // added.
+        // Check that Pod Security refuses a privileged container. Pod Security runs after mutating webhooks, so the
+        // webhook could not add a privileged container either.
         const privileged = podWith({ [ANNOTATION.cluster]: "probe" }, { securityContext: { privileged: true } });
         expect(await tryCreate(k8s, chosen, privileged)).toContain("violates PodSecurity");
         await enforce(chosen, "privileged");

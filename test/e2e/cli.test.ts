@@ -1,4 +1,4 @@
-/** The command line tool as a user runs it: the bundle, a kubeconfig, a real group. */
+/** Runs the bundled command line tool against a real group, with a kubeconfig, as a user would. */
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -33,7 +33,7 @@ test("status, explain, doctor, switchover and history of a real group; without t
   const name = `${space.namespace}/cache`;
   const { master } = await group.whole(EXPECTED);
 
-  // The output shows the handlers' view, which can be older than the state that the test has read.
+  // Retry, because `status` shows the handlers' view, which can lag behind the real state.
   await waitUntil("status to be ok", VIEW_MS, async () => {
     const status = await cli("status", name);
     expect(status.stdout).toMatch(new RegExp(`^${name}  ok\\n  master   ${master} since `));

@@ -37,8 +37,8 @@ const ARM_TRIES = 5;
  */
 const TAKEN_OVER_MS = 20_000;
 /**
- * Time limit in ms for the first write after another process has taken the Lease. That takeover needs about 3 s, so
- * the 10 s pause of a hand-over can expire within this limit even if the new leader does not lift it.
+ * Timeout in ms for the first write after the Lease has a new holder. The limit does not prove that the new leader
+ * unpauses writes: a hand-over's 10 s pause may expire first, because the Lease takeover already took about 3 s.
  */
 const GAP_MS = 9000;
 /** The longest gap in writes, in ms, that a hand-over may cause. */
@@ -48,18 +48,18 @@ const HANDOVER_GAP_MS = 3000;
  * limit, so the test also checks that the handlers began the failover.
  */
 const WITHOUT_LEADER_GAP_MS = 9000;
-/** Only after this time (down-after, in ms) does Sentinel itself begin a failover. */
+/** Sentinel's down-after, in ms. Sentinel starts no failover of its own before this time has passed. */
 const DOWN_AFTER_MS = 5000;
 /**
- * Matches the causes of a failover for which the handlers have their own proof of the master's death
- * (handlers/policies/proof.ts). If the sentinels detect the death, the cause is "… sentinels report it as down".
+ * Matches a failover's `cause` if the handlers detected the dead master themselves (handlers/policies/proof.ts). Does
+ * not match the cause "… sentinels report it as down".
  */
 const PROOF = /connections to it are refused, and replica|the kubelet reports that its container ended|its process restarted/;
 
 let breakpoint: Breakpoint | undefined;
 afterEach(() => breakpoint?.close());
 
-/** Also waits until deleted pods are gone, because such a pod can hold the Lease for some more seconds. */
+/** Waits for exactly two Ready handler pods. Terminating pods must be gone, because they may still hold the Lease. */
 async function twoHandlers(k8s: K8s): Promise<void> {
   await waitUntil("two replicas of the handlers", WHOLE_MS, async () => {
     const pods = await allHandlerPods(k8s);
@@ -143,8 +143,8 @@ describe.each(moments(STEPS))("the leader dies in a $kind at: $step", (moment) =
 });
 
 /**
- * The cases in which the leader is dead. If `led` is true, another replica already holds the Lease when the master
- * dies, so the failover is a normal one. If `led` is false, the Lease must expire first.
+ * The cases in which the handlers' leader dies before a failover. `led` says whether a new leader already holds the
+ * Lease when the Redis master dies. If not, the handlers can act only after the Lease has expired.
  */
 const ALONE = [
   { when: "since longer than its Lease", led: true, gapMs: DOWN_AFTER_MS },
@@ -159,7 +159,7 @@ describe.each(ALL ? ALONE : [])("the replica of the handlers that leads is dead 
     await space.client.startWriters(await group.throughService());
     await twoHandlers(k8s);
     const dead = await leader(k8s);
-    // SIGSTOP keeps the process from releasing its Lease. The liveness probe restarts it only after 2 minutes.
+    // Simulate a dead leader with SIGSTOP, so it cannot release its Lease. A liveness restart comes only after 2 min.
     const stop = async (): Promise<void> => await signal(k8s, SYSTEM, dead, "redis-ha", "SIGSTOP");
     const other = async (): Promise<number> => await takenOver(dead, async () => await leader(k8s));
     try {

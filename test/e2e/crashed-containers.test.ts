@@ -11,7 +11,10 @@ import { waitUntil } from "./lib/wait.ts";
 const THREE = { replicas: 2, sentinels: 3 };
 const KEYS = 1000;
 
-/** If /data/slow exists, the container's start takes longer than `RECOVERY.pendingMs` (model/timing.ts). */
+/**
+ * If /data/slow exists, Redis starts 12 s late. This exceeds the short time for which a recovery normally waits for a
+ * pod without a volume (`RECOVERY.pendingMs` in model/timing.ts).
+ */
 const MANIFEST = `
 apiVersion: apps/v1
 kind: Deployment

@@ -1,6 +1,6 @@
 /**
- * Tests what a compromised webhook can write into a pod or a master Service of a dedicated namespace (ADR 0104). The
- * admission policies see only the changed object, so the tests send such objects directly, as dry runs.
+ * Tests the admission policies that limit a compromised webhook in a namespace dedicated to redis-ha (ADR 0104). The
+ * policies see only the final object, so the tests send the malicious objects directly, as dry runs.
  * chosen-namespaces.test.ts runs a real group in a dedicated namespace.
  */
 import { expect } from "vitest";
@@ -18,7 +18,7 @@ const volume = (source: object) => ({ volumes: [{ name: "added", ...source }] })
 const projected = (source: object) => volume({ projected: { sources: [{ configMap: { name: "any" } }, source] } });
 const variable = (name: string) => ({ name: "A", valueFrom: { secretKeyRef: { name, key: "k" } } });
 
-/** The parts of a pod spec that give a container this Secret. */
+/** Returns one pod spec fragment for each way in which a container can read this Secret. */
 const waysTo = (name: string): object[] => [
   ...[{ env: [{ name: "B", value: "b" }, variable(name)] }, { envFrom: [{ prefix: "A", secretRef: { name } }] }].flatMap(
     (use) => [
@@ -49,7 +49,9 @@ async function tryPod(k8s: K8s, namespace: string, spec: object, annotations: ob
   return await request.then(() => ADMITTED, messageOf);
 }
 
-/** Runs the command in the refusal of this pod, and waits until the API server admits the pod. */
+/**
+ * Expects the pod to be refused. Runs the kubectl command that the error suggests, and waits until the pod is admitted.
+ */
 async function allowPod(k8s: K8s, namespace: string, spec: object): Promise<void> {
   const refusal = await tryPod(k8s, namespace, spec);
   expect(refusal).toContain("This namespace is dedicated to redis-ha");
@@ -127,7 +129,7 @@ test("a pod of a dedicated namespace gets only allowed credentials, and a comman
     await expectAll([{ serviceAccountName: "deployer" }, { serviceAccount: "deployer" }], "the ServiceAccount deployer.");
     const code = "$(id)-redis-ha";
     await expectAll([volume({ secret: { secretName: code } }), { imagePullSecrets: [{ name: code }] }], "secrets=NAME");
-    // The policy must treat each of these texts as one name, and must not loop over its parts.
+    // Try huge Secret names and names with commas. The policy must treat each as one name, and must not split it.
     const longNames = ["a,".repeat(150_000), `${"a".repeat(500_000)}-redis-ha`, "a-redis-ha,b-redis-ha"];
     await expectAll(
       longNames.map((secretName) => volume({ secret: { secretName } })),

@@ -1,7 +1,7 @@
 /**
- * Tests that a group's pods are spread, and that a drain waits for the data. Also tests that redis-ha's disruption
- * budget selects no pod while a user's budget exists. The client connects through a NodePort and a load balancer, like
- * a client outside the cluster.
+ * Tests that a group's pods are spread across nodes, and that a drain loses no writes. Also tests that redis-ha
+ * disables its PodDisruptionBudget while a user's budget exists. The client connects through a NodePort and a load
+ * balancer, like a client outside the cluster.
  */
 import { expect } from "vitest";
 import { NO_ADDRESS } from "../../handlers/service/service-fact.ts";
@@ -39,8 +39,8 @@ const USER_BUDGET = "mine";
 const internalIp = ({ status }: Node): string => status?.addresses?.find(({ type }) => type === "InternalIP")?.address ?? "";
 
 /**
- * The test cluster has no load balancers. The test writes the status that a cloud's controller would write, and
- * kube-proxy does the rest.
+ * Checks that the master is reachable at a load balancer's address. The test cluster has no load balancers, so this
+ * function writes the address into the Service's status. kube-proxy then routes that address.
  */
 async function loadBalanced({ k8s, group, space }: { k8s: K8s; group: Group; space: Space }): Promise<void> {
   const { run } = commandLine(ownCluster());

@@ -1,6 +1,6 @@
 /**
- * `redis-ha doctor` on a cluster with most of the problems that it can detect. Then the test repairs them as doctor
- * advises, and doctor finds nothing more than hints.
+ * Creates most of the problems that `redis-ha doctor` can detect, and checks that it reports them. After the advised
+ * repairs, doctor must report only findings of the level "hint".
  */
 import { join } from "node:path";
 import { expect } from "vitest";
@@ -52,9 +52,7 @@ async function patchJson(k8s: K8s, kind: string, name: string, operations: reado
   await k8s.kubectl(["patch", kind, name, "--type=json", "-p", JSON.stringify(operations)]);
 }
 
-/**
- * Breaks one group in several ways. Returns a function that undoes the changes that `redis-ha install` does not repair.
- */
+/** Breaks one group in several ways. Returns an undo function, because `redis-ha install` does not repair the group. */
 async function breakGroup(k8s: K8s, { namespace, apply }: Space): Promise<() => Promise<void>> {
   await apply({
     yaml: "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: deny }\nspec: { podSelector: {}, policyTypes: [Ingress] }\n",
@@ -98,12 +96,15 @@ const PLAIN_POD = {
   spec: { containers: [{ name: "redis", image: "docker.io/library/redis:7" }], nodeSelector: { nobody: "has-it" } },
 };
 
-/** Creates the problems of the whole cluster. Returns a function that restores the parts that redis-ha does not own. */
+/**
+ * Breaks the handlers' rights, the webhook's failure policy and the cluster's DNS. Returns a function that restores
+ * DNS. `redis-ha install` repairs the rest.
+ */
 async function breakCluster(k8s: K8s): Promise<() => Promise<void>> {
   const { rules } = await k8s.kube.get<{ rules: { resources: string[] }[] }>(CLUSTER_ROLE);
   const secrets = rules.findIndex(({ resources }) => resources.includes("secrets"));
-  // Take away the right to create Secrets. No group is created meanwhile, so redis-ha sends no request that would
-  // be refused. A refused request would fail rights.test.ts.
+  // Remove the right to create Secrets. rights.test.ts fails if any request of redis-ha was denied. No request is
+  // denied here, because no group is created while the right is missing.
   await patchJson(k8s, "clusterrole", "redis-ha-groups", [{ op: "replace", path: `/rules/${secrets}/verbs`, value: ["get"] }]);
   await patchJson(k8s, "mutatingwebhookconfiguration", WEBHOOK_CONFIGURATION, [
     { op: "replace", path: "/webhooks/0/failurePolicy", value: "Ignore" },
@@ -115,10 +116,10 @@ async function breakCluster(k8s: K8s): Promise<() => Promise<void>> {
 }
 
 async function expectAllProblems(k8s: K8s, { namespace }: Space, cli: CommandLine): Promise<void> {
-  // Doctor warns only if one Event counts enough repairs, and each handler pod counts only its own repairs. So cause
-  // one more repair each time that the caller retries this function.
+  // Cause one more selector repair on each retry. Doctor warns only when the `count` of a single Event is high enough,
+  // and earlier repairs may be split between the Events of two handler pods.
   await misroute(k8s, namespace);
-  // A renewTime in the future looks like a wrong clock. The kubelet corrects it within 10 s.
+  // Simulate clock skew: set the renewTime of the node's Lease to the future. The kubelet corrects it within 10 s.
   const renewTime = new Date(Date.now() + HOUR_MS).toISOString().replace("Z", "000Z");
   await k8s.kube.mergePatch("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node-1", { spec: { renewTime } });
   const answer = await doctor(cli, "-n", namespace);
@@ -145,7 +146,7 @@ async function uninjected(k8s: K8s, namespace: string, cli: CommandLine): Promis
   expectFound(await doctor(cli, "-n", namespace), [wanted]);
 }
 
-/** Publishes an expired CA, as after a long time without redis-ha. */
+/** Puts an expired CA into the webhooks' caBundle, as if redis-ha had been down for too long to renew it. */
 async function expireAuthority(k8s: K8s): Promise<void> {
   const caBundle = Buffer.from((await makeAuthority(DAY_MS, Date.now() - 8 * DAY_MS)).cert).toString("base64");
   const { webhooks = [] } = await k8s.kube.get<MutatingWebhookConfiguration>(CONFIGURATION);

@@ -31,8 +31,8 @@ const OF_THE_GROUP: readonly Reason[] = [
   REASON.Recovered,
 ];
 /**
- * The Events that the Deployment must have too. It lacks the Events of the group's first second, because redis-ha has
- * not found the pods' workload by then.
+ * The Events that must also appear on the Deployment. The earliest Events are not among them, because redis-ha needs
+ * about a second to find the Deployment of a new group.
  */
 const OF_THE_WORKLOAD: readonly Reason[] = [REASON.FailedOver, REASON.SecretRestored, REASON.Recovered];
 
@@ -46,7 +46,7 @@ test("a start, a failover, a deleted Secret and the loss of all pods: the Events
   const policy = await k8s.kube.get<NetworkPolicy>(policyPath);
   // The three rules cover the servers, the guard, and all other ports.
   expect(policy.spec?.ingress).toHaveLength(3);
-  // Open the policy, as another program could. redis-ha must restore the policy.
+  // Change the NetworkPolicy to allow all ingress, as another program might. redis-ha must revert the change.
   await k8s.kube.mergePatch(policyPath, { spec: { ingress: [{}] } });
 
   const password = await group.password();

@@ -17,8 +17,9 @@ const HANDOVER_GAP_MS = 3000;
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
 /**
- * Checks that exactly one timeline has started since the time `since` (ms), and that it has at least these steps. Both
- * replicas of the handlers must serve the timeline, and each step must be in the metrics.
+ * Checks that exactly one new timeline (the record of a change of master) exists, with at least these steps. Both
+ * handler pods must serve the timeline, and each step must be in the metrics.
+ * @param since a Unix time in ms; earlier timelines are ignored
  */
 async function checkTimeline(group: Group, since: number, kind: Timeline["kind"], steps: readonly string[]): Promise<void> {
   const { k8s } = group;

@@ -23,9 +23,8 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
   timeout: 300_000,
 }, async ({ k8s, space }) => {
   const group = space.group();
-  // Disable the guard (docs/guard.md). It lowers down-after when the master has been lost for 0.8 s. The sentinels
-  // could then report the master as down before the kubelet does, but the last part of this test needs the kubelet's
-  // report first.
+  // Disable the guard (docs/guard.md), because it lowers down-after 0.8 s after the loss of the master. In the last
+  // part of this test, the kubelet must report the master's death before the sentinels do.
   await space.apply({ yaml: annotatedQuickstart(ANNOTATION.guard, "disabled") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   await space.client.startWriters(await group.throughService());
@@ -34,7 +33,7 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
   const history = await group.history();
   const nodes = await refuseHandlers(k8s, master.ip);
   try {
-    // Use the handlers' view only to see that the firewall works. The result is read from the group itself.
+    // Ask the handlers only to confirm that the firewall blocks them. The later checks read the group directly.
     await waitUntil(`every handler to be refused for ${REFUSED_MS} ms`, 30_000, async () => {
       for (const { pod, groups } of await groupStatuses(k8s)) {
         const status = groups.find(({ namespace }) => namespace === space.namespace);
@@ -56,7 +55,8 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
     expect(noticedIn(undisturbed), JSON.stringify(undisturbed)).toEqual([]);
     expect(servedGapMs(undisturbed)).toBeLessThan(MAX_GAP_MS);
 
-    // Kill the master behind the same firewall. The replicas lose their links, which is a second proof of its death.
+    // Now kill the master, with the firewall still in place. Refused connections alone did not cause a failover. This
+    // time the replicas also lose their links, which confirms that the master is dead.
     await underFault(group, "kill -9 behind the firewall", EXPECTED, async (pod) => {
       await signal(k8s, space.namespace, pod, "redis", "SIGKILL");
       await waitUntil("a promotion", 20_000, async () => {
@@ -72,8 +72,8 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
     for (const node of nodes) await unfilter(k8s, node);
   }
 
-  // In this part only the kubelet can report the death. A firewall hides the death from the replicas, and the container
-  // stays down for 10 s, because this is its second restart.
+  // Last part: only the kubelet can report the master's death, because a firewall hides it from the replicas. Kill the
+  // same container again, so that the kubelet's restart backoff keeps it down for 10 s.
   await handBack(k8s, group, master.name);
   const groupNodes = await nodesOf(group);
   try {

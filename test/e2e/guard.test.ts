@@ -83,7 +83,7 @@ test("a master that is cut off is replaced before down-after, also after a late 
 }) => {
   const group = await guardedGroup(space, NEVER_MS);
   await space.client.startWriters(await group.throughService());
-  // The other guards learn only from the next heartbeat that the master's guard is armed.
+  // Wait 2 s, so that a heartbeat can tell the other guards that the master's guard is armed.
   await space.client.calm();
   const { name, ip } = await group.master();
   const pods = await group.pods();

@@ -135,8 +135,8 @@ describe.each(ALL ? ["store"] : [])("the StatefulSet %s", (name) => {
     const group = space.group(name);
     await space.apply({ file: join(EXAMPLES, "statefulset.yaml") });
     await whole(group);
-    // A StatefulSet replaces its last pod first. If that pod is the master, the roll-out later replaces the new master
-    // too, which needs a second hand-over. So first move the master to pod 0.
+    // Move the master away from the last pod, which a StatefulSet replaces first. Otherwise the roll-out would cause
+    // two hand-overs: one at the start, and another when it reaches the new master.
     if ((await group.master()).name === `${name}-2`) {
       await ask(group, `${name}-0`);
       await another(group, `${name}-2`);
@@ -187,8 +187,8 @@ describe.each(ALL ? ["deleted"] : [])("without handlers the master's pod is %s",
       });
       say(`${how} without handlers: ${before.name} → ${after}`);
     });
-    // After a failed attempt to create a pod, the ReplicaSet controller backs off. Any change of the ReplicaSet makes
-    // the controller retry at once.
+    // Annotate the ReplicaSet, so that its controller replaces the deleted pod at once. The controller may be in
+    // backoff after a failed attempt to create the pod.
     await k8s.kubectl(["-n", space.namespace, "annotate", "replicasets", "--all", "redis-ha-test/again=now"]);
     await whole(group);
     expect((await verdict(group)).missing).toBe(0);

@@ -1,6 +1,7 @@
 /**
- * The webhook's match condition skips its loop over the annotation keys if a pod has over 1000 annotations, because
- * that CEL loop would take many seconds. It then looks only for the annotation `cluster`.
+ * The webhook's match condition normally searches a pod's annotations for any `redis-ha.io/` key. With very many
+ * annotations, that CEL loop would take many seconds. So above 1000 annotations, the condition looks only for
+ * `redis-ha.io/cluster`.
  */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";

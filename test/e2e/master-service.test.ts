@@ -21,8 +21,8 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
  */
 const COUNTS_MS = 60_000;
 /**
- * An application that gets the password from the Secret through an environment variable. Each command has a time limit
- * (docs/clients/README.md), because a connection to a master whose pod has just ended gets no answer.
+ * An application that gets the password from the Secret through an environment variable. Each command has a timeout,
+ * because it could otherwise hang when the master's pod terminates (docs/clients/README.md).
  */
 const APPLICATION = `
 apiVersion: v1
@@ -70,8 +70,8 @@ test("another pod uses the DNS name and the Secret's password during a failover;
       .filter((line) => /^\d+$/.test(line))
       .map(Number);
   };
-  // The pod may start late and then wait for the new master. Ten more counts after the fault prove that the application
-  // has reached the new master.
+  // Wait for ten more increments, which prove that the application has reached the new master. This can take a while,
+  // because the application's pod may start late.
   const before = (await counts()).length;
   const numbers = await waitUntil("ten more counts of the application", COUNTS_MS, async () => {
     const now = await counts();
@@ -85,7 +85,7 @@ test("another pod uses the DNS name and the Secret's password during a failover;
 });
 
 const RESETS_MS = 4000;
-/** Each replica of the handlers repairs the selector three times without a delay, then once a second. */
+/** Repairs are rate-limited. Each of the two handler replicas may make a burst of three, then one per second. */
 const MOST_REPAIRS = 2 * (3 + RESETS_MS / 1000 + 1);
 
 test("another program resets the selector again and again: it is repaired, counted and reported, without a race", async ({
@@ -142,7 +142,7 @@ test("another program resets the selector again and again: it is repaired, count
   say(`the selector was reset ${resets} times in ${RESETS_MS} ms, counted ${repairs} times`);
   expect(resets, "repaired again and again").toBeGreaterThan(3);
   expect(resets, "but not in a race").toBeLessThanOrEqual(MOST_REPAIRS);
-  // Each replica of the handlers counts the resets that it sees. Two resets in quick succession can count as one.
+  // The metric may be lower than the number of resets, because the handlers can count two quick resets as one.
   expect(repairs).toBeGreaterThanOrEqual(resets / 2);
   await waitUntil("the Events about all of it", 5000, async () => expect(await countEvents()).toBeGreaterThanOrEqual(resets / 2));
   expect(await group.history(), "no change of master").toEqual(history);

@@ -17,7 +17,7 @@ import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const ANNOTATED = { "redis-ha.io/cluster": "cache" };
-/** Rights that a short run does not need. */
+/** Rights that may stay unused in this short test. */
 const RARE = [
   "patch /events",
   "get apps/replicasets",
@@ -82,8 +82,8 @@ test("overlays/namespaced: a group runs and fails over with Roles only, and othe
     await withNamespace(
       k8s,
       async (other) => {
-        // No installation serves this namespace. The label also excludes the namespace from the cluster-wide
-        // installation. That installation's webhook has no replicas now, so the API server would refuse the pod.
+        // Check that the namespaced installation ignores a pod in another namespace. The label below disables the
+        // cluster-wide webhook there. That webhook is scaled to 0, so a call to it would fail the request.
         const pod = await k8s.kube.create<Pod>(PATH.pods(other), plainPod("asks", ANNOTATED));
         expect(pod.metadata?.labels ?? {}).not.toHaveProperty([LABEL.instance]);
         const { items } = await k8s.kube.list<object>(PATH.services(other));

@@ -28,8 +28,8 @@ const REFUSED = "READONLY";
 /** The number of open connections of each kind: idle, reading and subscribed. */
 const EACH = 3;
 /**
- * The most writes of the four writers that may be lost. The master loses the writes that it had not replicated when it
- * was stopped, and the writes that it accepts in the first 0.1 s after it resumes (docs/promise.md).
+ * The maximum number of writes that may be lost when the master gets SIGSTOP and later resumes. Unreplicated writes are
+ * lost. So are writes that the old master accepts in the first 0.1 s after it resumes (docs/promise.md).
  */
 const STOPPED_LOST = 20;
 /** The group's down-after: the smallest allowed value, to shorten the second test's wait for Sentinel. */
@@ -88,9 +88,9 @@ async function allLeft(client: ClientPod, old: string, withinMs: number): Promis
 }
 
 /**
- * Returns the time, by the client's clock, since which all new connections reach the new master. This is the end of the
- * gap in writes, or the last READONLY error if that is later. After the gap, the node may still route a single
- * connection to the former master (ADR 0040).
+ * Returns the time at which routing switched to the new master, by the client's clock. Usually this is the end of the
+ * gap in writes. But a node may still route a connection to the former master after the gap (ADR 0040). In that case,
+ * returns the time of the last READONLY error.
  */
 async function routedAt(client: ClientPod): Promise<{ at: number; stallMs: number }> {
   const { gapStartedAt, gapMs, stallMs, lastErrorAt } = await client.window();

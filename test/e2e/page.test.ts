@@ -1,4 +1,4 @@
-/** The page in Chromium on the real cluster, through `redis-ha dashboard`, during a failover. */
+/** Opens the web page of `redis-ha dashboard` in Chromium, and checks it during a failover on the real cluster. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { env } from "node:process";
@@ -18,8 +18,8 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const SEEN_MS = 30_000;
 
 /**
- * Saves a screenshot for docs/page if REDIS_HA_SHOTS names a folder. The test does not write docs/page/now.png, which
- * is a cropped copy of group-light.png.
+ * Saves a screenshot for docs/page in the folder REDIS_HA_SHOTS, if that variable is set. To update docs/page/now.png,
+ * crop the screenshot group-light.png yourself.
  */
 async function saveScreenshot(page: Page, name: string): Promise<void> {
   const folder = env.REDIS_HA_SHOTS;

@@ -32,7 +32,7 @@ test("a group that was removed completely can be created again under the same na
   const password = await group.password();
   const inside = ["-n", space.namespace];
   await k8s.kubectl([...inside, "delete", "deployment", "cache", "--wait=false"]);
-  // Do not force the deletion: the old sentinels would keep running, and would name the old master to the new group.
+  // Do not force the deletion. The old sentinels would keep running and give the new group the old master's address.
   await k8s.kubectl([...inside, "delete", "pods", "-l", "app=cache", "--grace-period=1"]);
   await k8s.kubectl([...inside, "delete", "services,secrets", "-l", "redis-ha.io/cluster=cache"]);
 

@@ -1,7 +1,7 @@
 /**
- * Compares the rights in the manifests with the requests of the whole run, from the audit logs of all clusters. This
- * file runs after all others (lib/file-order.ts). Run alone, it covers only what a kept cluster (REDIS_HA_KEEP=1) has
- * logged.
+ * Compares the RBAC rules in the manifests with the API requests in the audit logs of all test clusters. This file runs
+ * after all others (lib/file-order.ts), so that the logs are complete. To run it alone, first run the other tests with
+ * REDIS_HA_KEEP=1, which keeps the clusters and their logs.
  */
 import { expect, test } from "vitest";
 import { DEPLOYMENT } from "../../model/names.ts";
@@ -11,9 +11,9 @@ import { askedBy, grantedBy, unusedOf } from "./lib/rights.ts";
 import { say } from "./lib/wait.ts";
 
 test.for([
-  // Refusals are ignored for the rights in the files of `unbound` and `former`.
-  // `unbound`: a namespace can lack the RoleBinding for these rights for a while.
-  // `former`: only for the pods of version 0.1, which had these rights. webhook-rollout.test.ts starts such pods.
+  // `unbound` and `former` list manifests whose rights may be denied without failing the test.
+  // `unbound`: these rights need a RoleBinding, which a namespace can lack for a while.
+  // `former`: version 0.1 had these rights. They may be denied only to the 0.1-style pods of webhook-rollout.test.ts.
   {
     name: "redis-ha",
     roles: ["base/cluster-role.yaml", "base/group-rights.yaml", "base/secret-rights.yaml", "base/role.yaml"],
@@ -32,7 +32,7 @@ test.for([
   expect(requests).toBeGreaterThan(0);
   const granted = grantedBy(...roles);
   expect([...asked.denied].map(([right, example]) => `${right} was denied: ${example}; add it to a role`)).toEqual([]);
-  // `bind` is checked within the request that creates a RoleBinding, so the log does not show it.
+  // Skip the verb `bind`. The audit log never shows it, because it is checked as part of creating a RoleBinding.
   expect(
     unusedOf(
       granted.filter(({ right }) => !right.startsWith("bind ")),

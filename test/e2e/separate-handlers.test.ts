@@ -34,7 +34,7 @@ const untilLed = (k8s: K8s, namespace: string | undefined): Promise<void> =>
 const scale = (k8s: K8s, name: string, replicas: number): Promise<unknown> =>
   k8s.kubectl(["-n", SYSTEM, "scale", "deployment", name, `--replicas=${replicas}`]);
 
-/** Acts as a person who has the token of the handlers of `own`. */
+/** Impersonates the handlers of the namespace `own`, and checks that they cannot access the namespace `other`. */
 async function expectConfined(k8s: K8s, own: string, other: string): Promise<void> {
   const as = (namespace: string, command: string): Promise<string> =>
     k8s
@@ -100,7 +100,7 @@ test("a group fails over while the handlers of another namespace are down", { ti
       await expectConfined(k8s, space.namespace, other);
       const { used, denied } = await askedBy(SYSTEM, [ownCluster()], { name: handlersAccount(space.namespace) });
       expect(used.size).toBeGreaterThan(0);
-      // The handlers bind the role for Secrets after their first read is denied.
+      // A denied read of a Secret is expected. The handlers create their RoleBinding for Secrets only after a denial.
       expect([...denied].filter(([right]) => right !== "get /secrets")).toEqual([]);
 
       await scale(k8s, DEPLOYMENT.handlers, 1);

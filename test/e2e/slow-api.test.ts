@@ -13,14 +13,11 @@ import { deadWebhook, refusedOf } from "./lib/slow-api.ts";
 import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
-/**
- * Requests are refused for at least this time after the master's death, in ms, and until redis-ha has tried to move the
- * Service.
- */
+/** The minimum time for which the API server refuses requests after the master's death, in ms. */
 const REFUSED_MS = 2000;
 /**
- * How long the test waits for a refused patch of the Service, in ms. If the handlers lose the Lease first, they send
- * the patch only after Sentinel has failed over.
+ * Timeout in ms for the handlers to try a patch of the Service. It is long because the handlers may lose the Lease.
+ * Without the Lease, they send the patch only after Sentinel has failed over.
  */
 const TRIED_MS = 10_000;
 /** The longest time for which the API server refuses requests, in s. The test ends the refusals earlier. */
@@ -28,8 +25,8 @@ const NO_SEATS_S = 30;
 /** How long the rest of the failover may take on a busy machine, in ms. */
 const FAILOVER_MS = 8000;
 /**
- * How long the test delays each change of a Service, in s. The delay must exceed the 2 s after which redis-ha sends a
- * second patch, so that the test covers that patch.
+ * How long the test delays each change of a Service, in s. redis-ha sends a second patch if the first takes over 2 s.
+ * This delay is longer, so that the test covers the second patch.
  */
 const SLOW_S = 4;
 
@@ -69,7 +66,7 @@ test("refused for lack of seats (429), then delayed by a dead webhook: the maste
   try {
     const slow = await underFault(group, `kill -9 while a change of a Service takes ${SLOW_S} s`, EXPECTED, kill);
     expect(slow.gapMs).toBeGreaterThan(SLOW_S * 1000);
-    // If another program changes the Service meanwhile, the patch is refused with a conflict and sent once more.
+    // Allow time for two slow patches. A concurrent change of the Service causes a conflict and a retry.
     expect(slow.gapMs).toBeLessThan(2 * SLOW_S * 1000 + FAILOVER_MS);
   } finally {
     await end();

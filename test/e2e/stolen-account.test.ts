@@ -1,7 +1,7 @@
 /**
- * Sends requests with which a thief of redis-ha's ServiceAccount tokens could take over the cluster. The API server
- * must refuse these requests, and still allow what redis-ha needs. The thief's writes are dry runs, which the API
- * server checks like real requests.
+ * Acts as an attacker who has stolen redis-ha's ServiceAccount tokens and tries to take over the cluster. The API
+ * server must refuse the attacks, and still allow what redis-ha needs. The attacker's writes are dry runs, which the
+ * API server checks like real requests.
  */
 import { expect } from "vitest";
 import { givenBack, originalOf } from "../../handlers/act/give-back.ts";
@@ -208,7 +208,7 @@ test("the handlers cannot redirect or isolate other applications", async ({ k8s,
 
 const OWN = { [LABEL.managedBy]: MANAGED_BY };
 const OWNER = { apiVersion: "v1", kind: "Namespace", name: "gone", uid: "gone" };
-/** Metadata by which other programs select an object, or by which Kubernetes deletes or keeps it. */
+/** Metadata that redis-ha must not write: labels and annotations of other programs, finalizers, and owners. */
 const FOREIGN = [
   { labels: { ...OWN, owner: "helm" } },
   { annotations: { "external-dns.alpha.kubernetes.io/hostname": "shop.example.org" } },

@@ -17,9 +17,7 @@ const ORDERS = [
   ["replica", "sentinel", "first"],
 ] as const;
 
-/**
- * Throws unless the containers of at least `least` pods run. The test waits for that before it applies the next file.
- */
+/** Throws if too few pods have running containers. `least` is the minimum number of pods. */
 async function expectStarted(group: Group, least: number): Promise<void> {
   const pods = await group.pods();
   const started = pods.filter((pod) => pod.status?.containerStatuses?.every(({ state }) => state?.running !== undefined));
@@ -28,7 +26,7 @@ async function expectStarted(group: Group, least: number): Promise<void> {
 
 const PODS = { first: 1, sentinel: 3, replica: 2 };
 
-// These tests do not measure how long writes stop, so two groups may start at the same time.
+// These tests can run concurrently, because they measure no timing that the extra load could distort.
 describe.concurrent("three Deployments: master, sentinels, replicas", () => {
   test.for(ORDERS)("applied in the order %s, %s, %s", async (order, { space }) => {
     const group = space.group();

@@ -27,16 +27,16 @@ async function claims(k8s: K8s, { namespace }: Group, pods: readonly string[]): 
 }
 
 /**
- * Replaces the PVCs of the pods `fresh` (now the master) and `stale` with empty PVCs of the same names. Only the pod
- * `last` still has data, but its node is cordoned. Checks that the group halts and promotes no empty pod, and then
- * requests the promotion of `last`.
+ * Checks that the group halts instead of promoting a pod with an empty volume. Recreates the PVCs of the pods `fresh`
+ * (now the master) and `stale`. Only the pod `last` keeps its data, but its node is cordoned. After the halt, requests
+ * the promotion of the pod `last`.
  */
 async function volumesMadeAnew(k8s: K8s, { group, last, fresh, stale, node, other }: Outage): Promise<void> {
   const { namespace } = group;
   const emptied = [fresh, stale].sort();
   const before = await claims(k8s, group, emptied);
   try {
-    // Remove `last` first. Otherwise it could be elected while the other pods end.
+    // Delete the pod `last` before the others. Otherwise it could become the master while they terminate.
     await goneFrom(k8s, group, [last], [node]);
     // Do not wait for the deletion: Kubernetes removes a claim only after its pod is gone.
     await k8s.kubectl(["-n", namespace, "delete", ...emptied.map((pod) => `pvc/data-${pod}`), "--wait=false"]);
@@ -172,7 +172,7 @@ describe("all pods of a StatefulSet are deleted at once", () => {
     expect(await masters(group)).toEqual([]);
     const event = await waitForEvent(k8s, space.namespace, "Service", "store-master", REASON.HaltedManualRecovery);
     expect(event.type).toBe("Warning");
-    // `redis-ha promote` makes the request that the halt message on the Service describes.
+    // The halt message suggests an annotation that promotes a pod. Set that annotation with `redis-ha promote`.
     const { run, atTerminal } = commandLine(ownCluster());
     const name = `${space.namespace}/store`;
     await waitUntil("status to show the halt", 30_000, async () => {

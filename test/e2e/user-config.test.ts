@@ -68,7 +68,7 @@ test("a user's redis.conf, args and CONFIG SET apply on every pod, also after a 
   await space.apply({ yaml: OWN_CONFIG });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   await eachHas(group, IN_FORCE);
-  // All servers had the same settings, so none was copied.
+  // redis-ha copies the master's settings to replicas that differ. No replica differs yet, so expect no Event.
   const copied = async (): Promise<string[]> =>
     (await eventsSoFar(k8s, space.namespace, "Service", "cache-master"))
       .filter(({ reason }) => reason === REASON.SettingsCopied || reason === REASON.SettingRefused)

@@ -15,7 +15,7 @@ const ROLLED_OUT_MS = 180_000;
 /** The Secret with more users for applications. */
 const MORE_USERS = "cache-users";
 
-/** For each command of an application: `served`, `refused` (NOPERM), or the text of another error. */
+/** Runs the commands as an application. Each result is `served`, `refused` (NOPERM), or the text of another error. */
 async function answers(group: Group, ...commands: readonly (readonly string[])[]): Promise<string[]> {
   const replies = await group.client.commands(await group.throughService(), commands);
   return replies.map((one) => ("error" in one ? (one.error.startsWith("NOPERM") ? "refused" : one.error) : "served"));
@@ -53,7 +53,7 @@ test("a running group gets separate users and loses them again without a lost wr
   await k8s.kube.mergePatch(PATH.secrets(space.namespace, MORE_USERS), {
     stringData: { [USERS_FILE]: `user shop on >second ${rules}` },
   });
-  // The kubelet reads a changed Secret within about a minute, but at once if the pod changes.
+  // Annotate the pods, so that the kubelet reloads the Secret at once instead of up to a minute later.
   await k8s.kubectl(["-n", space.namespace, "annotate", "pods", "-l", "app=cache", "example.com/look=again"]);
 
   await space.client.startWriters(await group.throughService());

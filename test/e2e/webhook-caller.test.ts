@@ -75,7 +75,7 @@ test("with --client-ca only the API server gets an answer", async ({ k8s }) => {
       if (ip === undefined) throw new Error("no pod has one");
       return ip;
     });
-    // In TLS 1.3 the refusal arrives as an alert after the handshake seemed complete.
+    // Expect a TLS alert or a reset. In TLS 1.3 the refusal arrives only after the client has finished its handshake.
     expect(await ask(cluster, address, undefined)).toMatch(/CERTIFICATE_REQUIRED|ECONNRESET/);
     expect(await ask(cluster, address, "scheduler"), "a certificate of the same CA with another name").toBe("403");
     expect(await ask(cluster, address, "webhook-client"), "the review itself is empty").toBe("400");
@@ -85,7 +85,7 @@ test("with --client-ca only the API server gets an answer", async ({ k8s }) => {
 }, 240_000);
 
 test("the webhook refuses a request through the API server's proxy for pods", async ({ k8s }) => {
-  // The ending pods of the previous test still require a client certificate.
+  // Skip terminating pods. They are left from the previous test, and still require a client certificate.
   const pod = (await webhookPods(k8s)).find(({ metadata }) => metadata?.deletionTimestamp === undefined);
   const path = `${PATH.pods(SYSTEM)}/https:${pod?.metadata?.name}:8443/proxy/mutate/pods`;
   await expect(k8s.kube.create(path, {})).rejects.toThrow("the webhook answers no request through a proxy");

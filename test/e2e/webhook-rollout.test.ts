@@ -16,8 +16,8 @@ import { test } from "./lib/scenario.ts";
 import { say, waitUntil } from "./lib/wait.ts";
 
 /**
- * How many times the test damages the Secret. The number exceeds the number of webhook replicas, so one replica must
- * repair the Secret at least twice.
+ * How many times the test corrupts the Secret with the webhook's certificates. With two webhook replicas, one replica
+ * must then repair the Secret at least twice.
  */
 const DAMAGES = 3;
 /** The number of admissions per second. */
@@ -142,7 +142,7 @@ test("back to the version with one Deployment, and the upgrade to two", async ({
           await untilWhole(k8s);
         });
         say(`${what}: no leader for ${without.toFixed(0)} ms`);
-        // Twice the duration of the Lease, because pods start slowly on a busy machine.
+        // Allow twice the duration of the Lease, because pods start slowly on a busy machine.
         expect(without).toBeLessThan(2 * LEADERSHIP.leaseMs);
       }
     });

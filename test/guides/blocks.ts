@@ -29,7 +29,7 @@ const FENCE = /^\s*```(\S*)(.*)$/;
 const COMMENT = /^<!-- (run|words)(.*)$/;
 const ATTRIBUTE = /(wait|for|exit|not-run)=("([^"]+)"|\S+)|(\S+)/g;
 
-/** Splits a guide into fenced blocks and comments for the runner. Removes the common indentation of their lines. */
+/** Extracts a guide's fenced code blocks and its `<!-- run` and `<!-- words` comments, and unindents their text. */
 function pieces(markdown: string): Piece[] {
   const found: Piece[] = [];
   let open: { line: number; word: string; rest: string; close: (line: string) => boolean; text: string[] } | undefined;
@@ -97,7 +97,7 @@ function attributes({ line, rest }: Piece): ReadonlyMap<string, string> {
   return given;
 }
 
-/** Finds blocks that a reader would type but that are not run, because their language is not `sh`. */
+/** Finds code blocks that look like shell commands but are not marked `sh`. The runner would skip these blocks. */
 export function unrunLanguages(markdown: string): string[] {
   const typed = new Set(["console", "bash", "shell", "zsh", ""]);
   return pieces(markdown).flatMap(({ word, line }) => (typed.has(word) ? [`line ${line}: ${word || "no language"}`] : []));

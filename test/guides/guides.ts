@@ -1,6 +1,6 @@
 /** The list of guides. Each command block of a guide is either run, or marked with the reason why it is not run. */
 
-/** In the order of reading. Each guide runs in its own namespace. */
+/** The guides, in the order in which a user would read them. Each guide runs in its own namespace. */
 export const GUIDES = [
   "README.md",
   "docs/quickstart.md",
@@ -24,7 +24,7 @@ export const GUIDES = [
 /** The guides that `npm test` runs. The other guides take minutes, so only `npm run guides` runs them. */
 export const IN_EVERY_TEST = ["docs/quickstart.md", "docs/upgrade.md"] as const;
 
-/** Pages for developers. Their commands take hours, or other tests run them. */
+/** Pages for developers that are not run as guides. Their commands take hours, or other tests already run them. */
 export const NOT_GUIDES = [
   "docs/faults.md",
   "docs/release.md",

@@ -1,4 +1,4 @@
-/** Shows why ADR 0057 is needed: ioredis throws when it gets a null that no command waits for. */
+/** ioredis throws if a null reply arrives while no command is pending. So redis-ha checks replies first (ADR 0057). */
 import { createServer } from "node:net";
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";

@@ -1,7 +1,7 @@
 /**
- * Sends random replies, some of them invalid, to the connections of a group: `scripts/node test/hostile/fuzz.ts
- * [REPLIES] [SEED]`. Any uncaught exception ends this process, even an error of ioredis that redis-ha would survive
- * (ADR 0057). Prints a line of JSON.
+ * Fuzzes the handlers' Redis and Sentinel connections with random replies, and prints the result as a line of JSON.
+ * Unlike redis-ha (ADR 0057), this process also exits on an uncaught exception from ioredis.
+ * Usage: `scripts/node test/hostile/fuzz.ts [REPLIES] [SEED]`
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { GroupLinks } from "../../handlers/observe/group-links.ts";
@@ -20,14 +20,14 @@ const healthy = expand({ redis: { a: "master 1000" }, sentinels: { a: "a 7" } })
 const hints = new SentinelHints();
 const invalid = new Set<string>();
 let sent = 0;
-/** The memory in MiB after a tenth of the replies, when the code and the buffers are loaded. */
+/** The baseline memory use in MiB. It is measured after a warm-up with a tenth of the replies. */
 let first = 0;
 /** The highest memory so far, in MiB. */
 let most = 0;
 
 /**
- * Runs eight rounds for one group. Each call opens new connections, because after an invalid reply redis-ha waits for
- * seconds before it connects again.
+ * Reads from the servers and makes a plan eight times, as a group's loop does. Each call opens new connections, to
+ * avoid the reconnect backoff of several seconds after an invalid reply.
  */
 async function group(): Promise<void> {
   const links = new GroupLinks({

@@ -18,8 +18,8 @@ interface Container {
 }
 
 /**
- * Returns the webhook's container from the manifests. The test uses its memory limit and NODE_OPTIONS, because the
- * handlers' container has the same limit and a similar heap size.
+ * Returns the webhook's container from the manifests, for its memory limit and NODE_OPTIONS. It stands in for the
+ * handlers' container, which has the same limit and a similar heap size.
  */
 async function installed(): Promise<Container> {
   const deployment = parse(await readFile(join(PROJECT, "manifests/base/deployment.yaml"), "utf8")) as {

@@ -1,6 +1,6 @@
 /**
- * Hostile servers. They run in their own process, so that their load is not counted as load of redis-ha. Arguments: the
- * kind (see KINDS), a seed, and the addresses as HOST:PORT.
+ * Fake Redis servers and sentinels that misbehave on purpose. They run in their own process, so that their load does
+ * not count as load of redis-ha. Arguments: the kind (see KINDS), a seed, and the addresses as HOST:PORT.
  */
 import { createServer, type Socket } from "node:net";
 import { Random } from "../simulation/world/random.ts";
@@ -11,8 +11,8 @@ const random = new Random(Number(seed));
 let sent = 0;
 
 /**
- * The first words of the commands in a chunk. A command that is split between two chunks may get no reply, which does
- * no harm.
+ * Returns the names of the commands in a chunk of socket data. It may miss a command that spans two chunks. That
+ * command gets no reply, which is acceptable for a hostile server.
  */
 const commandsIn = (data: Buffer): string[] =>
   [...data.toString("latin1").matchAll(/\*\d+\r\n\$\d+\r\n([^\r]*)/g)].map(([, name = ""]) => name.toLowerCase());
@@ -29,7 +29,7 @@ function forever(socket: Socket, text: string): void {
 /** The correct answer to the commands with which a client begins a connection; undefined for all others. */
 const answerHandshake = (name: string): string | undefined => (["auth", "client", "ping"].includes(name) ? "+OK\r\n" : undefined);
 
-/** The reply to a command, by kind. */
+/** The kinds of hostile server. Each function returns the reply to one command. */
 const KINDS: Readonly<Record<string, (socket: Socket, name: string) => string>> = {
   random: (_, name) => {
     sent += 1;
@@ -50,7 +50,7 @@ const KINDS: Readonly<Record<string, (socket: Socket, name: string) => string>> 
     if (name === "ping") setImmediate(() => socket.end());
     return "+PONG\r\n";
   },
-  /** another role in each answer */
+  /** alternates between the roles master and replica in its replies to INFO */
   changing: (_, name) => {
     sent += 1;
     const text = `role:${sent % 2 === 0 ? "master" : "slave"}\r\nmaster_replid:${random.hex(40)}\r\ndb0:keys=${sent}\r\n`;

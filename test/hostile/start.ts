@@ -1,4 +1,4 @@
-/** Starts hostile servers (server.ts) and returns the pods in which they seem to run. */
+/** Starts servers that misbehave on purpose (server.ts), and returns fake pods with their addresses. */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

@@ -16,13 +16,13 @@ export const WHOLE: Situation = {
   service: { selects: "a", record: "a epoch 7" },
 };
 
-/** @param certificateUntil when the certificate of a group with TLS ends, in ms since 1970 */
+/** @param certificateUntil when the group's TLS certificate expires, in ms since 1970 */
 export async function exposition(situation: Situation = WHOLE, certificateUntil?: number): Promise<string> {
   const metrics = createMetrics();
   registerWebhookMetrics(metrics.registry);
   metrics.buildInfo.set({ version: VERSION }, 1);
   metrics.leaseHeld.set(1);
-  // In the tests of promtool the time begins in 1970, so this certificate is valid.
+  // Use today as the expiry date. promtool's test clock starts in 1970, so the expiry alert does not fire.
   metrics.certificateExpiry.set({ certificate: "leaf" }, Date.now() / 1000);
   const facts = expand(situation);
   const plan = decide(facts, freshMemory(START));

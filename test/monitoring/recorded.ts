@@ -6,7 +6,7 @@ import { ruleGroups } from "./rules.ts";
 interface Case {
   readonly name: string;
   readonly situation: Situation;
-  /** when the group's certificate ends, in ms; promtool's time begins at 0 */
+  /** when the group's certificate expires, in ms after the start of the promtool test */
   readonly certificateUntil?: number;
   readonly raises: readonly string[];
 }

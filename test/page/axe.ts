@@ -1,6 +1,4 @@
-/**
- * Checks a page against the rules of WCAG 2.2 A and AA that a program can check, and the best practices of axe-core.
- */
+/** Runs the automated accessibility checks of axe-core on a page: WCAG 2.2 A and AA, and best practices. */
 import axe, { type AxeResults } from "axe-core";
 import type { Page } from "playwright-core";
 

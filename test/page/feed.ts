@@ -1,6 +1,6 @@
 /**
- * `npm run page` shows the page with sample data, to work on its looks. There are groups in most states, and the first
- * group loses its master every 20 s.
+ * `npm run page` serves the status page with sample data, for work on its design. The sample groups cover most group
+ * states. The first group loses its master every 20 s.
  */
 import { parseArgs } from "node:util";
 import fastify from "fastify";

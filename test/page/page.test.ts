@@ -24,7 +24,7 @@ const VIEWS = [
   "#/no/such",
 ];
 
-/** Records every shape of the arrow in `seen`. */
+/** A browser script that records how the arrow to the master moves. It collects each SVG path in `seen`. */
 const WATCH_SHAFT = `
   globalThis.seen = new Set();
   const shaft = document.querySelector(".arrow .shaft");

@@ -1,6 +1,6 @@
 /**
- * A group of plain servers without Kubernetes and boot scripts: three redis, three sentinels, and the handlers' own
- * connections to them.
+ * Runs three Redis servers and three sentinels as local processes, without Kubernetes or boot scripts. Connects to them
+ * with the handlers' real connection code.
  */
 import { createHash } from "node:crypto";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
@@ -55,7 +55,7 @@ export class PlainGroup {
     this.#links = new GroupLinks({ masterName: NAME, wake: () => undefined, onEvent: (event) => this.hints.add(event, NAME) });
   }
 
-  /** Three servers, the first one the master, and three sentinels that list each other and both replicas. */
+  /** Starts the group with server 1 as the master. Waits until each sentinel lists its peers and both replicas. */
   static async make(binary: ServerBinary, access: Access): Promise<PlainGroup> {
     const group = new PlainGroup(await mkdtemp(join(tmpdir(), "redis-ha-protocol-")), await reserveNetwork(), binary, access);
     for (const number of [1, 2, 3]) {
@@ -202,7 +202,7 @@ export class PlainGroup {
   }
 }
 
-/** A sentinel's report on itself and on the group. */
+/** Returns the state of the member's sentinel. Throws if the sentinel is not up or monitors no master. */
 export function sentinelOf(member: MemberFact): SentinelUp & { master: Monitored } {
   const { sentinel } = member;
   if (sentinel?.state !== "up" || sentinel.master === undefined) throw new Error(`the sentinel of ${member.pod.name} is not up`);

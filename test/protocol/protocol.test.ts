@@ -57,7 +57,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       expect(new Set(leaders).size, "all votes went to one candidate").toBe(1);
       const older = await Promise.all(members.map(async (member) => await vote(member, election.epoch - 1, RIVAL)));
       expect(older.map(([leader]) => leader)).not.toContain(RIVAL);
-      // A vote is no promotion: the sentinels still name the same master.
+      // Votes alone change nothing: the sentinels still report the same master.
       const after = await group.read();
       expect(masters(after)).toEqual(masters(members));
       expect(epochs(after)).toEqual(epochs(members));
@@ -157,8 +157,8 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
         return now === undefined ? [] : sentinelOf(now).master.sentinels.map(({ runId }) => runId);
       };
       expect(await ids()).toContain(RIVAL);
-      // redis-ha removes dead peers with RESET (the action `forget`). RESET removes all peers, but the living peers
-      // return with their next hello.
+      // Remove the fake peer with RESET, as redis-ha does for dead peers. RESET removes all peers, but the running
+      // peers return with their next hello message.
       await group.sentinelLink(first).call(["SENTINEL", "RESET", NAME], 2000);
       await until("the peers again", async () => (await ids()).length === 2, 10_000);
       expect(await ids()).not.toContain(RIVAL);
@@ -170,7 +170,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       if (leader === undefined) throw new Error("no member");
       const [before] = masters(members);
       expect(await sentinelWasElected(group.context, members)).toBe(false);
-      // Sentinel answers NOGOODSLAVE until it has read INFO of both replicas after the last change.
+      // Retry: after a change of master, Sentinel answers NOGOODSLAVE until it has read INFO of both replicas.
       const command = ["SENTINEL", "FAILOVER", NAME];
       await until(
         "its failover",
@@ -207,7 +207,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const candidate = await until("the candidate to be the master", async () => {
         const ip = group.hints.hint(Date.now())?.address.ip;
         const named = members.find(({ pod }) => pod.ip === ip);
-        // The promotion closes all connections to the new master, including the test's connection.
+        // Ignore errors: the promotion closes all connections to the new master, including the test's connection.
         const role =
           named === undefined
             ? undefined
@@ -237,7 +237,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
               ),
         );
       }
-      // The resumed sentinel finds its own promotion complete and names the same master, so nothing changes.
+      // After SIGCONT, the sentinel sees that its candidate is already the master, and agrees with its peers.
       const after = await until("all to agree, and nothing under way", async () => {
         const now = await group.read();
         const up = now.every((member) => member.sentinel?.state === "up" && member.sentinel.master !== undefined);
@@ -252,7 +252,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const stopped = members[2];
       if (stopped === undefined) throw new Error("no member");
       group.signalSentinel(stopped, "SIGSTOP");
-      // TILT begins if the timer was late by more than 2 s (SENTINEL_TILT_TRIGGER).
+      // Keep the sentinel stopped for more than 2 s (SENTINEL_TILT_TRIGGER), so that it enters TILT mode.
       await new Promise((resolve) => setTimeout(resolve, 2300));
       group.signalSentinel(stopped, "SIGCONT");
       const tilted = await until("TILT", async () => {
@@ -310,11 +310,11 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       if (first === undefined) throw new Error("no member");
       const link = group.redisLink(first);
       const before = await inStep();
-      // A slow copy: 50 ms for each key.
+      // Slow down the full sync by 50 ms for each key, so that the test can observe it.
       await link.call(["CONFIG", "SET", "rdb-key-save-delay", "50000", "repl-backlog-size", "16384"]);
       const writes = "for i = 1, 40 do redis.call('set', 'big:' .. i, string.rep('x', 50000)) end return 'done'";
-      // Disconnect the replicas, and write more than the backlog holds before they connect again. A replica that
-      // connects earlier needs no full copy, so it is disconnected again.
+      // Force a full sync: disconnect the replicas, then overflow the replication backlog. A replica may reconnect
+      // before the overflow, so `bothCopy` repeats these steps if needed.
       const cutOff = async (): Promise<void> => {
         const commands = [
           ["CLIENT", "KILL", "TYPE", "replica"],
@@ -345,7 +345,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const [first] = await group.read();
       const replid = before[0]?.redis.replid ?? "";
       if (first === undefined || replid === "") throw new Error("no master");
-      // Configure the server as the boot script does (docker/boot/config.sh).
+      // Imitate a restart: the boot script (docker/boot/config.sh) makes the server a replica of a dummy address.
       await group.redisLink(first).call(["CONFIG", "SET", "replica-serve-stale-data", "no"]);
       await group.redisLink(first).call(["REPLICAOF", "127.0.0.1", "1"]);
       await group.redisLink(first).call(["CLIENT", "KILL", "TYPE", "replica"]);

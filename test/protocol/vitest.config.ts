@@ -1,8 +1,8 @@
 import { defineConfig } from "vitest/config";
 
 /**
- * The sentinels' internal protocol as the handlers use it, with real servers of every supported version. The first run
- * needs apt to get the servers.
+ * Tests how the handlers use Sentinel's internal protocol, against real servers of every supported version. The first
+ * run downloads the servers with apt.
  */
 export default defineConfig({
   test: {

@@ -23,7 +23,7 @@ import { type Registry, startRegistry } from "./registry.ts";
 const CLUSTER = { name: "release" };
 const IMAGE = "docker.io/library/redis:7";
 const THREE = { replicas: 2, sentinels: 3 };
-/** The README's example of a registry. */
+/** The placeholder registry in the README's commands. The test replaces it with the local registry. */
 const EXAMPLE = "registry.example.org/team";
 
 const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-install-"));
@@ -47,8 +47,8 @@ const from = (path: string) => (line: string) => `${line.replace(EXAMPLE, `${reg
 beforeAll(async () => {
   await up({ ...CLUSTER, images: [IMAGE] });
   k8s = connectK8s({ cluster: CLUSTER.name });
-  // containerd pulls over plain HTTP only from a loopback address. So each node runs a registry server on the same
-  // files.
+  // Run a registry server on each node, because containerd allows plain HTTP only for loopback addresses. All these
+  // servers share one storage folder.
   registry = await startRegistry(folder, {
     open: true,
     alsoIn: nodeNames(CLUSTER).map((node) => nodeCommand(node, [], CLUSTER)),

@@ -86,7 +86,7 @@ describe.each(ARCHITECTURES)("%s", (architecture) => {
 });
 
 describe("executables that cannot run here", () => {
-  /** Unpacks an executable, checks that it contains the program and that Node will start it, and returns its path. */
+  /** Unpacks a Node single executable and returns its path. Checks that the program is embedded and enabled. */
   async function withProgram(system: System): Promise<string> {
     await run("tar", ["--extract", "--file", join(out, archiveOf(system))], { cwd: folder });
     const file = join(folder, fileOn(system, "redis-ha"));

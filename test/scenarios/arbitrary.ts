@@ -1,6 +1,6 @@
 /**
- * Arbitrary inputs of the policies, for the property tests: the facts of one round, and the memory that a group's loop
- * keeps between rounds. The facts describe any group, or a group after a total outage.
+ * fast-check generators for the two inputs of the policies: the facts (the observed state of a group), and the memory
+ * (what the handlers keep between two rounds). Some of the generated groups have had a total outage.
  */
 import fc from "fast-check";
 import type {
@@ -235,8 +235,8 @@ const anything: fc.Arbitrary<GroupFacts> = fc.subarray(NAMES, { minLength: 1 }).
 );
 
 /**
- * Facts after a total outage, for the policies `recover` and `bootstrap`. This process holds the Lease. Every server
- * that answers waits for a master, and no sentinel that answers monitors a master.
+ * Facts after a total outage, for the policies `recover` and `bootstrap`. The handlers hold the Lease. Each running
+ * Redis is a replica of a placeholder address. The running sentinels monitor no master.
  */
 const outage: fc.Arbitrary<GroupFacts> = anything.map((given) => ({
   ...given,

@@ -10,12 +10,12 @@ import { sentinelOf } from "./sentinel-facts.ts";
 import { type Service, serviceOf } from "./service-facts.ts";
 import { ipOf, type Lines, ms, START, Words } from "./words.ts";
 
-/** The Redis pods of the same workload that the webhook has not injected, each with a line such as `master 1000`. */
+/** The workload's Redis pods that run without redis-ha. Each pod has a line such as `master 1000`. */
 export interface Outside {
   readonly [pod: string]: string;
 }
 
-/** The content of one round. A later round has only what has changed; null removes a line. */
+/** The state of a group in one round of a scenario. Later rounds list only the changes; null removes a line. */
 export interface Situation {
   /** time since the start, as `250ms` or `12s` */
   readonly at?: string;
@@ -26,7 +26,7 @@ export interface Situation {
   readonly sentinels?: Lines;
   readonly service?: Service | null;
   readonly outside?: Outside;
-  /** true if the pods that are not injected could not be listed */
+  /** true if the handlers failed to list the `outside` pods */
   readonly outsideUnread?: boolean;
   readonly hint?: string | null;
   readonly epochHeard?: number;

@@ -1,6 +1,6 @@
 /**
- * Arbitrary facts of groups whose master is lost or about to end: a successor must be chosen among replicas with
- * different data.
+ * fast-check generators for groups whose master is lost or terminating. The replicas have different data, and the
+ * policies must choose one replica as the new master.
  */
 import fc from "fast-check";
 import type { GroupFacts } from "../../model/facts.ts";
@@ -47,7 +47,7 @@ export const lostMaster: fc.Arbitrary<GroupFacts> = fc
     });
   });
 
-/** Generates two kinds of memory: one remembers the lost master, and the other has no master, as after a restart. */
+/** Generates the state that the handlers keep between rounds. It may lack the master, as after a handler restart. */
 export const memoryOfLoss: fc.Arbitrary<Memory> = fc.boolean().map((knowsMaster) => {
   const address = { ip: ipOf("a"), port: 6379 };
   const master = { uid: "uid-a", address, epoch: 7, replid: "history-1", seenAt: START };

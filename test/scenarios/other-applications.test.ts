@@ -1,4 +1,6 @@
-/** No facts lead to an action on an address or a process of another application. */
+/**
+ * Property tests: whatever the state of a group is, redis-ha never acts on another application's address or process.
+ */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decide } from "../../handlers/policies/decide.ts";
@@ -10,10 +12,10 @@ import { besideOthers, memoryOfOthers } from "./other-applications.ts";
 
 /** Few runs, so that the test is quick; PROPERTY_RUNS=20000 searches more thoroughly. */
 const RUNS = { numRuns: Number(process.env.PROPERTY_RUNS ?? 1500) };
-/** The time between the two rounds, in ms. It is longer than most of the waits in the policies. */
+/** The time in ms between the two `decide` calls of a test. Most waits in the policies are shorter. */
 const LATER_MS = 10_000;
 
-/** Checks the plans of two rounds, the second with the memory of the first. */
+/** Calls `decide` twice on random facts, and checks both plans. The second call gets the memory of the first. */
 function always(check: (plan: Plan, given: GroupFacts) => void): void {
   const both = fc.oneof(
     { weight: 3, arbitrary: fc.tuple(besideOthers, memoryOfOthers) },
@@ -31,8 +33,8 @@ function always(check: (plan: Plan, given: GroupFacts) => void): void {
 }
 
 /**
- * Returns the addresses that an action uses: where it sends servers or clients, and where it disconnects clients. Omits
- * the address of the lost master in a promotion.
+ * Returns the target addresses of an action, such as the master that a replica must follow. For a promotion, the
+ * address of the lost master is not a target.
  */
 function ledTo(action: Action): readonly Address[] {
   switch (action.kind) {
@@ -111,8 +113,8 @@ describe("no facts lead to an action", () => {
         const allowed = ["copy", "adopt", "release"].includes(action.kind) ? [...own, ...plain] : own;
         for (const address of ledTo(action)) {
           if (allowed.some((one) => same(one, address))) continue;
-          // An election needs a majority of sentinels that monitor the lost master. So new and outdated sentinels get
-          // the address that the other sentinels monitor, even if another server has that address now.
+          // One exception: a new or outdated sentinel may be told to monitor the lost master's address, like its peers.
+          // Another application may have that address by now, but the election needs a majority that monitors it.
           const watched = given.members.some(
             ({ sentinel }) => sentinel?.state === "up" && sentinel.master !== undefined && same(sentinel.master.address, address),
           );
@@ -131,8 +133,8 @@ describe("no facts lead to an action", () => {
           const uid = redis?.state === "up" ? redis.report?.podUid : "none";
           expect(uid ?? (pod.ended || pod.orphan ? "unknown" : pod.uid), `${action.kind} ${pod.name}`).toBe(pod.uid);
         }
-        // A sentinel that monitors the group's master belongs to the group. Any other sentinel may get commands only if
-        // its pod exists and has not ended.
+        // If a pod has ended or was deleted, another application's sentinel may have its address. Commands to that
+        // address are allowed only if the sentinel there monitors this group's master.
         for (const member of sentinelsOf(action)) {
           const watches = member.sentinel?.state === "up" && member.sentinel.master !== undefined;
           expect(gone(member) && !watches, `${action.kind} ${member.pod.name}`).toBe(false);
@@ -149,7 +151,7 @@ describe("no facts lead to an action", () => {
         for (const ip of action.deadEntries) {
           expect(listed).toContain(ip);
           const living = given.members.filter(({ pod }) => pod.ip === ip && !pod.ended);
-          // If the sentinel at this address has a new run ID, its entry with the former run ID may be removed.
+          // One exception: if a running sentinel has a new run ID, the stale entry with its old ID may be removed.
           const former = action.monitored.sentinels.some(
             (peer) => peer.ip === ip && living.some(({ sentinel }) => sentinel?.state === "up" && peer.runId !== sentinel.myId),
           );

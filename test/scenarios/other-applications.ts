@@ -12,13 +12,13 @@ import { ipOf, START } from "./words.ts";
 const FORMER_PODS = ["x", "y"];
 const FORMER_ADDRESSES = FORMER_PODS.map(ipOf).join(",");
 
-/** Returns `usual` most of the time. If most servers were broken, the policies would only wait. */
+/** Returns the healthy value `usual` most of the time. With too many broken servers, the policies would not act. */
 const mostly = (usual: string, ...others: string[]): fc.Arbitrary<string> =>
   fc.oneof({ weight: 8, arbitrary: fc.constant(usual) }, { weight: 3, arbitrary: fc.constantFrom(...others) });
 
 /**
- * Servers that have the address of a member but do not run in its pod. Their boot report, which names the server's pod,
- * is missing or names another pod.
+ * Servers of another application that answer at a member's address. A real member reports the UID of its own pod. These
+ * servers report another UID (`of-pod`) or none (`no-report`).
  */
 const THEIRS = ["master 1000 of-pod=uid-x", "replica y 900 of-pod=uid-x", "master 800 no-report", "replica x 900 no-report"];
 const REPLICAS = [
@@ -94,7 +94,7 @@ export const besideOthers: fc.Arbitrary<GroupFacts> = fc
     expand({ ...situation, service: recorded === "yes" ? service : { ...service, record: null } }),
   );
 
-/** The memory can also contain addresses that belong to another application now. */
+/** Generates the state that the handlers keep between rounds. It may still contain the address of pod x. */
 export const memoryOfOthers: fc.Arbitrary<Memory> = fc
   .record({
     master: mostly("a", "x", "b"),

@@ -31,7 +31,7 @@ export function podOf(
     createdAt: START - 3_600_000 + (words.time("created") ?? 0),
     revision: words.text("revision") ?? "1",
     terminating: words.has("terminating"),
-    // With a short grace period, a hand-over does not wait for kube-proxy. Most scenarios do not test that wait.
+    // Default to a short grace period, so that hand-overs skip the wait for kube-proxy. Few scenarios test that wait.
     graceMs: ms(words.text("grace") ?? "5s"),
     ended: words.has("ended"),
     orphan: words.has("orphan"),

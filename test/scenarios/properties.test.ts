@@ -108,14 +108,14 @@ describe("no facts lead to a plan that", () => {
     always((plan, given, before) => {
       const known = before.master?.replid ?? given.masterService?.record?.replid ?? "";
       const of = (redis: RedisUp, history: string): boolean => [redis.replid, redis.replid2].includes(history);
-      // Whether `redis` is ahead of `other`, a replica of the lost master, in a history that both share. Such a server
-      // (for example a former master) may be chosen even if it does not have the lost master's replication ID.
+      // Whether `redis` has all data of `other` (a replica of the lost master) and more. If so, `redis` may be promoted
+      // even without the lost master's replication ID. For example, `redis` may be an earlier master.
       const continues = (redis: RedisUp, other: RedisUp | undefined): boolean =>
         other !== undefined && of(other, known) && of(other, redis.replid) && redis.offset > other.offset;
       for (const action of plan.actions) {
         if (action.kind !== "promote" || action.cause !== "failover") continue;
         const chosen = up(action.candidates[0]);
-        // A candidate that is already a master was promoted by Sentinel, or by a promotion that was interrupted.
+        // Skip a candidate that is already a master: Sentinel or an interrupted promotion chose it earlier.
         if (chosen === undefined || chosen.role === "master" || chosen.keys > 0) continue;
         const rivals = given.members
           .filter(({ pod }) => !pod.orphan && pod.settings.priority !== 0)
@@ -136,7 +136,7 @@ describe("no facts lead to a plan that", () => {
       for (const action of plan.actions) {
         if (action.kind !== "handover") continue;
         const { keys, offset } = up(action.from) ?? { keys: 0, offset: 0 };
-        // A replica that is behind can be empty for a moment. The hand-over waits until it has every byte.
+        // Skip lagging replicas. They may still be empty, but the hand-over waits until they have caught up.
         const caughtUp = action.candidates.filter((candidate) => (up(candidate)?.offset ?? 0) >= offset);
         if (keys > 0) for (const candidate of caughtUp) expect(up(candidate)?.keys, candidate.pod.name).toBeGreaterThan(0);
       }
@@ -222,8 +222,8 @@ describe("no facts lead to a plan that", () => {
         // `announcesOnly`: the server is already a master, and the action only tells the sentinels. The old master must
         // still be proven dead.
         const announcesOnly = action.byMonitor === true && promoted;
-        // Any other failover without votes must follow Sentinel's own election: there is a hint, and the candidate
-        // already reports the role master.
+        // Otherwise, a failover may skip the votes only if Sentinel has already promoted the candidate. A Sentinel
+        // event (`hint`) must have announced that promotion.
         if (action.cause === "failover" && action.votes === 0 && !announcesOnly) {
           expect(given.hint).toBeDefined();
           expect(action.candidates.map((member) => up(member)?.role)).toEqual(["master"]);
@@ -308,7 +308,7 @@ describe("no facts lead to a plan that", () => {
       const first = actions.filter(({ kind }) => ACTIONS[kind].phase === "first");
       const inOrder = [...first, ...actions.filter(({ kind }) => ACTIONS[kind].phase === "parallel")].map(({ kind }) => kind);
       const change = inOrder.findIndex((kind) => ["promote", "handover", "adopt", "release"].includes(kind));
-      // The action `cut` (disconnect clients) is allowed, because it asks the server for its role again.
+      // Only `cut` (disconnect clients) may follow: it reads the server's role again, so it uses no stale facts.
       if (change >= 0) expect(inOrder.slice(change + 1).filter((kind) => kind !== "cut")).toEqual([]);
     });
   });

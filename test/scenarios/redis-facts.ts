@@ -99,7 +99,7 @@ export function redisOf(
   return found;
 }
 
-/** What the master reports of its replicas: each replica has acknowledged every byte that it has received. */
+/** Returns the replicas that the master lists in INFO. Their acknowledgements are never delayed in a scenario. */
 function replicasOf(master: PodFact, group: Group, pods: readonly PodFact[]): ReplicaSeen[] {
   return pods.flatMap(({ name, ip, port }) => {
     const words = new Words(group.lines[name] ?? "");

@@ -26,7 +26,7 @@ interface Round extends Situation {
 
 interface Scenario {
   readonly about: string;
-  /** kinds of actions that this scenario compares, although they are usually ignored */
+  /** the action kinds from `QUIET` that this scenario also compares */
   readonly show?: readonly Action["kind"][];
   readonly memory?: {
     /** when this process first saw the group, relative to the start of the scenario, such as `-60s` */
@@ -41,7 +41,7 @@ interface Scenario {
   readonly rounds: readonly Round[];
 }
 
-/** Frequent minor actions. Only scenarios that name them in `show` compare them. */
+/** Frequent minor actions. The test ignores them unless the scenario lists them in `show`. */
 const QUIET: readonly Action["kind"][] = ["mark-pod", "configure-redis", "set-sentinel"];
 
 const folder = new URL("./", import.meta.url);

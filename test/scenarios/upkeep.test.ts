@@ -1,6 +1,6 @@
 /**
- * The upkeep policies maintain a group (`UPKEEP_POLICIES` in handlers/policies/order.ts). They never stop a round, and
- * their order does not change the result.
+ * Tests the policies that do routine maintenance (`UPKEEP_POLICIES` in handlers/policies/order.ts). No such policy may
+ * stop the later policies from running, and their order must not change the result.
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -30,8 +30,7 @@ test("the order of the upkeep does not matter", () => {
       const result = run(UPKEEP_POLICIES, given, before);
       expect(run([...UPKEEP_POLICIES].reverse(), given, before)).toEqual(result);
       expect(Object.values(result.steps).filter(({ stop }) => stop === true)).toEqual([]);
-      // decide() keeps the first state. If two policies returned different states, the result would depend on the
-      // order.
+      // The policies must not return different group states. decide() keeps only the first, so the order would matter.
       expect(result.states.size).toBeLessThan(2);
     }),
     { numRuns: Number(process.env.PROPERTY_RUNS ?? 600) },

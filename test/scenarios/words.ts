@@ -1,4 +1,4 @@
-/** The words of a line in a scenario file, its times, and the addresses of its pods. */
+/** Helpers for scenario files: they split lines into words, parse durations, and map pod names to IP addresses. */
 
 /** The time 0 of every scenario. */
 export const START = Date.parse("2026-01-01T00:00:00Z");

@@ -1,6 +1,6 @@
 /**
- * Real servers for tests: several versions of Redis and Valkey from the machine's Debian mirror. They run from the
- * cache with their own loader and libraries, and nothing is installed.
+ * Downloads several versions of Redis and Valkey for tests from the machine's Debian mirror. Nothing is installed
+ * system-wide: each server runs from a cache folder, with its own dynamic loader and libraries.
  */
 import { execFile } from "node:child_process";
 import { chmod, mkdir, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
@@ -25,7 +25,7 @@ export interface ServerBinary {
 
 interface Source {
   readonly name: "redis" | "valkey";
-  /** the first suite that has the package is used */
+  /** Debian releases to try, in this order */
   readonly suites: readonly string[];
 }
 
@@ -127,8 +127,8 @@ async function assemble(folder: string, fill: (work: string) => Promise<void>): 
 }
 
 /**
- * Downloads packages and their libraries with apt, with separate lists and cache, and unpacks them to work/root.
- * Returns the machine's architecture.
+ * Downloads packages and their libraries, and unpacks them to `work`/root. Does not change the system's apt lists or
+ * apt cache. Returns the machine's architecture.
  */
 async function unpack(wanted: readonly string[], suite: string, work: string): Promise<string> {
   const { sites, architecture } = await mirrors();

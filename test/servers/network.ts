@@ -16,7 +16,7 @@ export async function reserveNetwork(choose: () => string = randomNetwork): Prom
 
 const randomNetwork = (): string => `127.${randomInt(10, 250)}.${randomInt(1, 255)}`;
 
-/** The reservation is an abstract Unix socket. Linux frees its name when the process ends, also after a crash. */
+/** Locks a range by binding an abstract Unix socket. Linux releases the socket when the process exits or crashes. */
 function reserve(network: string): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const socket = createServer().unref();

@@ -41,7 +41,8 @@ export class Writer {
   }
 
   #retry(why: string): void {
-    // The password was refused. Try the other password (the first or the newest), as if a user restarted the client.
+    // After NOAUTH, switch between the initial password and the Secret's current password. This models a user who
+    // restarts the client with another password.
     if (why.includes("NOAUTH")) this.#password = this.#password === PASSWORD ? this.#newest() : PASSWORD;
     this.trouble = why;
     this.#turn += 1;

@@ -3,7 +3,7 @@
 /** The target of a fault: a role, or the index of a pod. It is resolved when the fault begins. */
 export type Target = "master" | "replica" | "other replica" | "0" | "1" | "2";
 export type Who = "leader" | "follower";
-/** The other participants that a "split" can put on the same side of the partition as the chosen pods. */
+/** What the fault "split" can isolate together with the chosen pods: a handler, the API server or a client. */
 export type Apart = Who | "api" | "client";
 
 export type Fault = { readonly at: number } & (
@@ -51,7 +51,7 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "delete sentinel"; readonly number: number; readonly force: boolean }
   | { readonly kind: "kill master at write"; readonly afterMs: number }
   | { readonly kind: "lag"; readonly target: Target; readonly ms: number; readonly delayMs: number }
-  /** when a handler sends `command`, all sentinels are frozen for `ms`, except the one with the index `but` */
+  /** when a handler sends `command`, the sentinels freeze for `ms`; `but` is the index of the only exception */
   | { readonly kind: "freeze sentinels at"; readonly command: string; readonly but: number; readonly ms: number }
   | {
       readonly kind: "split";
@@ -68,18 +68,21 @@ export type Fault = { readonly at: number } & (
       readonly to: "master" | "any";
       readonly times: number;
       readonly lateMs: number;
-      /** the fault phase of the run lasts at least this long, so that the handlers have time to send `command` */
+      /** the run waits at least this long before it undoes all faults, so that the handlers can send `command` */
       readonly ms: number;
     }
-  /** the Deployment becomes one plain Redis, and joins the group again after ms */
+  /** the Deployment goes back to a single Redis without redis-ha, and enables redis-ha again after `ms` */
   | { readonly kind: "leave and return"; readonly ms: number }
   /** the password in the Secret changes, and the pods are restarted one after the other when `ms` is over */
   | { readonly kind: "change password"; readonly ms: number }
-  /** a tool adds a label to the selector of the master Service, every `everyMs` for `ms`; once if `everyMs` is 0 */
+  /**
+   * another tool adds a label to the master Service's selector. It repeats the change at intervals of `everyMs` (0: no
+   * repetition) until `ms` has passed
+   */
   | { readonly kind: "merge selector"; readonly everyMs: number; readonly ms: number }
 );
 
-/** Planned work of a user or of the cluster. Planned work must lose no write, even if it ends the master's process. */
+/** The faults that are planned maintenance. They must lose no write, even if they stop the master's process. */
 const PLANNED: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
   "delete pod",
   "delete sentinel",

@@ -49,7 +49,7 @@ export class SimGroup {
   /** how many sentinels the group should have */
   readonly sentinels: number;
   readonly servers: RedisServer[] = [];
-  /** called for every server that starts, for faults that wait for a command */
+  /** called for every server that starts, so that a fault can be triggered by a command to that server */
   onServer: (server: RedisServer) => void = () => undefined;
   /** laws.ts sets these two callbacks: for a sentinel's vote, and for the end of a Redis in a deleted pod */
   onVote: (sentinel: string, candidate: string) => void = () => undefined;
@@ -98,8 +98,8 @@ export class SimGroup {
           () => !this.network.blocked(host, this.control) && !this.network.blocked(this.control, host),
         ),
     );
-    // The deletion of a plain Redis loses its data. So in a group that begins with a plain Redis, only hand-overs and
-    // the steps of docs/adoption.md count as planned work, which must lose no write.
+    // `planned` means that all faults are planned maintenance, so the run must lose no write. Fewer faults qualify if
+    // the run starts with a plain Redis (no redis-ha yet), because deleting that pod loses its data.
     const harmless = new Set<Fault["kind"]>(["ask for a handover", "leave and return"]);
     const planned =
       shape.plain === true ? [...early, ...faults].every(({ kind }) => harmless.has(kind)) : faults.every(isPlanned);
@@ -132,10 +132,10 @@ export class SimGroup {
       started: (server, pod) => {
         this.servers.push(server);
         this.ledger.add(server);
-        // After a forced deletion, a boot script that is still running can start its server.
+        // The pod may have been force-deleted while its boot script was still starting this server.
         if (pod.object === undefined) this.markDeletedByForce(server, pod);
-        // The end of a plain Redis loses no data only if a roll-out deletes its pod, because the group has adopted the
-        // data by then. Any other deletion can remove the only copy.
+        // Deleting a plain Redis can remove the only copy of the data. The exception is a roll-out (`pod.replaced`),
+        // because the group has copied the data by then.
         const losesNothing = (): boolean => orderly.has(server) && planned && (pod.part.plain !== true || pod.replaced);
         server.proc.onKill(() => this.ledger.troubles.mark(server, losesNothing() ? "ended" : "died"));
         this.onServer(server);
@@ -191,12 +191,12 @@ export class SimGroup {
   }
 
   /**
-   * Records that a Redis still runs for a moment after its pod object was deleted. A promotion may then miss its newest
-   * data.
+   * Tells the check for lost writes (verdict.ts) that this server's pod was force-deleted. The server still runs for a
+   * moment, but the handlers may overlook its newest data when they choose a master.
    */
   markDeletedByForce(server: RedisServer, { part }: PodState): void {
-    // redis-ha finds a plain Redis only through its pod object, so no hand-over is possible now. The kind "frozen"
-    // makes verdict.ts accept the loss of this server's writes.
+    // Mark a plain Redis as "frozen", so that verdict.ts accepts the loss of its writes. Without the pod object,
+    // redis-ha cannot find that server to take over its data.
     this.ledger.troubles.mark(server, part.plain === true ? "frozen" : "slow");
   }
 
@@ -234,9 +234,8 @@ export class SimGroup {
   }
 
   /**
-   * The pod that most sentinels name as the master. In a tie the higher epoch wins, because the other sentinels accept
-   * that epoch with the next hello (sentinelProcessHelloMessage). If no pod has the named address, this is the first
-   * pod whose ROLE is master.
+   * The pod that most sentinels report as the master. In a tie the higher epoch wins, as it does in Sentinel
+   * (sentinelProcessHelloMessage). Falls back to the first pod whose Redis has the role master.
    */
   get master(): SimPod | undefined {
     const named = this.sentinelPods.flatMap(({ sentinel }) =>

@@ -1,4 +1,7 @@
-/** Compares 100 simulated groups with 10. Only calls and simulated time count, so the machine's speed is irrelevant. */
+/**
+ * Checks how the handlers scale from 10 to 100 simulated groups. The test measures call counts and simulated time, so
+ * the machine's speed does not matter.
+ */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";

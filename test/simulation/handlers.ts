@@ -1,4 +1,4 @@
-/** The product's own handlers as a simulated process: handlers/manager.ts with all its modules, unchanged. */
+/** Runs the real handlers (handlers/manager.ts), unchanged, as a process in the simulation. */
 import { type Handlers, startHandlers } from "../../handlers/manager.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
@@ -7,7 +7,7 @@ import { simulatedKube } from "./cluster/kube.ts";
 import type { Network } from "./world/network.ts";
 import { type Host, Proc, type World } from "./world/world.ts";
 
-/** Metrics without an effect. */
+/** No-op metrics. */
 const metrics = new Proxy(
   {},
   { get: () => ({ inc: () => undefined, observe: () => undefined, set: () => undefined, reset: () => undefined }) },

@@ -17,13 +17,13 @@ export interface Breach {
 }
 
 /**
- * A vote counts for this many ms. If a handler stalls for longer between the votes and the promotion, its Lease has
- * expired and it must not promote.
+ * The maximum age in ms of the sentinels' votes at a promotion. A handler that stalls for longer has lost its Lease,
+ * and must not promote.
  */
 const VOTED_LATELY_MS = 8000;
 /**
- * The longest time in ms for which a server may stay paused. A hand-over pauses for 10 s by the server's clock, and
- * preStop extends the pause until its time limit (25 s).
+ * The longest time in ms for which a server may stay paused. The limit covers the worst case: the preStop hook keeps
+ * renewing a 10 s pause for 25 s.
  */
 const MAX_PAUSE_MS = 40_000;
 const LOOK_MS = 500;
@@ -35,8 +35,8 @@ const MAX_BUSY_MASTER_MS = 30_000;
  */
 const ASTRAY_MS = 4000;
 /**
- * Time limit in ms for the end of the pause after a failed hand-over. The handlers repeat CLIENT UNPAUSE until the
- * server confirms it, and on a slow network the last try takes longer.
+ * After a failed hand-over, the handlers must unpause the master within this many ms. The limit leaves time for retries
+ * of CLIENT UNPAUSE on a slow network.
  */
 const LIFTED_MS = 3000;
 /** Faults that can delay the end of a pause for longer than LIFTED_MS. */
@@ -56,14 +56,13 @@ export class Laws {
   /** true: every fault is planned work (`isPlanned`) or a change of the selector, so the handlers always run */
   readonly #handlersAlwaysRun: boolean;
   /**
-   * true: all faults are busy servers, and too short to justify a failover. The sum of their `busyMs` is less than half
-   * of down-after, or less than half of MAX_BUSY_MASTER_MS if the guards are armed.
+   * true: the faults only keep servers busy, and too briefly to justify a failover. Any promotion breaks the law KEPT.
    */
   readonly #onlyBusy: boolean;
   /** true: the only fault is a cut of the network, which begins after the guards are armed (ready to pause a master) */
   readonly #onlyCut: boolean;
   #promotions = 0;
-  /** since when the selector of the master Service has had another program's label; undefined: it has none */
+  /** when another program added its label to the master Service's selector; undefined: there is no such label */
   #astraySince: number | undefined;
   /** for each candidate: the sentinels that voted for it, with the time of the vote */
   readonly #votes = new Map<string, Map<string, number>>();
@@ -132,19 +131,18 @@ export class Laws {
     if (this.#onlyCut && this.#promotions > 1)
       this.#broken("KEPT", `${server.name} was promoted although the new master had no fault`);
     this.#fenced();
-    // A replica whose link was down for long is no candidate for a failover. Only the policy `recover` can promote such
-    // a replica, and that policy needs no votes.
+    // The rest checks the law VOTES: the handlers need a majority of the sentinels' votes to promote. Recovery after an
+    // outage is exempt. A replica whose link was down for a long time can only have been promoted by a recovery.
     if (by !== "redis-ha" || linkDownMs > FAILOVER.staleReplicaMs || server.following.syncing) return;
     const { sentinelPods, world, sentinels, record, pods } = this.#group;
     // The workload is leaving the group, and a plain Redis takes over. That promotion needs no votes.
     if (pods.some(({ redis, part }) => redis === server && part.plain === true)) return;
-    // The promoted server did not have the last master's replication ID. So only the policy `recover` can have chosen
-    // it, and that policy needs no votes.
+    // Only a recovery promotes a server without the last master's replication ID, and a recovery needs no votes.
     if (record?.replid !== undefined && record.replid !== server.replid2) return;
     const watching = sentinelPods.filter(({ sentinel }) => sentinel?.proc.alive === true && sentinel.master !== undefined);
     const needed = Math.floor(sentinels / 2) + 1;
-    // Only sentinels that monitor the group can vote. If they are fewer than a majority, no sentinel can win a
-    // competing election, so the handlers need no votes.
+    // No votes are needed if fewer than a majority of the sentinels monitor the group. They are too few to elect a
+    // competing master.
     if (watching.length < needed) return;
     const identities = new Set(sentinelPods.map(({ sentinel }) => sentinel?.myId));
     const votes = Math.max(
@@ -169,15 +167,15 @@ export class Laws {
     this.#votes.set(candidate, voters);
   }
 
-  /** In a run with only planned work, a writable server must not end, unless it is the last running server. */
+  /** Checks the law HELD: planned maintenance must not stop a writable master while other servers are running. */
   #held(server: RedisServer): void {
     if (!this.#planned || !server.writable) return;
     if (this.#group.running.length > 1) this.#broken("HELD", `${server.name} was let end while it was the master`);
   }
 
   /**
-   * While the sentinels name another master, a handler must demote the old master before it lifts that server's pause
-   * (ADR 0068).
+   * Checks the law PAUSE when a handler sends CLIENT UNPAUSE. If there is a new master, the old master must already be
+   * a replica (ADR 0068).
    */
   #lifted(handler: string, ip: string): void {
     const { running, master } = this.#group;
@@ -222,7 +220,7 @@ export class Laws {
     world.schedule(LOOK_MS, () => this.#look());
   }
 
-  /** Records since when the selector has had the label of another program. A repair clears the record. */
+  /** Records when another program's label appears in the selector. Clears the time when the label is gone. */
   #selects(selector: Readonly<Record<string, string>>): void {
     const { membership, world } = this.#group;
     const foreign = Object.keys(selector).some((key) => key !== LABEL.cluster && key !== LABEL.instance);

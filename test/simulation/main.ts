@@ -1,7 +1,7 @@
 /**
- * `npm run simulate` runs seeds until one breaks an invariant. With --all, it also runs the remaining seeds. For the
- * first seed that fails, it shrinks the plan, saves the plan for --replay, and prints the events. `HELP` lists the
- * options.
+ * `npm run simulate` runs one simulation per random seed, and stops at the first broken invariant (unless --all is
+ * set). It then shrinks the failing run's list of faults, saves that plan for --replay, and prints the log. `HELP`
+ * lists the options.
  */
 import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";

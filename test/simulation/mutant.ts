@@ -8,7 +8,7 @@ const hasFault =
   ({ faults }: Plan): boolean =>
     faults.some((fault) => fault.kind === kind);
 
-/** Kinds of faults and groups that only some seeds have. Each function returns whether a plan is of that kind. */
+/** Features that only some simulation runs have. Each function returns whether a run's plan has the feature. */
 export const KINDS = {
   adoption: ({ shape }) => shape.plain === true,
   release: hasFault("leave and return"),

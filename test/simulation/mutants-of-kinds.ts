@@ -1,6 +1,6 @@
 /**
- * For each entry of `KINDS` in mutant.ts, a mutant that only plans of that kind detect. Such a mutant proves that the
- * kind adds test coverage.
+ * Deliberate bugs (mutants) that only one kind of simulation run can detect, such as a run with a slow disk. They prove
+ * that each entry of `KINDS` in mutant.ts adds test coverage.
  */
 import { change, type Mutant } from "./mutant.ts";
 

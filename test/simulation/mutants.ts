@@ -1,6 +1,6 @@
 /**
- * Versions of the product that break one law on purpose, by a change of the source. The simulator must detect each of
- * them (`npm run simulate:mutants`).
+ * Each mutant is a source patch that breaks one safety rule ("law") on purpose. The simulator must detect every mutant
+ * (`npm run simulate:mutants`).
  */
 import { change, type Mutant } from "./mutant.ts";
 import { MUTANTS_OF_KINDS } from "./mutants-of-kinds.ts";
@@ -100,7 +100,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: "no votes are needed",
     law: "no promotion without a majority of the sentinels",
     changes: [
-      // Remove both checks, because without enough voters the handlers would not even ask for votes.
+      // Disable the vote count, and also the earlier check for enough voters. That check would hide the mutant.
       change("handlers/act/votes.ts", "if (granted >= needed)", "if (granted >= 0)"),
       change("handlers/policies/failover.ts", "if (watching.length < majority(facts)) return", "if (watching.length < 1) return"),
     ],

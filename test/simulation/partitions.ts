@@ -46,19 +46,21 @@ export class Partitions {
   }
 
   /**
-   * Marks the servers on `hosts`, which can reach only the hosts in `reached`. The mark is "parted" if a master there
-   * keeps enough replicas to take writes, otherwise "cut off". Pods created during the partition do not count as
-   * replicas (ADR 0099). With separate sentinel pods, the other side can still replace a "parted" master (ADR 0069).
+   * Marks the servers on `hosts` as partitioned. `reached` lists the hosts that they can still reach. The mark is
+   * "parted" if a master there still has enough replicas to take writes, otherwise "cut off". Even a "parted" master
+   * can be replaced if the sentinels run in separate pods (ADR 0069).
    */
   severed(hosts: readonly Host[], reached = hosts): () => void {
-    // This repeats the rule of ADR 0069 on purpose. A check that called the product's function could not find an error
-    // in that function.
+    // Duplicate the min-replicas-to-write formula (ADR 0069), so that a bug in the product's version is detected.
     const minReplicas = Math.floor((this.#group.shape.replicas - 1) / 2);
+    // Count only the current pods. Pods created during the partition do not count as replicas (ADR 0099).
     const writesOn = this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
     return this.troublesOn(hosts, writesOn ? "parted" : "cut off");
   }
 
-  /** Calls `severed` for `host` if most sentinels run on `others`, the hosts that `host` no longer reaches. */
+  /**
+   * Marks `host` as partitioned if it loses contact with most sentinels. `others` are the hosts that it cannot reach.
+   */
   #partlySevered(host: Host, others: readonly Host[]): () => void {
     const reached = this.#group.nodes.filter((node) => node === host || !others.includes(node));
     return this.#losesMajority(host, others) ? this.severed([host], reached) : () => undefined;
@@ -70,8 +72,9 @@ export class Partitions {
   }
 
   /**
-   * Marks each node that the new cut (`pairs`) and the earlier cuts together separate from most sentinels. Skips a node
-   * if the new cut alone, or the earlier cuts alone, would do that. Returns the functions that end the marks.
+   * Handles overlapping cuts. For example, an earlier cut separates a node from one of three sentinels, and the new cut
+   * (`pairs`) from a second. Marks the nodes that lose most sentinels only through this overlap. Returns the functions
+   * that end the marks.
    */
   #severedByBoth(pairs: readonly Pair[]): (() => void)[] {
     const { network, nodes } = this.#group;
@@ -87,8 +90,8 @@ export class Partitions {
     const end = from === "handlers" || from === "api" ? this.#partlySevered(host, others) : this.severed([host]);
     // Also check each of the other hosts: if most sentinels run on `host`, the cut separates them from the majority.
     const ends = [end, ...others.map((other) => this.#partlySevered(other, [host]))];
-    // A failover does not wait for a replica that the handlers could not reach before (ADR 0052). So a promotion may
-    // miss the data on `host`.
+    // Mark `host` as "slow", which allows a promotion to overlook its data. A failover does not wait for a replica that
+    // was already unreachable for the handlers (ADR 0052).
     if (from === "handlers" && host !== this.#group.leader?.host) ends.push(this.troublesOn([host], "slow"));
     const pairs = others
       .filter((other) => other !== host)
@@ -117,8 +120,8 @@ export class Partitions {
     const ends = [true, false].map((inside) => {
       const hosts = inside ? [...here] : there;
       const voters = sentinelPods.filter((pod) => here.has(pod.host) === inside).length;
-      // This part has most sentinels, so its writes must survive. Mark it "slow" anyway: no handler reaches both
-      // parts, so a promotion in the other part may miss this part's data.
+      // Mark the part with most sentinels as "slow": its writes must survive, but a promotion may overlook its servers.
+      // A handler in the other part cannot reach them.
       if (voters * 2 > sentinelPods.length) return this.troublesOn(hosts, "slow");
       return this.severed(hosts);
     });
@@ -138,7 +141,7 @@ export class Partitions {
 
   /** Delays all traffic to and from a host. */
   slow(host: Host, delayMs: number, ms: number): void {
-    // A handler on the slow host gets all answers late, so every server can seem silent to that handler.
+    // If a handler runs on the slow host, mark all hosts: every server's answers reach that handler late.
     const seemSlow = this.hosts("handlers").includes(host) ? this.hosts("all") : [host];
     const end = this.troublesOn(seemSlow, "slow");
     const pairs = this.hosts("all").flatMap((other): Pair[] => [[host, other] as const, [other, host] as const]);
@@ -149,8 +152,7 @@ export class Partitions {
   lag(to: SimPod, delayMs: number, ms: number): void {
     const from = this.#group.master?.host;
     if (from === undefined || from === to.host) return;
-    // The delay affects whole hosts. So a handler on the replica's host gets late answers from all servers on the
-    // master's host.
+    // Mark the master's host too: a handler on the replica's host gets late answers from every server there.
     const end = this.troublesOn([from, to.host], "slow");
     this.#late([[from, to.host]], delayMs, ms, end);
   }

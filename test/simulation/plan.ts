@@ -21,13 +21,13 @@ export interface Plan {
 /** The time from a healthy group until all guards are armed, in ms. Only an armed guard can pause a cut-off master. */
 export const ARMED_AFTER_MS = 6000;
 
-/** If a plain Redis joins the group, the `early` faults begin within this time, in ms. */
+/** For a run in which a plain Redis joins the group: the latest start of an `early` fault, in ms. */
 const JOINED_MS = 12_000;
 
 /**
- * Generates the plan of a seed. Most plans have random faults, about 40 % have a situation of situations.ts, and about
- * 10 % have a plain Redis that joins the group. Kinds of groups and faults that were added later use separate random
- * streams, so that the other seeds keep their plans.
+ * Generates the plan of a seed. Most plans have random faults, and about 40 % have a scripted combination of faults
+ * (situations.ts). In about 10 %, a plain Redis joins the group.
+ * Each added kind of plan uses its own random stream, so adding a kind does not change the plans of the other seeds.
  */
 export function drawPlan(seed: number): Plan {
   const plan = drawWithoutGuard(seed);
@@ -37,8 +37,8 @@ export function drawPlan(seed: number): Plan {
 }
 
 /**
- * Returns a plan with one fault of the master, which begins after all guards are armed. Such plans test the laws
- * FENCED (never two writable servers) and KEPT (no needless failover) in laws.ts.
+ * Returns a plan that tests the guard: the master is cut off or busy after all guards are armed. laws.ts checks that
+ * two servers are never writable at once (FENCED), and that no needless failover happens (KEPT).
  */
 function drawForGuard(seed: number, random: Random): Plan {
   const replicas = random.pick([3, 3, 4, 5, 7]);

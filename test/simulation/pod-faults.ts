@@ -9,7 +9,7 @@ export class PodFaults {
   readonly #group: SimGroup;
   readonly #world: World;
   readonly #network: Partitions;
-  /** calls `undo` after `ms`, or when everything is repaired */
+  /** schedules the end of a fault: calls `undo` after `ms`, or earlier if the run ends all faults */
   readonly #whenOver: (ms: number, undo: () => void) => void;
 
   constructor(group: SimGroup, network: Partitions, whenOver: (ms: number, undo: () => void) => void) {

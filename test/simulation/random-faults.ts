@@ -2,9 +2,7 @@
 import type { Apart, Fault, Target } from "./fault.ts";
 import type { Random } from "./world/random.ts";
 
-/**
- * Commands of the handlers that can trigger a fault: a handler or the master fails when a server receives the command.
- */
+/** Some faults, such as "kill handler at", begin when a handler sends a certain command. Plans pick one of these. */
 const COMMANDS = [
   "IS-MASTER-DOWN-BY-ADDR",
   "REPLICAOF NO",
@@ -27,7 +25,7 @@ const WINDOW_MS = 20_000;
  */
 const FIRST_COMMANDS = ["REPLICAOF NO", "REPLICAOF", "MONITOR", "SENTINEL SET", "CONFIG SET"];
 
-/** The faults of `drawEarly` begin within this time after the start, in ms, or wait for a command. */
+/** The latest start of a timed fault from `drawEarly`, in ms after the start of the run. */
 const EARLY_MS = 8000;
 
 /** Returns the faults during the group's first start. Only one run in seven has such faults. */
@@ -79,7 +77,7 @@ const drawBusy = (random: Random, at: number): Fault => ({
   ms: Math.round(random.between(2000, 16_000)),
 });
 
-/** Faults of several pods at once. They matter most in large groups, and where a restart takes long. */
+/** Draws a fault that hits several pods at once. These faults matter most with large groups or slow restarts. */
 const drawLargeFault = (random: Random, at: number): Fault => {
   const ms = Math.round(random.between(1000, 16_000));
   const side: readonly Target[] = ["master", "replica", "other replica"];

@@ -29,8 +29,8 @@ export interface Verdict {
 
 const BOOTSTRAP_MS = 60_000;
 /**
- * Some early faults wait for a certain command. If the command does not come, they are cancelled this many ms after the
- * last early fault ends.
+ * Extra time in ms after the last timed fault of `plan.early`, for faults that still wait for a triggering command.
+ * After this time, the waiting faults are cancelled.
  */
 const ARMED_MS = 10_000;
 const CONVERGE_MS = 60_000;
@@ -62,7 +62,7 @@ class Watch {
     return this.#wellSince === undefined ? 0 : this.#group.world.now - this.#wellSince;
   }
 
-  /** Resets `wellMs`: a fault may have begun since the last check. */
+  /** Resets `wellMs` to 0. Health is only polled, so the old value may have missed a fault that has just begun. */
   resetWellTime(): void {
     this.#wellSince = undefined;
   }
@@ -162,7 +162,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   world.log("FAULTS", `are over (${plan.faults.map(nameOfFault).join("; ") || "none"})`);
 
   const mended = world.now;
-  // In a rolling update the servers save and load their data one after the other.
+  // Allow more time with slow disks: in a rolling update, each server in turn saves and loads its data.
   const convergeMs = CONVERGE_MS + 2 * (plan.shape.diskMs ?? 0) * plan.shape.replicas;
   watch.resetWellTime();
   const isHalted = (): boolean => group.halted !== undefined;

@@ -1,7 +1,7 @@
 /**
- * Runs the first seeds, some new seeds and two mutants in every test run. `npm run simulate -- --seeds N` runs more
- * seeds. To examine a failed seed, use `--seed N` (prints its events), or `--first N --seeds 1` (shrinks the plan
- * first).
+ * Runs the simulation with fixed seeds, with new seeds, and with two mutants (redis-ha with a deliberate bug).
+ * `npm run simulate -- --seeds N` runs more seeds. To examine a failed seed, use `--seed N` (prints its events), or
+ * `--first N --seeds 1` (shrinks the plan first).
  */
 import { spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";

@@ -9,7 +9,7 @@ const FOREIGN_LABEL = { "statefulset.kubernetes.io/pod-name": "cache-0" };
 export class ServiceFaults {
   readonly #group: SimGroup;
   readonly #world: World;
-  /** calls `undo` after `ms`, or when everything is repaired */
+  /** schedules the end of a fault: calls `undo` after `ms`, or earlier if the run ends all faults */
   readonly #whenOver: (ms: number, undo: () => void) => void;
 
   constructor(group: SimGroup, whenOver: (ms: number, undo: () => void) => void) {

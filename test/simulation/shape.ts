@@ -18,11 +18,11 @@ export interface Shape {
   readonly reuse?: boolean;
   /** number of nodes, so that a node can hold several members; absent: one more than `replicas`, at least 4 */
   readonly nodes?: number;
-  /** how long a server needs to read its data at the start, and to save it at the end, in ms; absent: a moment */
+  /** extra time in ms that a server needs to load or save its data (a slow disk); absent: none */
   readonly diskMs?: number;
   /** the workload begins as one plain Redis, to which clients write, and then joins the group; absent: no */
   readonly plain?: boolean;
-  /** pods of another group get the addresses of ended pods; absent: no */
+  /** pods of another group reuse the IP addresses of this group's terminated pods; absent: no */
   readonly strangers?: boolean;
   /** a second group shares the handlers, the nodes and the addresses; absent: no */
   readonly neighbour?: boolean;

@@ -22,7 +22,7 @@ function wanted(random: Random, at: number): Fault {
   ]);
 }
 
-/** Only planned work, partly overlapping. No write may be lost. */
+/** Hand-overs, graceful deletions, drains and roll-outs, which may overlap. None of them may lose a write. */
 const planned: Situation = (random) => {
   const faults: Fault[] = [];
   let at = round(random.between(0, 2000));
@@ -60,7 +60,7 @@ const tornWrite: Situation = (random) => {
 const tornHandover: Situation = (random) => {
   const at = round(random.between(500, 3000));
   const ms = round(random.between(300, 6000));
-  // A hand-over can wait for kube-proxy for a second or more before it begins.
+  // Start some faults up to 3 s after the request, because a hand-over may first wait a second or more for kube-proxy.
   const about = Math.max(0, at + round(random.pick([random.between(-300, 300), random.between(0, 3000)])));
   const target = random.pick(REPLICAS);
   const faults: readonly Fault[] = [
@@ -83,8 +83,8 @@ const tornHandover: Situation = (random) => {
 const STEPS = ["CLIENT PAUSE", "IS-MASTER-DOWN-BY-ADDR", "REPLICAOF NO", "PUBLISH", "REPLICAOF", "CLIENT KILL"];
 
 /**
- * The leader is stopped or cut off from the API server for 2.5 to 9 s, so it may lose its Lease. Meanwhile, or shortly
- * after, a change of master is needed.
+ * The leading handler is frozen or cut off from the API server for 2.5 to 9 s, so it may lose its Lease. At about the
+ * same time, the master dies or must hand over.
  */
 const staleLeader: Situation = (random) => {
   const at = round(random.between(500, 2000));
@@ -106,8 +106,8 @@ const staleLeader: Situation = (random) => {
 };
 
 /**
- * A partition with pods, handlers, the API server and clients on either side. In most runs the master or the leader
- * dies shortly before or during the partition, or a change of master is needed.
+ * Splits the network in two. Pods, handlers, the API server and clients can be on either side. Most runs add a second
+ * fault: the master dies, the leading handler dies, or a hand-over is needed.
  */
 const split: Situation = (random) => {
   const at = round(random.between(500, 2500));
@@ -151,7 +151,7 @@ const lostCommand: Situation = (random) => {
   return [...lost, wanted(random, at)];
 };
 
-/** A tool adds its own label to the selector, while the master stays or is replaced. */
+/** A tool adds its own label to the master Service's selector. In half of the runs, a hand-over follows. */
 const mergedSelector: Situation = (random) => {
   const at = round(random.between(200, 2000));
   const everyMs = random.pick([0, 0, round(random.between(50, 900)), 5000]);
@@ -160,8 +160,8 @@ const mergedSelector: Situation = (random) => {
 };
 
 /**
- * Draws a situation with lost commands or with a changed selector. Adding these situations to `SITUATIONS` would change
- * the plans of the other seeds (see `drawPlan`).
+ * Draws a situation with lost commands or with a changed selector. These two are kept out of `SITUATIONS`, because a
+ * longer list would change the plans that existing seeds generate (see `drawPlan`).
  */
 export function drawLostCommandOrMergedSelector(random: Random): Fault[] {
   return random.pick([lostCommand, lostCommand, mergedSelector])(random);

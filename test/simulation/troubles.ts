@@ -1,4 +1,7 @@
-/** Records when each Redis process had a fault and when no handler led, for the check of lost writes (verdict.ts). */
+/**
+ * Records when each Redis process had a fault, and when the handlers had no leader. verdict.ts uses these times to
+ * decide whether the loss of a write is acceptable.
+ */
 import type { RedisServer } from "./servers/redis.ts";
 import type { Host } from "./world/world.ts";
 
@@ -14,8 +17,8 @@ export interface Trouble {
 }
 
 /**
- * How long a server may still take writes after a freeze or a partition has ended, in ms. `handlers` applies if a
- * handler holds the Lease and can demote the server. Otherwise `sentinel` applies.
+ * How long a replaced master may still take writes after a freeze or a partition has ended, in ms. The limit depends on
+ * what demotes the server: the leading handler, or Sentinel if the handlers have no leader.
  */
 const FENCE_MS = { sentinel: 15_000, handlers: 4000 };
 /**
@@ -46,17 +49,17 @@ export class Troubles {
     this.#servers = servers;
   }
 
-  /** Marks a new process if its host has a fault. */
+  /** Call this for each new process. The process inherits the ongoing faults of its host. */
   started(server: RedisServer): void {
     for (const [hosts, { kind, begun }] of this.#hosts) if (hosts.has(server.proc.host)) begun.push(this.mark(server, kind));
   }
 
-  /** Returns the marks of a process, including the marks that have ended. */
+  /** Returns the past and ongoing faults of a process. */
   of(server: RedisServer): readonly Trouble[] {
     return this.#troubles.get(server) ?? [];
   }
 
-  /** Marks a process as faulty from now on. To end the mark, set its `to`. */
+  /** Records that a fault of this process begins now. To end the fault, set `to` on the returned object. */
   mark(server: RedisServer, kind: Trouble["kind"]): Trouble {
     const trouble: Trouble = { kind, from: server.proc.world.now, to: Number.POSITIVE_INFINITY };
     this.#troubles.set(server, [...this.of(server), trouble]);
@@ -74,7 +77,7 @@ export class Troubles {
     };
   }
 
-  /** Marks a time in which there may be no leading handler, until the returned function is called. */
+  /** Records that the handlers may have no leader from now on. Call the returned function to end that period. */
   handlersAway(): () => void {
     const away = { from: this.#now(), to: Number.POSITIVE_INFINITY };
     this.#away.push(away);
@@ -90,9 +93,10 @@ export class Troubles {
   }
 
   /**
-   * Returns the latest time at which the master `server` may have received a replica's acknowledgement. Usually that is
-   * `from`, the start of its fault. But TCP may deliver a delayed one up to SLOW_AFTER_MS after the end of any fault of
-   * this server, or of any server's "cut off" fault. Only faults that ended between `from` and `at` count.
+   * Returns the latest time at which a cut-off master may have received an ACK from a replica. Usually that is the
+   * start of the master's fault. But when another fault ends, TCP may still deliver a delayed ACK within SLOW_AFTER_MS.
+   * @param at the time of the write that is being checked
+   * @param from the start of the master's fault
    */
   lastReportAt(server: RedisServer, at: number, from: number): number {
     const cuts = [...this.#troubles.values()].flat().filter(({ kind }) => kind === "cut off");

@@ -1,7 +1,6 @@
 /**
- * `npm run simulate:mutants -- [--seeds N] [--others N] [--jobs N] [--only WORDS]` runs seeds until each mutant
- * (mutant.ts) is detected, and prints the tables of docs/simulation.md. --only selects mutants by a part of their
- * names. If a mutant `needs` a kind of plan, the first --others seeds of other kinds must not detect it.
+ * Mutation testing: runs seeds until each mutant (mutant.ts) is detected, and prints the tables of docs/simulation.md.
+ * Usage: `npm run simulate:mutants -- [--seeds N] [--others N] [--jobs N] [--only PART_OF_NAME]`
  */
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
@@ -22,7 +21,7 @@ const { values } = parseArgs({
 const jobs = Number(values.jobs ?? availableParallelism());
 const SEEDS = Array.from({ length: Number(values.seeds) }, (_, at) => at + 1);
 
-/** Runs the seeds in parallel. Returns the first broken verdict that arrives, which may not have the lowest seed. */
+/** Runs the seeds in parallel until a run fails, and returns its verdict. A lower seed may fail too. */
 async function firstBroken(pool: WorkerPool, seeds: readonly number[]): Promise<Verdict | undefined> {
   let found: Verdict | undefined;
   const remaining = seeds.values();
@@ -46,6 +45,7 @@ for (const { law, name, needs, changes } of tried) {
   );
   const pool = new WorkerPool(jobs, changes);
   const found = await firstBroken(pool, fit);
+  // `needs` says that only one kind of plan detects this mutant. Verify that with some plans of other kinds.
   const other = await firstBroken(pool, others.slice(0, Number(values.others)));
   await pool.end();
   if (found === undefined || other !== undefined) missed += 1;

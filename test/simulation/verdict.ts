@@ -1,7 +1,7 @@
 /**
- * Checks the invariant INV2 (docs/simulation.md). The loss of an acknowledged write is an error if no fault of the
- * acknowledging server explains the loss. It is also an error if redis-ha promoted a server without the write while a
- * healthy server had the write. The functions below describe the exceptions.
+ * Checks the invariant INV2 (docs/simulation.md): an acknowledged write may be lost only if its server had a fault.
+ * Even after a fault, redis-ha must not promote a server that lacks the write if a healthy server has the write. The
+ * functions below describe the exceptions.
  */
 import { COUNTED_LATE_MS } from "../../model/settings.ts";
 import { type Entry, writesOf } from "./servers/data.ts";
@@ -30,15 +30,13 @@ interface AcceptedWrite {
 }
 
 /**
- * How long a master that is cut off may still take writes after min-replicas-max-lag, in ms. If only one direction is
- * cut, one more acknowledgement of a replica still reaches the master (world/network.ts). This limit includes that
- * time.
+ * How long a cut-off master may still take writes after min-replicas-max-lag has passed, in ms. The margin covers a
+ * one-way cut, in which one more ACK from a replica still reaches the master (world/network.ts).
  */
 const STOPS_LATE_MS = COUNTED_LATE_MS + 1500;
 /**
- * Time in ms for which a new master takes writes without replicas: until they have copied its data and the handlers
- * have raised min-replicas-to-write (ADR 0069). A master that is cut off in this time takes writes until the partition
- * ends.
+ * How long a new master may take writes without replicas, in ms. The handlers raise min-replicas-to-write only after
+ * the replicas have synced (ADR 0069). If the master is cut off earlier, it takes writes throughout the partition.
  */
 const FIRST_COPY_MS = 3000;
 
@@ -46,13 +44,13 @@ const FIRST_COPY_MS = 3000;
 const ELECTION_MS = 15_000;
 
 /**
- * The time from a server's start until the handlers must have noticed that it is loading, in ms. From then on, a
- * promotion must wait for the server's data.
+ * How long the handlers may take to notice a newly started server that is loading its data, in ms. After this time, a
+ * promotion must wait for that server's data.
  */
 const LOADING_SEEN_MS = 2500;
 /**
- * Like LOADING_SEEN_MS, for a server that has finished loading. The handlers retry a closed port every 500 ms
- * (observe/retry-pause.ts).
+ * Like LOADING_SEEN_MS, for a server that has finished loading. The value is just above the 500 ms after which the
+ * handlers retry a refused connection (observe/retry-pause.ts).
  */
 const START_SEEN_MS = 550;
 
@@ -67,7 +65,7 @@ export class Ledger {
   readonly #promotions: RecordedPromotion[] = [];
   /** new masters that still wait for their first two replicas */
   readonly #withoutCopies = new Set<RedisServer>();
-  /** the times of a server's promotions, and of the writes that it took while it was in `#withoutCopies` */
+  /** the times at which a new master still lacked replicas: its promotion, and each write while in `#withoutCopies` */
   readonly #withoutCopiesAt: { readonly server: RedisServer; readonly at: number }[] = [];
   readonly #falseElections: number[] = [];
   readonly #now: () => number;
@@ -106,31 +104,34 @@ export class Ledger {
   }
 
   /**
-   * Whether the promoted server is the previous master, restarted from its append-only file after the write at `at`.
-   * The file may lack the newest writes (docs/promise.md, "all pods with volumes are killed at once").
-   * Another pod that was promoted but took no write does not count as the previous master.
+   * Whether the previous master restarted from its append-only file and was promoted again. A loss is then acceptable,
+   * because the file may lack the newest writes (docs/promise.md, "all pods with volumes are killed at once").
+   * @param at the time of the lost write; the restart must be later
    */
   #lastMastersDisk(promotion: RecordedPromotion, at: number): boolean {
     const earlier = this.#promotions.slice(0, this.#promotions.indexOf(promotion));
+    // Find the previous master. Skip other pods that were promoted but never took a write.
     const last = earlier.findLast((one) => one.by.disk === promotion.by.disk || this.#firstWrite(one) !== undefined)?.by;
     return promotion.by.disk === last?.disk && promotion.by.disk.kind === "aof" && (this.#startedAt.get(promotion.by) ?? 0) > at;
   }
 
   /**
-   * Whether redis-ha could tell that `holder` has newer data than `promoted`. Always true if `holder` has not restarted
-   * since the write at time `at`. After a restart, redis-ha compares the times of the data files. That comparison works
-   * only if `promoted` restarted too, both clocks agree, and `#appendedLate` is false for `promoted`.
+   * Whether redis-ha could have known that `holder` has newer data than the promoted server.
+   * @param holder a server that has the lost write
+   * @param at the time of that write
    */
   #comparable(holder: RedisServer, promoted: RedisServer, at: number): boolean {
     const started = (server: RedisServer): number => this.#startedAt.get(server) ?? 0;
     if (started(holder) < at) return true;
+    // `holder` has restarted, so redis-ha must compare the mtimes of the data files. The comparison works only if both
+    // servers have restarted and their mtimes are reliable.
     const sameClock = holder.proc.host.clockOffset === promoted.proc.host.clockOffset;
     return started(promoted) > at && sameClock && !this.#appendedLate(promoted, at);
   }
 
   /**
-   * Whether the server has an append-only file and received its writes with a delay at time `at`. The file's time is
-   * then newer than its data. The file has no replication offset that could reveal this (docs/recovery.md).
+   * Whether the mtime of the server's append-only file is misleading. If replication lagged at time `at`, the file
+   * looks newer than its data is. redis-ha cannot detect the lag, because the file has no offset (docs/recovery.md).
    */
   #appendedLate({ disk }: RedisServer, at: number): boolean {
     const troubles = this.servers.filter((one) => one.disk === disk).flatMap((one) => this.troubles.of(one));
@@ -138,9 +139,8 @@ export class Ledger {
   }
 
   /**
-   * Records a false election, in which Sentinel replaces a healthy master. A sentinel that is cut off from the master
-   * can reach the quorum with old answers of its peers, which were about the previous master. redis-ha cannot prevent
-   * such an election (docs/simulation.md).
+   * Records that Sentinel began to replace a healthy master because of stale "down" replies about the previous master.
+   * redis-ha cannot prevent this election, so the resulting loss of writes is no error (docs/simulation.md).
    */
   falseElection(): void {
     this.#falseElections.push(this.#now());
@@ -151,8 +151,8 @@ export class Ledger {
   }
 
   /**
-   * Extends the time in which a new master counts as waiting for its replicas. min-replicas-to-write stays 0 until the
-   * group has three servers, and after an adoption the replicas can start seconds after the promotion.
+   * Called at each write. Records whether a new master still waits for its first two replicas. During that wait,
+   * min-replicas-to-write stays 0. The wait can last seconds after a plain Redis has joined the group.
    */
   #noteFirstCopies(server: RedisServer, alone: boolean): void {
     if (!this.#withoutCopies.has(server)) return;
@@ -161,8 +161,8 @@ export class Ledger {
   }
 
   /**
-   * Whether a new master took this write without replicas, and was cut off while it still waited for their first copy.
-   * That wait ends FIRST_COPY_MS after the promotion, or after the last write with fewer than two replicas.
+   * Whether a new master took this write, and was cut off before its replicas had synced (see FIRST_COPY_MS).
+   * min-replicas-to-write was still 0, so the master could not stop taking writes.
    */
   #isFirstCopy({ server, alone }: AcceptedWrite, cutAt: number): boolean {
     return (
@@ -206,14 +206,14 @@ export class Ledger {
   }
 
   /**
-   * Returns when `promotion` replaced `server`: usually the time of the promotion. If the promotion was abandoned, but
-   * its replica took a write later, returns the time of the first such write. Abandoned means that `server` was
-   * promoted afterwards, or that the replica was promoted again before that write.
+   * Returns the time at which the promoted replica replaced `server` as the master. Usually that is the time of the
+   * promotion. If the promotion was abandoned, the replica's first write counts instead.
    */
   #replacedAt(server: RedisServer, promotion: RecordedPromotion): number {
     const firstWriteAt = this.#firstWrite(promotion)?.at;
     if (firstWriteAt === undefined) return promotion.at;
     const later = this.#promotions.filter(({ at }) => at > promotion.at);
+    // Two signs of an abandoned promotion: `server` was promoted later, or the replica needed a second promotion.
     const isGivenUp = later.some(({ by, at }) => by === server || (by === promotion.by && at <= firstWriteAt));
     return isGivenUp ? firstWriteAt : promotion.at;
   }
@@ -224,8 +224,8 @@ export class Ledger {
 
   #whyWrong(accepted: AcceptedWrite, line: ReadonlySet<Entry>): string | undefined {
     const { server, entry, at } = accepted;
-    // Find the promotion that discarded this write. `line` is the history of the final data, and `own` is the history
-    // of the write. The wanted promotion is the first in `line` after `common`, the last entry that both share.
+    // Find the promotion that discarded this write. The history of the write (`own`) and the history of the final data
+    // (`line`) diverge after the entry `common`. Take the first promotion in `line` after that entry.
     let common: Entry | undefined = entry;
     const own = new Set<Entry>();
     for (let one: Entry | undefined = entry; one !== undefined; one = one.before) own.add(one);

@@ -1,4 +1,4 @@
-/** A pool of worker threads. Each loads the product once, with the source changes of a mutant if there is one. */
+/** A pool of worker threads that run simulations. Each thread loads redis-ha once, optionally with mutated source. */
 import { Worker } from "node:worker_threads";
 import type { Plan, Verdict } from "./thread.ts";
 import type { Change } from "./world/hooks.ts";
@@ -17,7 +17,7 @@ interface PoolWorker {
   busy: boolean;
 }
 
-/** Most objects live only for one run. A large young generation avoids copying them to the old generation. */
+/** Give V8 a large young generation to reduce garbage collection work. Most objects live only for one run. */
 const MEMORY = { maxYoungGenerationSizeMb: 384 } as const;
 
 export class WorkerPool {

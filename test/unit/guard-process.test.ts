@@ -1,6 +1,6 @@
 /**
- * Tests in which cases the guard disarms. The real docker/guard.c runs with a fake script, and reads the state of the
- * server's process from a fake /proc file.
+ * Tests when the guard disarms, which means that it no longer pauses a cut-off master. The real docker/guard.c runs
+ * with a fake script, and reads the state of the Redis process from a fake /proc file.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -16,8 +16,8 @@ beforeAll(() => void execFileSync("gcc", ["-std=gnu11", "-Wall", "-Wextra", "-o"
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 /**
- * Returns a fake of the script that the guard calls. With the argument `peers`, the script counts and logs its runs. It
- * fails if the number of the run matches the shell pattern `failing`, which simulates a missed answer.
+ * Returns a fake of the script that the guard calls to list its peers. A failed call simulates a missed Redis answer.
+ * @param failing a shell pattern for the calls that fail: "[23]" fails the second and the third call
  */
 const script = (failing: string): string => `#!/bin/sh
 [ "$1" = peers ] || exit 0

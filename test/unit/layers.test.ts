@@ -76,7 +76,8 @@ test("handlers read the machine's clock only to compare it with times of objects
   const readers = FILES.filter(
     (file) => file.startsWith("handlers/") && /Date\.now\b/.test(readFileSync(join(ROOT, file), "utf8")),
   );
-  // The clock can jump. Durations and time limits use steadyNow (model/clock.ts).
+  // The wall clock can jump, so durations and timeouts must use steadyNow (model/clock.ts).
+  // Only these files may use Date.now.
   expect(readers.sort()).toEqual([
     "handlers/act/keep-timeline.ts",
     "handlers/group.ts",

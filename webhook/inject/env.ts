@@ -76,8 +76,8 @@ export function injectEnv(view: PodView, patch: Patch, container: JsonObject, pa
       .toReversed()
       .map((entry) => [entry.object.name, entry]),
   );
-  // The pod's template can be a copy of an injected pod that had other settings. So set each optional variable that
-  // this pod does not need to "".
+  // Set unneeded optional variables to "". They can be left over if the template was copied from an injected pod with
+  // other settings.
   for (const name of OPTIONAL) {
     const stale = view.fresh ? existing.get(name) : undefined;
     if (stale !== undefined && named(wanted, name) === undefined && field(stale.object, "value") !== "")
@@ -93,8 +93,8 @@ export function injectEnv(view: PodView, patch: Patch, container: JsonObject, pa
 }
 
 /**
- * The Secret is never optional: a server without its password would accept every client, so it must not start before
- * the Secret exists.
+ * Returns the password variables. Their Secrets are not optional, so the container waits until the Secrets exist. A
+ * server that started without its password would accept every client.
  */
 function password({ auth, users, cluster }: GroupSettings): JsonObject[] {
   if (auth.kind === "none") return [];

@@ -53,8 +53,7 @@ const LAST_SHARED_FORMAT = 11;
 
 /**
  * Returns the RDB format that this version writes (RDB_VERSION in rdb.h). A tag without a minor version means the
- * newest minor version: `redis:7` is 7.4. After Redis 8.2 and Valkey 9 the numbers are guesses: one new format for all
- * later Redis 8.x, and one more for each later major version.
+ * newest minor version: `redis:7` is 7.4. For versions after Redis 8.2 and Valkey 9, the result is a guess.
  */
 function formatOf({ product, major, minor = Number.POSITIVE_INFINITY }: Version): number {
   if (product === "valkey") return major < 9 ? LAST_SHARED_FORMAT : 80 + (major - 9);

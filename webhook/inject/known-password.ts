@@ -17,8 +17,8 @@ export function knownPassword(pod: JsonObject, server: JsonObject, { auth, role,
   const secret = auth.kind === "secret" ? `${auth.name}/${auth.key}` : `${secretName(cluster)}/${SECRET_KEY}`;
   const isChosen = at(pod, "metadata", "annotations", ANNOTATION.auth) !== undefined;
   const ofServer = isChosen ? [] : serverWarning(server);
-  // Clients in the pod usually use the server's own password. The server's warning tells the user to keep that password
-  // with the annotation `auth`, so the clients need no warning.
+  // Skip the warnings about client containers. They usually use the server's password, and this warning already tells
+  // the user how to keep that password.
   if (ofServer.length > 0) return ofServer;
   return objects(at(pod, "spec", "containers"))
     .filter(({ object }) => object !== server && isClient(object))

@@ -1,6 +1,6 @@
 /**
- * Sets the labels and annotations of an injected pod: its group, its instance label (a random value by which the master
- * Service selects this one pod), the container that runs the server, and the status of the injection.
+ * Sets the labels and annotations of an injected pod, such as its group and its instance label. The instance label is a
+ * random value that lets the master Service select exactly one pod.
  */
 import { hash } from "node:crypto";
 import { ANNOTATION, INJECTED, LABEL, MARK } from "../../model/names.ts";
@@ -21,8 +21,8 @@ export function injectLabels(view: PodView, patch: Patch): void {
   const path = ["metadata", "labels"];
   for (const [key, value] of Object.entries(wanted))
     if (labels[key] !== value) patch.set(path, existing(view, "labels"), key, value);
-  // Remove labels that were copied with the template of another kind of pod. The sentinel Service must not lead to a
-  // pod without a sentinel.
+  // Remove stale labels, which a template can have if it was copied from a pod with another role. Otherwise the
+  // sentinel Service could select a pod without a sentinel.
   for (const key of [LABEL.redis, LABEL.sentinel])
     if (labels[key] !== undefined && wanted[key] === undefined) patch.remove([...path, key]);
 }
@@ -41,15 +41,12 @@ export function injectAnnotations(view: PodView, patch: Patch): void {
 
   if (!fresh) return;
   set(MARK.status, status(view));
-  // The slot is a number that the handlers give to each sentinel, and from which the sentinel derives its ID. A slot
-  // copied from another pod would give two sentinels the same ID.
+  // Remove a slot that was copied from another pod. A sentinel derives its ID from this number, so two sentinels would
+  // have the same ID. The handlers assign a slot later.
   if (annotations[MARK.sentinelSlot] !== undefined) patch.remove([...path, MARK.sentinelSlot]);
 }
 
-/**
- * Each of the ten characters is one of 36. So the probability that two of 1000 pods in a group have the same value is
- * one in 7 · 10^9.
- */
+/** Returns a random instance label. Even among 1000 pods, the chance of a collision is only 1 in 7 billion. */
 function randomInstance(random: () => number): string {
   let instance = "";
   while (instance.length < INSTANCE_LENGTH) instance += ALPHABET[Math.floor(random() * ALPHABET.length)];
@@ -72,7 +69,7 @@ function status(view: PodView): string {
  * configuration changed between their injections.
  */
 function injectionHash({ settings, context }: PodView): string {
-  // The list of forbidden annotations changes no pod.
+  // Leave `forbidden` out of the hash, because it does not affect what is injected.
   const { forbidden: _, ...config } = context.config;
   return hash("sha256", JSON.stringify([settings, config])).slice(0, 12);
 }

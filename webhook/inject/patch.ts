@@ -17,7 +17,7 @@ export function pointer(path: Path): string {
   return text;
 }
 
-/** Tests before it replaces, because `replaceAll` is slow and most parts need no escaping. */
+/** Escapes one part of a JSON pointer. Checks first, because `replaceAll` is slow and most parts need no escaping. */
 function escaped(part: string): string {
   const text = part.includes("~") ? part.replaceAll("~", "~0") : part;
   return text.includes("/") ? text.replaceAll("/", "~1") : text;

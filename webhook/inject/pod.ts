@@ -81,8 +81,8 @@ function inject(view: PodView, warnings: string[]): readonly Operation[] {
 }
 
 /**
- * Whether the object asks for redis-ha: it has the label for the group or the role, or any annotation with our prefix.
- * A mistyped annotation counts too, so that no unprotected server starts by mistake.
+ * Whether the object opts in to redis-ha: it has the group label, the role label, or any `redis-ha.io/` annotation. A
+ * mistyped annotation counts too. Otherwise a typo would silently start a Redis without failover.
  */
 export function isAsked(annotations: Readonly<Record<string, string>>, labels: Readonly<Record<string, string>>): boolean {
   return (

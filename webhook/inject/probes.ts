@@ -63,9 +63,9 @@ function restartOnlySilentServer(container: JsonObject, index: number, name: str
 export const aliveProbe = (port: number): JsonObject => ({ exec: { command: [INJECTED.aliveCommand, String(port)] } });
 
 /**
- * With TLS the server logs a warning for each TCP probe. So these probes run redis-cli or valkey-cli, and run less
- * often (ADR 0034). No liveness probe is added, because an exec probe would restart a server that is only stalled for a
- * minute. The kubelet restarts an ended process anyway.
+ * Adds exec probes, because a TLS server logs a warning for each TCP probe (ADR 0034). They start redis-cli or
+ * valkey-cli, and run less often than TCP probes. No liveness probe is added: it would restart a server that only
+ * stalls for a minute. The kubelet still restarts a server that exits.
  */
 function injectTlsProbes(object: JsonObject, index: number, port: number, patch: Patch, warnings: string[]): void {
   const wanted: Readonly<Record<string, Json>> = {

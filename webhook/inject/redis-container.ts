@@ -9,7 +9,7 @@ import { injectMounts, redisMounts } from "./volumes.ts";
 /** With this terminationMessagePolicy the kubelet uses the end of the log if a failed container wrote no message. */
 export const END_OF_LOG = "FallbackToLogsOnError";
 
-/** The boot script knows the ENTRYPOINT and CMD of these images (docker/boot/image.sh). */
+/** Images that need no `command`, because the boot script knows their ENTRYPOINT and CMD (docker/boot/image.sh). */
 const KNOWN_IMAGE = /(^|\/)(redis|redis-stack|redis-stack-server|valkey|valkey-bundle)([:@]|$)/;
 
 export function injectRedis(view: PodView, patch: Patch, warnings: string[]): void {
@@ -26,9 +26,9 @@ export function injectRedis(view: PodView, patch: Patch, warnings: string[]): vo
 }
 
 /**
- * Replaces `command` with the boot script, which then runs the original command and arguments. Kubernetes ignores the
- * image's entrypoint when `command` is set. So a variable tells the script whether the container had its own `command`.
- * If it had none, the script runs the entrypoint.
+ * Replaces `command` with the boot script, which then runs the original command and arguments. If the container had no
+ * `command`, the script must run the image's entrypoint instead, because Kubernetes no longer does. The variable
+ * ENV.commandGiven tells the script which case applies.
  */
 function wrapCommand(patch: Patch, container: JsonObject, path: (string | number)[]): void {
   const command = strings(field(container, "command"));

@@ -22,9 +22,9 @@ export function injectedResources(pod: JsonObject, configured: JsonObject, wante
 }
 
 /**
- * In a Guaranteed pod the injected containers get equal requests and limits, so that the pod stays Guaranteed. As a
- * Burstable pod it would lose its exclusive CPUs, and the kernel would kill its server earlier when memory is short. If
- * all containers of the user have a CPU limit, the injected ones get one too, since a ResourceQuota may require it.
+ * Keeps a Guaranteed pod in its QoS class by making requests and limits equal. A Burstable pod would lose its exclusive
+ * CPUs, and would be OOM-killed earlier.
+ * In other pods, adds a CPU limit if all existing containers have a CPU limit, because a ResourceQuota may require it.
  */
 function adaptedTo(pod: JsonObject, configured: JsonObject): JsonObject {
   const [requests, limits] = [asObject(field(configured, "requests")), asObject(field(configured, "limits"))];

@@ -74,7 +74,7 @@ function password(before: Template, after: Template): string[] {
   ];
 }
 
-/** Sentinels with different names for the group do not know each other, so they could not elect a master together. */
+/** Refuses a new master name. Old and new sentinels would not discover each other, and could not vote together. */
 function masterName(before: Template, after: Template): string[] {
   const isSame = before.annotations[ANNOTATION.masterName] === after.annotations[ANNOTATION.masterName];
   if (isSame || !isSameGroup(before, after)) return [];

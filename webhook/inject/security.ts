@@ -24,9 +24,9 @@ export function bootSecurity(pod: JsonObject): JsonObject {
 }
 
 /**
- * The sentinel runs in the user's image, which often starts as root or as a named user. runAsNonRoot refuses both. So
- * the sentinel runs as the numeric user of the Redis container or the pod. If that user is missing or root, the flag
- * `--sentinel-user` decides. Any number works: all users may write to /redis-ha/sentinel.
+ * Gives the sentinel a numeric user ID, because runAsNonRoot refuses an image that starts as root or as a named user.
+ * The ID comes from the Redis container or the pod. If that ID is missing or 0, `--sentinel-user` decides. Any ID
+ * works, because /redis-ha/sentinel is world-writable.
  */
 export function sentinelSecurity(view: PodView): JsonObject {
   const own = asNumber(at(view.target.object, "securityContext", "runAsUser"));

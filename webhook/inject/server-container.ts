@@ -12,8 +12,8 @@ const SERVER_NAMES = ["redis", "valkey"];
 const SENTINEL_NAMES = ["sentinel", ...SERVER_NAMES];
 
 /**
- * Sidecars that other webhooks may add before this webhook runs. They are ignored, so that a pod in which the user
- * defined only one container needs no annotation `container`.
+ * Sidecars that other webhooks may have added. `chooseContainer` ignores them. Otherwise a user who defined only one
+ * container would still have to set the annotation `container`.
  */
 const FOREIGN_SIDECARS = [
   "istio-proxy",
@@ -27,8 +27,8 @@ const FOREIGN_SIDECARS = [
 ];
 
 /**
- * Returns the container that the annotation `container` names. Without the annotation, returns the only container
- * besides known sidecars, or else the only container with a typical name or command. If that fails, returns an error.
+ * Returns the container given in the annotation `container`. Without the annotation, guesses the container from the
+ * names and commands. Returns an error unless exactly one container fits.
  */
 export function chooseContainer(pod: JsonObject, settings: GroupSettings): Container | { readonly error: string } {
   const all = objects(at(pod, "spec", "containers"));
@@ -59,7 +59,7 @@ export function chooseContainer(pod: JsonObject, settings: GroupSettings): Conta
 
 const nameOf = (container: JsonObject): string => asString(field(container, "name")) ?? "?";
 
-/** Whether the command line contains the program of a server, also in a shell's script. */
+/** Whether the command line contains a program such as `redis-server`, even inside a `sh -c` script. */
 function startsServer(container: JsonObject): boolean {
   const line = [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])].join(" ");
   return /(^|[\s/"'])(redis|valkey)-(server|sentinel)\b/.test(line);

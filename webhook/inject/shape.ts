@@ -59,9 +59,9 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
 }
 
 /**
- * Whether the only pod of this Deployment might still be a Redis that was not injected. Kubernetes applies a new
- * `replicas` to the old ReplicaSet before the rollout (deployment/sync.go, scale). So a higher number would start more
- * pods of the old template. Each would be an empty master behind the same Service.
+ * Whether the Deployment's only pod might not be injected yet. If so, scaling up must wait, because Kubernetes scales
+ * the old ReplicaSet before the rollout (deployment/sync.go, scale). Each added pod of the old template would be an
+ * empty master behind the same Service.
  */
 function mayRunPlainPod(old: JsonObject | undefined): boolean {
   const count = (name: string): number => Number(at(old, "status", name) ?? 0);

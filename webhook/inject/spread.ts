@@ -11,7 +11,7 @@ const HOSTNAME = "kubernetes.io/hostname";
 const ZONE = "topology.kubernetes.io/zone";
 /** The label by which a Deployment marks the template of a pod. */
 const TEMPLATE_HASH = "pod-template-hash";
-/** There is only one term, so its weight does not matter. */
+/** The weight of the zone anti-affinity. It is the only anti-affinity term, so the value does not matter. */
 const WEIGHT = 100;
 
 const CONSTRAINTS = ["spec", "topologySpreadConstraints"] as const;
@@ -19,7 +19,8 @@ const ANTI_AFFINITY = ["spec", "affinity", "podAntiAffinity"] as const;
 
 export function injectSpread(view: PodView, patch: Patch, warnings: string[]): void {
   const { pod, settings, annotations, fresh } = view;
-  // A template that was copied from a running pod has the spread settings of redis-ha, perhaps for another group.
+  // Change nothing on a reinvocation in the same request. In any other pod, spread settings of redis-ha need an update:
+  // they were copied from a running pod, and may select another group.
   const ours = isOurSpread(pod);
   if (ours && !fresh) return;
   const hasSpread = (asArray(at(pod, ...CONSTRAINTS)) ?? []).length > 0 || asObject(at(pod, ...ANTI_AFFINITY)) !== undefined;
@@ -43,9 +44,9 @@ export function injectSpread(view: PodView, patch: Patch, warnings: string[]): v
 }
 
 /**
- * Selects the group's servers, or its sentinels. If one Deployment runs them, the selector also matches the template
- * hash, so that old pods do not affect a roll-out. The selector omits the hash for the roles master and replica, whose
- * Deployments have different hashes. A StatefulSet needs no hash: its roll-out adds no pods.
+ * Selects the group's servers, or its sentinels. In a Deployment it selects only pods with the same template hash, so
+ * that old pods do not affect a roll-out. The roles master and replica omit the hash, because their pods belong to
+ * different Deployments. A StatefulSet needs no hash: its roll-out adds no extra pods.
  */
 function selectorOf({ settings, redis, labels }: PodView): JsonObject {
   const matchLabels = { [LABEL.cluster]: settings.cluster, [redis ? LABEL.redis : LABEL.sentinel]: "true" };
@@ -75,8 +76,8 @@ function zoneAffinity(selector: JsonObject): JsonObject {
 }
 
 /**
- * Whether both values are equal. Unlike `covers`, this also detects extra fields in `existing`. A selector that was
- * copied from a running pod has such a field: that pod's template hash, which must be removed.
+ * Deep equality. `covers` alone would ignore extra fields, such as a stale template hash in a selector that was copied
+ * from a running pod.
  */
 const same = (existing: Json | undefined, wanted: Json): boolean => covers(existing, wanted) && covers(wanted, existing);
 

@@ -1,6 +1,6 @@
 /**
- * Removes the Secret volumes that a copy of an injected pod no longer needs. Otherwise the pod would get the private
- * key of another group, and could not start after the TLS Secret is deleted.
+ * Removes unneeded Secret volumes from a pod whose spec was copied from an injected pod. Otherwise the copy could get
+ * the private key of another group. It would also fail to start once that TLS Secret is deleted.
  */
 import { INJECTED } from "../../model/names.ts";
 import { at, field, objects } from "../json.ts";
@@ -17,7 +17,8 @@ export function removeStaleSecrets({ pod, settings, target, fresh }: PodView, pa
   const volumes = objects(at(pod, "spec", "volumes")).filter(({ object }) => stale.has(object.name));
   if (volumes.length === 0) return;
 
-  // A volume stays if the user mounts it elsewhere. The sidecar does not count: init-containers.ts replaces it.
+  // Keep a volume if the user mounts it elsewhere. Ignore the mounts of the sentinel sidecar, because
+  // init-containers.ts replaces that container.
   const stillMounted = new Set<unknown>();
   for (const { object: container } of ["containers", "initContainers"].flatMap((key) => objects(at(pod, "spec", key)))) {
     if (container.name === INJECTED.sentinelContainer) continue;

@@ -27,9 +27,9 @@ export interface PodView {
   /** whether the pod runs a sentinel beside its server */
   readonly sidecar: boolean;
   /**
-   * false: an earlier call in the same request injected the pod. Changes of other webhooks stay, and only missing parts
-   * are added.
-   * true: any other pod, even a copy of a running pod. Its injected parts are updated, and it gets a new identity.
+   * true: the webhook sees this pod for the first time. The pod gets a new instance label, and parts that were copied
+   * from another injected pod are updated.
+   * false: this is a reinvocation in the same request. Only missing parts are added, so other webhooks' changes stay.
    */
   readonly fresh: boolean;
 }
@@ -58,9 +58,8 @@ function statusTime(status: string | undefined): number | undefined {
 }
 
 /**
- * Whether a container already starts with this script, perhaps behind another webhook's wrapper (`command:
- * [their-wrapper], args: [/redis-ha/bin/redis, …]`). This check keeps a second call of the webhook from wrapping the
- * command again.
+ * Whether the container's `command` or `args` already contain this script. This check keeps a second call of the
+ * webhook from wrapping the command again. The script is in `args` if another webhook has added its own wrapper.
  */
 export function startsWithOurs(container: JsonObject, script: string): boolean {
   const words = [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])];

@@ -11,8 +11,8 @@ import type { PodView } from "./view.ts";
 const SHARED: JsonObject = { name: INJECTED.volume, emptyDir: {} };
 
 /**
- * Passes the slot to the sentinel: the number from which the sentinel derives its ID. The handlers assign the slot
- * while the pod runs. The kubelet then updates a file, but would not update an environment variable.
+ * The volume that gives the sentinel its slot, the number from which it derives its ID. An environment variable would
+ * not work: the handlers assign the slot after the pod has started, and the kubelet updates only files.
  */
 const POD_INFO: JsonObject = {
   name: INJECTED.podInfoVolume,

@@ -1,7 +1,7 @@
 /**
- * Handles a Deployment or StatefulSet: copies its annotations of redis-ha to its pod template, so that `kubectl
- * annotate deployment` is enough. Also checks the pods that the workload would create, so that errors appear on the
- * command line at once.
+ * Copies the redis-ha annotations of a Deployment or StatefulSet to its pod template. So a user only needs to run
+ * `kubectl annotate deployment`. Also checks the pods that the workload would create, so that kubectl shows errors at
+ * once.
  */
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { asObject, asString, at, field, type JsonObject, objects, stringMap } from "../json.ts";
@@ -74,8 +74,8 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
 }
 
 /**
- * The annotations to copy from the workload into its template. A different value in the template is kept, unless it
- * equals the workload's previous value. That exception makes `kubectl annotate --overwrite` work.
+ * Returns the annotations to copy from the workload into its template. A template value that equals the workload's
+ * previous value is overwritten, so that `kubectl annotate --overwrite` works. Any other template value is kept.
  */
 function toCopy(workload: JsonObject, old: JsonObject | undefined, warnings: string[]): StringMap {
   const template = mapsOf(at(workload, ...TEMPLATE));
@@ -139,9 +139,7 @@ function templatePod(workload: JsonObject, copied: StringMap, removed: readonly 
   return { metadata: { ...metadata, annotations }, spec: at(workload, "spec", "template", "spec") };
 }
 
-/**
- * The workload's annotations that have the prefix of redis-ha but are no settings. They are checked, but not copied.
- */
+/** Returns the workload's unknown redis-ha annotations, such as typos. They are checked, but not copied. */
 function unknownOf(workload: JsonObject): StringMap {
   const { annotations } = mapsOf(at(workload, "metadata"));
   return Object.fromEntries(Object.entries(annotations).filter(([key]) => isAsked({ [key]: "" }, {}) && !SETTINGS.includes(key)));
@@ -153,8 +151,8 @@ function errorsOf(workload: JsonObject, context: InjectContext): string[] {
 }
 
 /**
- * The webhook gives each pod its own instance label, and the handlers change the role label of running pods. With one
- * of these labels in the selector, the controller would lose its pods and create new ones for ever.
+ * Refuses a selector that uses the instance label or the role label, because redis-ha changes these labels on pods. The
+ * pods would stop matching the selector, and the controller would create new pods for ever.
  */
 function checkSelector(workload: JsonObject): string[] {
   const selector = at(workload, "spec", "selector");

@@ -36,8 +36,8 @@ function busy(what: string, act: (scene: Scene) => Promise<unknown>): MatrixFaul
       const { stack, pod } = scene;
       const state = async (): Promise<string> => {
         const pauses = (await guardLines(stack.group, pod)).filter((line) => line.includes("pauses writes"));
-        // Each promotion creates a new replication ID. The ID also reveals a master that was demoted and promoted
-        // again.
+        // Include the replication ID, which changes with each promotion. The pod name alone would not reveal that the
+        // master was demoted and promoted again.
         const history = /master_replid:\w+/.exec(String(await send(scene, "INFO", "replication")));
         return `master ${(await stack.master()).pod}, ${history}, ${pauses.length} pauses`;
       };

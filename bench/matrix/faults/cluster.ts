@@ -43,9 +43,9 @@ const OTHER_REDIS = {
 };
 
 /**
- * Checks that the other application's Redis still has its own data. After 8 s a sentinel turns any master at a known
- * replica address into a replica, and a Redis without a password cannot refuse. So a changed role is only noted, and
- * does not fail the run.
+ * Checks that the other application's Redis still has its own data. A changed role does not fail the run, because it
+ * cannot be prevented. The sentinels still list the address as a replica, and send REPLICAOF to it after 8 s. A Redis
+ * without a password accepts that command.
  */
 async function otherRedisKeepsItsData(scene: Scene, ip: string): Promise<void> {
   const target = { host: ip, port: REDIS_PORT };
@@ -61,8 +61,8 @@ async function reuseAddress(scene: Scene): Promise<void> {
   const { stack, node, ip, pod } = scene;
   const { k8s, namespace, cluster } = stack;
   const otherPod = PATH.pods(namespace, "stranger");
-  // Keep the group's new pod off this node, so that it does not get the address. Use a taint, because a cordon would
-  // start a hand-over.
+  // Keep the replacement pod off this node, so that it cannot take the old master's IP address. Use a taint, because
+  // redis-ha reacts to a cordon by moving the master.
   await k8s.kubectl(["taint", "node", node, `${TAINT}:NoSchedule`]);
   try {
     await k8s.kubectl(["-n", namespace, "delete", "pod", pod, "--force", "--grace-period=0"]);
@@ -80,16 +80,16 @@ async function reuseAddress(scene: Scene): Promise<void> {
     await k8s.kubectl(["taint", "node", node, `${TAINT}:NoSchedule-`], { allowFailure: true });
   }
   await waitUntil("the group to be whole beside it", 60_000, async () => await stack.whole());
-  // Wait longer than the 8 s after which a sentinel corrects a wrong role.
+  // Give the sentinels time to turn the other application's Redis into a replica. They try that after 8 s.
   await seconds(10);
   await otherRedisKeepsItsData(scene, ip);
   await k8s.kubectl(["-n", namespace, "delete", "pod", "stranger", "--force", "--grace-period=0"]);
 }
 
 /**
- * Fills the master's disk. The master cannot save, so redis-ha demotes it. As a replica, the server exits on the disk
- * error (replica-ignore-disk-write-errors) and restarts. The path to the disk contains the process ID, so the cleanup
- * looks up the path again.
+ * Fills the master's disk, so that saving fails and redis-ha demotes the master. The demoted server then exits on the
+ * disk error (replica-ignore-disk-write-errors) and restarts with a new PID. So the cleanup must look up the disk's
+ * path under /proc/PID again.
  */
 async function fillDisk(scene: Scene): Promise<void> {
   const disk = async (): Promise<string> => `/proc/${await masterPid(scene)}/root/data`;

@@ -14,8 +14,8 @@ const MEMORY_LIMIT = 64 * 2 ** 20;
 /** A script that allocates memory until it is killed. It replicates nothing. */
 const FILL_MEMORY = "local t = {} for i = 1, 1000000 do t[i] = string.rep('x', 1048576) .. i end return #t";
 /**
- * The steps of a hand-over in order, as transfer.ts and handover-by-votes.ts in handlers/act pass them to `mark`. The
- * first run kills the master at the first step, the second run at the second step, and so on.
+ * The steps of a hand-over, in order. The first run kills the master at the first step, the second run at the second
+ * step, and so on. The names come from transfer.ts and handover-by-votes.ts in handlers/act.
  */
 const HANDOVER_STEPS = ["paused", "equal", "voted", "promoted", "agreed", "demoted", "patched", "routed", "cut"];
 const REACHED_MS = 15_000;
@@ -23,8 +23,8 @@ const REACHED_MS = 15_000;
 const KILLED_CODE = 137;
 
 /**
- * Returns the ID of the master's current container. The ID distinguishes the end of this container from the end of
- * an earlier container of the pod, which may also have run out of memory.
+ * Returns the ID of the master's current container. `untilKilledForMemory` needs the ID to ignore OOM kills of earlier
+ * containers in the same pod.
  */
 async function containerId({ stack, pod }: Scene): Promise<string> {
   const found = await stack.k8s.kube.get<Pod>(PATH.pods(stack.namespace, pod));
@@ -114,7 +114,7 @@ export const PROCESSES: Faults = {
     allowed: "death",
     act: async (scene) => {
       const target = await scene.stack.group.at(scene.ip);
-      // The connection closes before an answer.
+      // Ignore the error: SHUTDOWN closes the connection without a reply.
       await scene.client.commands(target, [["SHUTDOWN", "NOSAVE", "NOW", "FORCE"]]).catch(() => undefined);
       await untilAnotherMaster(scene);
     },
@@ -143,8 +143,7 @@ export const PROCESSES: Faults = {
     allowed: "death",
     varies: true,
     act: async (scene) => {
-      // When the handlers promote, it should not matter which sentinel is dead. To test that, the runs kill the
-      // sentinel of each pod in turn.
+      // Kill the sentinel of a different pod in each run, to test that the failover works whichever sentinel is dead.
       const pods = [...(await others(scene)).map(nameOf), scene.pod];
       const pod = pods[scene.run % pods.length] ?? "";
       kill(await masterPid(scene), await sentinelPid(scene, pod));

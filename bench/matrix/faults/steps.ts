@@ -22,8 +22,8 @@ export async function untilAnotherMaster({ stack, pod }: Scene): Promise<void> {
 }
 
 /**
- * Returns a fault of bench/failover as a fault of the matrix. The fault is undone when the Service selects another
- * master. A fault with `anyMaster` is undone at once.
+ * Wraps a fault of bench/failover for the fault matrix. The wrapper causes the fault, waits for a new master, and
+ * undoes the fault. It skips the wait if the old master may keep its role (`anyMaster`).
  */
 export function ofBenchmark(name: string, allowed: Allowed): MatrixFault {
   const fault = FAULTS[name];

@@ -31,7 +31,7 @@ export async function measureCreation(results: Results, k8s: K8s, groups: number
       .flatMap(({ status }) => [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])])
       .flatMap(({ name, restartCount }) => Array<string>(restartCount).fill(name));
     results.add(`restarts in ${namespace}`, counted(restarts));
-    // A pod that the webhook refused appears as a Warning Event with the reason FailedCreate.
+    // Count the Warning Events. They also reveal pods that the webhook refused (reason FailedCreate).
     const warnings = (await list<CoreEvent>(PATH.events(namespace)))
       .filter(({ type, lastTimestamp }) => type === "Warning" && !(Date.parse(lastTimestamp ?? "") < from))
       .flatMap(({ reason = "", message = "", count = 1 }) =>

@@ -18,7 +18,10 @@ export async function createGroup({ kube }: K8s, namespace: string, name: string
   await kube.create(PATH.deployments(namespace), { metadata: { name }, spec });
 }
 
-/** Creates a group that never gets a master, because an unusable Service has the name of its master Service. */
+/**
+ * Creates a group that never gets a master. To block the group, first creates its master Service with the type
+ * ExternalName, which redis-ha cannot use.
+ */
 export async function createWaitingGroup(k8s: K8s, namespace: string, name: string): Promise<void> {
   const spec = { type: "ExternalName", externalName: "nowhere.invalid" };
   await k8s.kube.create(PATH.services(namespace), { metadata: { name: masterServiceName(name) }, spec });

@@ -17,8 +17,8 @@ export async function beforeInstall(kube: Kube, json: boolean): Promise<number> 
   const colors = colorsFor();
   if (json) print(JSON.stringify({ ...verdict, notLookedAt: facts.unread, installs: plan }, null, 2));
   else print([...renderPlan(plan, colors), ...renderVerdict(verdict, facts.unread, colors)]);
-  // The check is complete even if `facts.proxy` is unknown. Many clusters have no ConfigMap that names their proxy, and
-  // the check of the proxy gives at most a hint.
+  // Do not require `facts.proxy` (kube-proxy or its replacement). Many clusters have no ConfigMap that identifies the
+  // proxy, and the proxy check never changes the exit code.
   const isComplete = [facts.nodes, facts.missingKinds, facts.missingRights].every((part) => part !== undefined);
   return exitCode(verdict.findings, isComplete);
 }

@@ -12,9 +12,9 @@ export interface ClusterFacts {
   /** `v1.37.2` */
   readonly kubernetes: string;
   readonly nodes: readonly { readonly name: string; readonly kubelet: string }[] | undefined;
-  /** the kinds of the installation that the API server does not serve */
+  /** the resource kinds that redis-ha installs but the API server does not support */
   readonly missingKinds: readonly string[] | undefined;
-  /** the rights for the installation that the user does not have */
+  /** the RBAC permissions that the user lacks to install redis-ha */
   readonly missingRights: readonly Right[] | undefined;
   readonly proxy: string | undefined;
   readonly unread: readonly string[];

@@ -19,7 +19,7 @@ interface Rule {
 /** A rule that a ServiceAccount gets. Without a namespace, it applies to the whole cluster. */
 export interface Grant extends Rule {
   readonly account: string;
-  /** the rule applies only in namespaces with a group, where the account creates its own RoleBinding (ADR 0090) */
+  /** true: the rule applies only in namespaces with a group. The account binds the role there at runtime (ADR 0090) */
   readonly withGroups?: boolean;
   readonly namespace: string | undefined;
 }
@@ -37,7 +37,7 @@ interface Manifest extends KubeObject {
   readonly subjects?: readonly { readonly name: string }[];
 }
 
-/** RBAC lets a user grant only the rights that the user already has, unless the user also has these verbs on roles. */
+/** The RBAC verbs that let users grant permissions that they do not hold themselves. */
 export const GRANTING_VERBS: readonly string[] = ["escalate", "bind"];
 
 /** Describes the installation of these objects. */

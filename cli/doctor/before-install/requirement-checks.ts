@@ -6,7 +6,7 @@ import type { ClusterFacts } from "./cluster-facts.ts";
 import { GRANTING_VERBS, type InstallPlan } from "./install-plan.ts";
 
 export interface Verdict {
-  /** one sentence for each check that the cluster passed; a skipped check and the `images` check add no sentence */
+  /** the success messages of the checks that passed; the `images` check has no success message */
   readonly passed: readonly string[];
   readonly findings: readonly Finding[];
 }

@@ -15,12 +15,12 @@ import { tlsOptions } from "./tls-options.ts";
 /** How often to forget the budgets of namespaces without connections, in ms. */
 const FORGET_MS = 60_000;
 
-/** For each loaded identity, by ID: a function that returns its TLS options. The first call parses the certificates. */
+/** The TLS options of each `Identity` (a group's certificates), by ID. The certificates are parsed on first use. */
 const identities = new Map<number, () => ConnectionOptions>();
 const connections = new Map<number, Connection>();
 const budgets = new Map<string, CpuBudget>();
 
-/** Serves the handlers until they end. */
+/** Serves requests from the parent process (the handlers) until it closes stdin. */
 export function serveTls(): void {
   followCallbacks();
   readMessages(process.stdin, carryOut);

@@ -8,13 +8,10 @@ import { writeSync } from "node:fs";
 import { encode, type Report } from "../messages.ts";
 
 const STDOUT = 1;
-/**
- * How long to reuse a measurement of the process's memory, in ms. A step that is shorter than this cannot allocate much
- * memory, so it needs no new measurement.
- */
+/** How long to cache the RSS of this process, in ms. A step cannot allocate much memory in so short a time. */
 const MEASURED_MS = 2;
 
-/** The namespace of the step that created a socket, a timer or another source of callbacks. */
+/** Maps each async resource, such as a socket or a timer, to the namespace whose step created it. */
 const owners = new WeakMap<object, string>();
 /** `depth` counts the nested callbacks of the running step. */
 let step: { readonly namespace: string; depth: number } | undefined;
@@ -50,7 +47,7 @@ function leave(): void {
   report({ kind: "leave", rss: rss() });
 }
 
-/** Runs a step. If `work` throws, the step stays open and the process ends, so the namespace is blamed. */
+/** Runs a step. If `work` throws, the process exits without sending `leave`, so the handlers blame the namespace. */
 export function runStep(namespace: string, work: () => void): void {
   enter(namespace);
   work();

@@ -7,8 +7,8 @@ import { report } from "./steps.ts";
 import { type ChargedTlsSocket, connectChargedTls } from "./tls-socket.ts";
 
 /**
- * Flow control: after this process has sent `bytes` to the handlers, it stops reading until they ask for more. Each
- * message counts as its size plus `perMessage` bytes, because a server can send TLS records of one byte each.
+ * Flow control: after forwarding WINDOW.bytes, a connection stops reading until the handlers ask for more. Each message
+ * costs an extra WINDOW.perMessage bytes, so that a server cannot flood the handlers with one-byte TLS records.
  */
 const WINDOW = { bytes: 16 * 1024, perMessage: 128 } as const;
 
@@ -28,7 +28,7 @@ export class Connection {
     this.#onClose = onClose;
   }
 
-  /** Connects as soon as the namespace has CPU time. */
+  /** Connects as soon as the namespace's CPU budget allows it. */
   open(): void {
     const waitMs = this.#cpu.waitMs();
     if (waitMs > 0) this.#timer = setTimeout(() => this.open(), Math.max(waitMs, SHORTEST_WAIT_MS));

@@ -1,7 +1,7 @@
 /**
- * How the handlers verify a server with TLS. They connect by IP address, but certificates name Services. So the
- * handlers check the chain as usual, and expect the name of the group's master Service (ADR 0034). Only a connection
- * that just reads the certificate's fingerprint ignores a failed check (`onlyFingerprint`).
+ * Builds the TLS options for verifying a server. The handlers connect by IP address, but certificates contain Service
+ * names. So the hostname check uses the name of the group's master Service (ADR 0034). The chain is checked as usual.
+ * Only connections with `onlyFingerprint` (messages.ts) ignore a failed check.
  */
 import { constants } from "node:crypto";
 import { type ConnectionOptions, checkServerIdentity, createSecureContext, DEFAULT_CIPHERS } from "node:tls";

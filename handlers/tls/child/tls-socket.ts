@@ -5,8 +5,8 @@ import { HandshakeCheck } from "../../../certs/handshake-check.ts";
 import { connectCharged, KEEP_ALIVE_MS, type Peer, type Receiver } from "../../observe/charged-socket.ts";
 
 /**
- * The receiver pauses reading by returning Infinity, and `readMore` resumes it. The event `memory` gives the estimated
- * number of bytes that a handshake message will occupy in memory (`HandshakeCheck.onMemory`).
+ * A TLS socket whose CPU time is charged to a namespace. Reading pauses when the `Receiver` callback returns Infinity,
+ * and `readMore` resumes it. The `memory` event reports the estimated memory use of a handshake message, in bytes.
  */
 export type ChargedTlsSocket = TLSSocket & { readonly readMore: () => void };
 
@@ -48,8 +48,8 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
   // two CAs have signed each other's certificates.
   const peerCertificate = socket.getPeerCertificate.bind(socket);
   Object.assign(socket, { getPeerCertificate: () => peerCertificate(false) });
-  // Close the connection if the server asks for another handshake (HelloRequest). OpenSSL declines each request, but
-  // Node then checks the certificate again, and one TLS record can hold 4,000 requests.
+  // Close the connection if the server requests a renegotiation (HelloRequest), which could waste much CPU time.
+  // OpenSSL declines, but Node still rechecks the certificate for each request. One TLS record can hold 4,000 requests.
   socket.once("secure", () => socket.once("secure", () => refuse("the server has asked for another handshake")));
   // Node ignores `onread` for TLS over a stream, so intercept the decrypted bytes in `push`.
   const push = socket.push.bind(socket);

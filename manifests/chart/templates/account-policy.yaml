@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# Limits what the ServiceAccounts of redis-ha can do with three of their rights, in case another person gets a token
-# (docs/security.md). RBAC cannot limit the type or name of a new object, or the fields of a webhook configuration.
+# Limits how the ServiceAccounts of redis-ha can write Secrets, Leases and webhook configurations, in case a token is
+# stolen (docs/security.md). RBAC cannot limit the type or name of a new object, or the fields of an update.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -38,8 +38,8 @@ spec:
       expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
     - name: oldAnnotations
       expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
-    # The time of a CEL loop grows with the square of its length. So the policy refuses an object with thousands of
-    # keys.
+    # CEL loops take quadratic time. So for an object with thousands of keys, the next two variables skip the
+    # comparison. They return a placeholder key, which the validations refuse.
     - name: changedLabels
       expression: >-
         variables.labels.size() + variables.oldLabels.size() > 4000 ? ['(over 2000 labels)'] :
@@ -86,15 +86,15 @@ spec:
         object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))
       reason: Forbidden
       message: The ServiceAccounts of redis-ha cannot change owners or finalizers.
-    # The handlers can create only a Lease that their Role names. Otherwise they could take the Lease of another
-    # program, or fill etcd with Leases.
+    # The handlers can create a Lease only if their Role lets them update a Lease of that name. Otherwise they could
+    # take the Lease of another program, or fill etcd with Leases.
     - expression: >-
         request.resource.resource != 'leases' || request.operation == 'UPDATE' ||
         authorizer.group('coordination.k8s.io').resource('leases').namespace(request.namespace).name(object.metadata.name)
         .check('update').allowed()
       reason: Forbidden
       message: The handlers of redis-ha can create only their own Lease.
-    # Otherwise all new pods and Secrets of the cluster could be sent to another server.
+    # Only the caBundle may change. Otherwise an attacker could send all new pods and Secrets to another server.
     - expression: >-
         request.resource.resource != 'mutatingwebhookconfigurations' ||
         (object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences &&

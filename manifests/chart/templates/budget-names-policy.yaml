@@ -1,7 +1,7 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# Kubernetes allows almost any bytes in the name of a PodDisruptionBudget. The token for the next page of a list
-# contains a name. An overlong name or invalid UTF-8 breaks that token, so no program could list the budgets of the
-# cluster in pages.
+# Refuses a PodDisruptionBudget with an overlong or unprintable name, which Kubernetes itself allows. The `continue`
+# token of a paginated list contains an object's name. An overlong name or invalid UTF-8 breaks that token, and so
+# breaks pagination for every program that lists the budgets.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -86,8 +86,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # These settings keep the memory below the limit. Without them, many large reviews raised the memory use to
-            # 310 MiB permanently (bench/webhook/README.md).
+            # These settings keep the memory below the limit. In a benchmark without them, large AdmissionReviews raised
+            # the memory use to 310 MiB permanently (bench/webhook/README.md).
             - name: NODE_OPTIONS
               value: --expose-gc --max-semi-space-size=4 --max-old-space-size=160
             - name: MALLOC_ARENA_MAX
@@ -141,8 +141,8 @@ spec:
               app.kubernetes.io/name: redis-ha
               app.kubernetes.io/component: server
           matchLabelKeys: [pod-template-hash]
-      # Zones use anti-affinity. With a second spread constraint, the scheduler would ignore both constraints in a
-      # cluster without zones (docs/adr/0035).
+      # Spread over zones with anti-affinity, not with a second topology spread constraint. In a cluster without zones,
+      # a zone constraint would make the scheduler ignore the hostname constraint too (docs/adr/0035).
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:

@@ -8,8 +8,8 @@ metadata:
   labels:
     app.kubernetes.io/name: redis-ha
 rules:
-  # To set a pod's role label, sentinel slot annotation and readiness gate. Unlike pods, pods/status cannot change a
-  # spec.
+  # The handlers set a pod's role label, sentinel slot annotation and readiness condition. They patch pods/status
+  # instead of pods, because a patch of pods/status cannot change the pod's spec.
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]

@@ -78,8 +78,8 @@ spec:
       expression: "oldObject == null ? {} : oldObject.metadata.?labels.orValue({})"
     - name: oldAnnotations
       expression: "oldObject == null ? {} : oldObject.metadata.?annotations.orValue({})"
-    # The time of a CEL loop grows with the square of its length. So the policy refuses an object with thousands of
-    # keys.
+    # CEL loops take quadratic time. So for an object with thousands of keys, the next two variables skip the
+    # comparison. They return a placeholder key, which the validations refuse.
     - name: changedLabels
       expression: >-
         variables.labels.size() + variables.oldLabels.size() > 4000 ? ['(over 2000 labels)'] :
@@ -104,8 +104,8 @@ spec:
         oldObject == null && variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ?
         ['redis-ha.io/cluster', 'app.kubernetes.io/managed-by'] :
         request.resource.resource == 'services' ? ['redis-ha.io/cluster'] : []
-    # The list for Services is MARK and REQUEST in model/names.ts. The handlers remove all these annotations when a
-    # user's Service leaves its group.
+    # The annotations that the handlers may change. For Services, the list matches the constants MARK and REQUEST in
+    # model/names.ts. The handlers remove all these annotations when a user's Service leaves its group.
     - name: ownAnnotations
       expression: >-
         request.resource.resource == 'pods' ? ['redis-ha.io/sentinel-slot', 'controller.kubernetes.io/pod-deletion-cost'] :
@@ -113,8 +113,9 @@ spec:
         ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted',
         'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready',
         'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []
-    # GKE adds cloud.google.com/neg to new Services. With this value it has no effect without an Ingress. A Service can
-    # become ClusterIP only without the annotation for source ranges.
+    # The changed keys that the handlers may not write. Removing load-balancer-source-ranges is allowed, because a
+    # Service with that annotation cannot become ClusterIP. cloud.google.com/neg is allowed with the value that GKE adds
+    # to new Services. That value has no effect without an Ingress.
     - name: foreignKeys
       expression: >-
         (variables.changedLabels.filter(key, !(key in variables.ownLabels)) +
@@ -136,7 +137,8 @@ spec:
       expression: variables.annotations[?'redis-ha.io/original-selector'].orValue('')
     - name: oldOriginal
       expression: variables.oldAnnotations[?'redis-ha.io/original-selector'].orValue('')
-    # CEL cannot parse JSON. Labels contain no commas or quotes, so the pairs of a selector can be compared as texts.
+    # Whether the annotation original-selector holds the Service's old selector. CEL cannot parse JSON, so the
+    # expression splits the text at commas. That is safe, because labels contain no commas or quotes.
     # The limit of 64 labels is MOST_ORIGINAL_LABELS in handlers/service/service-fact.ts.
     - name: recordsOldSelector
       expression: >-
@@ -159,8 +161,8 @@ spec:
         request.resource.resource != 'pods' || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({})
       reason: Forbidden
       message: The handlers of redis-ha can change only pods of groups.
-    # Kubernetes trusts the status of a pod: Services use its addresses, and the scheduler and quotas use its resources.
-    # The condition is IN_SYNC_GATE in model/names.ts.
+    # Allow only changes of the condition redis-ha.io/in-sync (IN_SYNC_GATE in model/names.ts). Other status fields
+    # could be abused: Services use the pod's addresses, and the scheduler and quotas use its resources.
     - expression: >-
         request.resource.resource != 'pods' ||
         dyn(object).status.?conditions.orValue([]).size() + dyn(oldObject).status.?conditions.orValue([]).size() <= 4000 &&
@@ -195,7 +197,7 @@ spec:
         object.spec.?podSelector.?matchExpressions.orValue([]).exists(one, one.key == 'redis-ha.io/cluster' && one.operator == 'Exists')
       reason: Forbidden
       message: A NetworkPolicy of redis-ha can select only pods of groups.
-    # NetworkPolicies add up, so a rule for egress would lift the limits that an administrator has set for these pods.
+    # Refuse egress rules. NetworkPolicies are additive, so an egress rule could lift an administrator's restrictions.
     - expression: >-
         request.resource.resource != 'networkpolicies' ||
         object.spec.?policyTypes.orValue([]) == ['Ingress'] && object.spec.?egress.orValue([]) == []
@@ -213,7 +215,7 @@ spec:
         request.userInfo.username == 'system:serviceaccount:' + one.namespace + ':' + one.name)
       reason: Forbidden
       message: The handlers of redis-ha can bind only the role redis-ha-secrets, and only to their own account.
-    # Kubernetes does not limit the name of a RoleBinding, and an overlong name breaks each list of RoleBindings.
+    # Require a fixed name. Kubernetes accepts an overlong name, which would break list requests for RoleBindings.
     - expression: >-
         request.resource.resource != 'rolebindings' ||
         object.metadata.name == object.subjects[0].name + '-secrets.' + object.subjects[0].?namespace.orValue('')
@@ -226,13 +228,14 @@ spec:
         object.spec.type == 'ClusterIP' && 'redis-ha.io/cluster' in object.spec.?selector.orValue({})
       reason: Forbidden
       message: A new Service of redis-ha must have the type ClusterIP and select pods of a group.
-    # Otherwise the account could take the DNS name that another program is about to use.
+    # Restrict the names of new Services, so that an attacker cannot take the DNS name of another program.
     - expression: >-
         request.resource.resource != 'services' || oldObject != null || object.metadata.name.matches('-(master|replicas|sentinel)$')
       reason: Forbidden
       message: The handlers of redis-ha can create only the three Services of a group.
-    # The next three rules keep the account from exposing other pods, also in several steps. The record of the original
-    # selector is true when it is written, and no Service with a record gets another type.
+    # The next three rules keep an attacker from exposing pods that are in no group, even through several updates. The
+    # annotation original-selector can be set only to the Service's real selector. While a Service has that annotation,
+    # its type cannot change.
     - expression: >-
         request.resource.resource != 'services' || variables.original == '' || oldObject != null && variables.changesOnlyPods &&
         (variables.original == variables.oldOriginal || variables.recordsOldSelector)
@@ -250,13 +253,14 @@ spec:
         object.spec.type != 'ExternalName' && object.spec.?loadBalancerIP == oldObject.spec.?loadBalancerIP)
       reason: Forbidden
       message: The handlers of redis-ha cannot set the externalName or the loadBalancerIP of a Service.
-    # Each kube-proxy of the cluster writes rules for each port.
+    # Limit the ports, because each port adds kube-proxy rules on every node.
     - expression: >-
         request.resource.resource != 'services' || object.spec.?ports.orValue([]).size() <= 100 ||
         oldObject != null && object.spec.?ports == oldObject.spec.?ports
       reason: Forbidden
       message: The handlers of redis-ha cannot give a Service more than 100 ports.
-    # Other programs select objects by label or annotation, and act with their own rights: Helm, Argo CD, external-dns.
+    # Refuse the labels and annotations of other programs. With these keys, an attacker could make Helm, Argo CD or
+    # external-dns act on an object with their own rights.
     - expression: variables.foreignKeys.size() == 0
       reason: Forbidden
       messageExpression: >-

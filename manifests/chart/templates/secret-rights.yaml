@@ -1,5 +1,5 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# The right to read passwords and certificates. The installation does not bind it. The handlers bind it in each
+# This role allows reading passwords and certificates. It is installed without a binding: the handlers bind it in each
 # namespace with a group (ADR 0090). With `--only-named-secrets` the role has no rules (ADR 0095).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -30,9 +30,9 @@ spec:
     apiVersion: v1
     kind: Pod
   matchConstraints:
-    # Kubernetes looks up the parameter pods before it evaluates matchConditions, so only an objectSelector can exempt
-    # the RoleBindings of other users. The handlers cannot omit the label: the policy redis-ha-handlers-objects requires
-    # it.
+    # Check only the RoleBindings of redis-ha. matchConditions would not work here: if paramRef finds no pod, Kubernetes
+    # denies the request before it evaluates them. The handlers cannot omit this label, because the policy
+    # redis-ha-handlers-objects requires it.
     objectSelector:
       matchLabels:
         app.kubernetes.io/managed-by: redis-ha

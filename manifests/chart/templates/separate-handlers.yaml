@@ -200,7 +200,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # See deployment.yaml. The heap is a share of the memory limit, so more groups need only a higher limit.
+            # These settings keep the memory below the limit, as in deployment.yaml. The heap size is a percentage of
+            # the memory limit. To manage more groups, raise only that limit.
             - name: NODE_OPTIONS
               value: --expose-gc --max-semi-space-size=4 --max-old-space-size-percentage=62
             - name: MALLOC_ARENA_MAX
@@ -230,8 +231,8 @@ spec:
             failureThreshold: 2
           lifecycle:
             preStop:
-              # Keep managing the groups while the pods of the next version start, even if a rollback deletes this
-              # Deployment.
+              # Delay the shutdown, so that the groups stay managed while the replacement pods start. The delay also
+              # applies if a rollback deletes this whole Deployment.
               sleep:
                 seconds: 5
           resources:
@@ -253,8 +254,8 @@ spec:
               app.kubernetes.io/component: handlers
               redis-ha.io/handlers-for: {{ $namespace | quote }}
           matchLabelKeys: [pod-template-hash]
-      # Zones use anti-affinity. With a second spread constraint, the scheduler would ignore both constraints in a
-      # cluster without zones (docs/adr/0035).
+      # Spread over zones with anti-affinity, not with a second topology spread constraint. In a cluster without zones,
+      # a zone constraint would make the scheduler ignore the hostname constraint too (docs/adr/0035).
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:

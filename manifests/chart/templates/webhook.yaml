@@ -25,9 +25,9 @@ webhooks:
         resources: [pods]
         operations: [CREATE]
         scope: Namespaced
-    # Each loop over a map follows a check of its size. The time of a CEL loop grows with the square of its length, and
-    # a pod with 87,000 annotations would take 20 s. Each search in a text also follows a check of its size, because the
-    # API server evaluates these conditions before it validates the object.
+    # The conditions in this file check the size of a map or string before they search it. The API server has not
+    # validated the object yet, so its fields can be huge. CEL loops take quadratic time: a pod with 87,000 annotations
+    # would take 20 s.
     matchConditions:
       # Matches any annotation with the prefix of redis-ha, so that the webhook can also point out mistyped keys.
       - name: asks-for-redis-ha
@@ -74,8 +74,8 @@ webhooks:
         operations: [CREATE, UPDATE]
         scope: Namespaced
     matchConditions:
-      # Also matches a workload with one pod that leaves its group, so that redis-ha can copy the data to the new pod.
-      # admission-policy.yaml refuses such a change for a workload with several pods.
+      # Also matches an update that takes a single-pod workload out of its group, so that redis-ha can copy the data to
+      # the new pod. For a workload with several pods, admission-policy.yaml refuses that update.
       - name: asks-for-redis-ha
         expression: >-
           (has(object.metadata.annotations) && ('redis-ha.io/cluster' in object.metadata.annotations ||
@@ -93,7 +93,8 @@ webhooks:
       # Without this condition, a finalizer could not be removed while redis-ha is down, and the deletion would hang.
       - name: is-not-being-deleted
         expression: "!has(object.metadata.deletionTimestamp)"
-      # Skip changes that do not concern redis-ha, so that controllers can record revisions while redis-ha is down.
+      # Skip changes that do not concern redis-ha, so that they also succeed while redis-ha is down. For example, the
+      # Deployment controller must be able to write its revision annotation.
       - name: changes-something-of-ours
         expression: >-
           request.operation == 'CREATE' ||

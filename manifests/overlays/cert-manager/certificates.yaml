@@ -1,6 +1,6 @@
-# A CA that is valid for ten years signs the webhook's certificate, so a renewal does not change the caBundle. With a
-# self-signed certificate, the caBundle would change up to a minute before the pods get the new certificate, and
-# admissions would fail meanwhile.
+# A ten-year CA signs the webhook's certificate, so renewing the certificate does not change the caBundle. Renewing a
+# self-signed certificate would change the caBundle. Admissions would then fail for up to a minute, until the pods get
+# the new certificate.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:

@@ -1,4 +1,4 @@
-# redis-ha can read Secrets, write and inject pods only in the namespaces that you choose (docs/security.md):
+# redis-ha can read Secrets, write objects and inject pods only in the namespaces that you choose (docs/security.md):
 # kubectl apply -k manifests/overlays/chosen-namespaces
 # kubectl -n NAMESPACE create rolebinding redis-ha --clusterrole=redis-ha-groups --serviceaccount=redis-ha-system:redis-ha
 apiVersion: kustomize.config.k8s.io/v1beta1

@@ -1,5 +1,5 @@
 # The default installation: kubectl apply -k manifests/overlays/default
-# No registry has the name registry.invalid. Either load the images into your nodes under this name, or copy this file
+# registry.invalid is a placeholder. Either load the images into your nodes under this name, or copy this file
 # and write your own image names into `images` and into the patch (docs/images.md).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

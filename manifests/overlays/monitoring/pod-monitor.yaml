@@ -13,7 +13,7 @@ spec:
     - port: admin
       path: /metrics
       interval: 15s
-      # The alert RedisHaNoLeader needs the namespace that separate handlers manage.
+      # Handlers that manage only one namespace have its name in a pod label. Copy it for the alert RedisHaNoLeader.
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_label_redis_ha_io_handlers_for]
           targetLabel: handlers_for

@@ -84,7 +84,8 @@ spec:
             description: "If it is down, annotated pods are refused. Running groups are not affected."
             runbook_url: docs/runbooks.md#redishawebhookdown
         - alert: RedisHaNoLeader
-          # The second line checks the separate handlers of each namespace. `up` also covers pods that keep crashing.
+          # The second line checks each namespace that has its own handlers.
+          # `0 * up` supplies a 0 for crashing pods, which report no metrics.
           expr: >-
             sum(redis_ha_lease_held) == 0 or
             sum by (handlers_for) (redis_ha_lease_held{handlers_for!=""} or 0 * up{handlers_for!=""}) == 0

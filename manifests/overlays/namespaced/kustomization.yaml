@@ -1,6 +1,6 @@
 # Installs redis-ha for one namespace. Copy this folder, replace `team-a`, and write the caBundle once by hand
 # (docs/webhook.md, "In one namespace, with Roles only"). Only the webhook configuration and the admission policies are
-# cluster-wide. So redis-ha cannot replace the CA (valid for ten years) or see that a node is cordoned.
+# cluster-wide. redis-ha gets no ClusterRole, so it cannot replace the ten-year CA or see that a node is cordoned.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: team-a
@@ -106,7 +106,8 @@ patches:
       kind: ValidatingAdmissionPolicyBinding
       metadata:
         name: redis-ha-secrets
-  # The pods of redis-ha run in the namespace of the groups here, so that namespace would have to allow their accounts.
+  # Delete the policies of base/dedicated-policy.yaml, which limit the ServiceAccounts that pods may use. Here redis-ha
+  # shares the namespace with the groups, so the policies would have to allow redis-ha's own ServiceAccounts anyway.
   - target: { name: redis-ha-dedicated-.* }
     patch: |-
       $patch: delete
@@ -114,7 +115,8 @@ patches:
       kind: ValidatingAdmissionPolicy
       metadata:
         name: redis-ha-dedicated-pods
-  # The handlers list only the PodDisruptionBudgets of their own namespace here.
+  # Delete the policy that keeps malformed names from breaking the cluster-wide list of PodDisruptionBudgets. Here the
+  # handlers list only the budgets of their own namespace.
   - target: { name: redis-ha-budget-names }
     patch: |-
       $patch: delete
@@ -157,7 +159,7 @@ patches:
       - op: replace
         path: /webhooks/2/namespaceSelector
         value: {matchLabels: {kubernetes.io/metadata.name: team-a}}
-  # Rename and limit the policy that protects running groups in the same way.
+  # This policy protects running groups. Add the namespace to its name, and limit it to that namespace.
   - target: { kind: ValidatingAdmissionPolicy, name: redis-ha }
     options:
       allowNameChange: true
@@ -172,7 +174,7 @@ patches:
     patch: |-
       - {op: replace, path: /metadata/name, value: redis-ha-team-a}
       - {op: replace, path: /spec/policyName, value: redis-ha-team-a}
-  # Rename and limit the policies for the ServiceAccounts of redis-ha in the same way.
+  # These policies restrict the ServiceAccounts of redis-ha. Rename them, and match the accounts in this namespace.
   - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-account }
     options:
       allowNameChange: true

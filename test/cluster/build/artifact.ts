@@ -18,8 +18,8 @@ export type Artifact = {
 };
 
 /**
- * Returns the path of an artifact in the cache. Builds the artifact if it is missing, under a temporary name, so a
- * failed build leaves no broken artifact. A lock keeps other processes from building the same artifact.
+ * Returns the path of an artifact in the cache, and builds the artifact if it is missing. The build uses a temporary
+ * name, so a failure leaves no broken artifact. A lock keeps other processes from building the same artifact.
  */
 export async function cached(artifact: Artifact): Promise<string> {
   const path = join(CACHE, artifact.path);
@@ -44,7 +44,7 @@ export async function cached(artifact: Artifact): Promise<string> {
   });
 }
 
-/** Removes an incomplete artifact and its working folders, whose names start with its name. */
+/** Removes an incomplete artifact and its working folders: everything that matches `<target>*`. */
 async function removeParts(target: string): Promise<void> {
   if (!existsSync(dirname(target))) return;
   for (const name of readdirSync(dirname(target)).filter((one) => one.startsWith(basename(target)))) {

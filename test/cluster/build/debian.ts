@@ -12,7 +12,7 @@ export async function installPackages(): Promise<void> {
   await install(DEBIAN_PACKAGES);
 }
 
-/** Installs the Debian package `name`, unless `file`, a file of that package, already exists. */
+/** Installs a Debian package if it is missing. The package counts as installed if the path `file` exists. */
 export async function installPackage(name: string, file: string): Promise<void> {
   await install({ [name]: file });
 }

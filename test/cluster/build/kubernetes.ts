@@ -25,11 +25,12 @@ const LESS_WORK = "-dwarf=false -d=gcstart=768";
 const QUICK = {
   // Turn off optimization and inlining, except in the standard library, whose garbage collector and TLS must be fast.
   buildFlags: [`-gcflags=all=-N -l ${LESS_WORK}`, `-gcflags=std=${LESS_WORK}`, `-p=${availableParallelism()}`],
-  // One compiler runs per processor, so more threads per compiler only cost time. `gcstart` needs the default GOGC.
+  // Give each compiler one thread, because `-p` already starts one compiler per CPU.
+  // Clear GOGC, because the flag `gcstart` works only with the default GOGC.
   env: { GOMAXPROCS: "1", GOGC: "" },
 };
 
-/** Tests and benchmarks use the optimized build. If the demo must compile, it makes the quick build (ADR 0086). */
+/** Tests and benchmarks use `optimized`. The demo uses `quick` when it must compile Kubernetes itself (ADR 0086). */
 const BUILDS = {
   optimized: { name: "kubernetes", time: "7 to 16 minutes", download: ["mod", "tidy"], options: {} },
   quick: {

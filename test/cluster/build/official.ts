@@ -9,13 +9,13 @@ import type { Binaries } from "./all.ts";
 import { cached } from "./artifact.ts";
 
 type Folders = Omit<Binaries, "pause">;
-/** A file to download: a single program named `program`, or an archive whose programs are `depth` folders deep. */
+/** A file to download: either a single program, or an archive. `depth` is the value for tar's --strip-components. */
 type Download = { folder: keyof Folders; url: string; sums: string } & ({ program: string } | { depth: number });
 type Sites = { kubernetes: string; github: string };
 
 const SITES: Sites = { kubernetes: "https://dl.k8s.io", github: "https://github.com" };
 const COMMANDS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kubelet", "kubectl"];
-/** curl, unlike fetch, uses the proxy that the environment names. */
+/** Downloads use curl, because fetch ignores the proxy environment variables. */
 const CURL = ["--fail", "--silent", "--show-error", "--location"];
 const CHECKSUM_LIMIT = ["--max-time", "5"];
 const STALL_LIMIT = ["--connect-timeout", "10", "--speed-limit", "1000", "--speed-time", "20"];
@@ -78,7 +78,7 @@ async function curl(url: string, args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-/** Returns the published checksum of a download. The file has only the checksum, or lines in sha256sum's format. */
+/** Returns the published checksum of a download. The checksum file has either a bare hash or sha256sum's format. */
 async function publishedSum({ url, sums }: Download): Promise<string> {
   const lines = [...(await curl(sums, CHECKSUM_LIMIT)).matchAll(/^([0-9a-f]{64})(?: [ *](\S+))?$/gm)];
   const sum = lines.find(([, , name = url]) => basename(name) === basename(url))?.[1];

@@ -32,7 +32,7 @@ async function debianRuntime(): Promise<Runtime> {
       const download = `${target}-download`;
       mkdirSync(download);
       await downloadFromSuite(RUNTIME_SUITE, ["containerd", "containernetworking-plugins"], download, log);
-      // Take runc from the host's suite, because the runc of RUNTIME_SUITE needs a newer C library than Debian 12 has.
+      // Take runc from the host's Debian release. The runc of RUNTIME_SUITE needs a newer C library than Debian 12 has.
       await downloadPackage("runc", download, log);
       for (const name of readdirSync(download).filter((file) => file.endsWith(".deb")))
         await run("dpkg-deb", ["--extract", join(download, name), target], { log });

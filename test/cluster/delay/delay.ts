@@ -1,6 +1,6 @@
 /**
- * Delays all packets of one address on its node. The packets are routed through a TUN device, where delay.c holds them
- * back. So the kernel does not need netem.
+ * Adds latency to all packets of one IP address on a node. The packets are routed through a TUN device, where delay.c
+ * queues them. This works even on kernels without netem (tc's network emulator).
  */
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -55,8 +55,8 @@ export async function delay(node: string, address: string, ms: number, choice: C
 }
 
 /**
- * The rules that route the packets of the address into the device. Packets that come back from the device are routed as
- * usual.
+ * The `ip rule` entries that route the address's packets into the TUN device. The first rule prevents a loop: packets
+ * that come back from the device use the normal routing table.
  */
 const RULES = (address: string): string[] => [
   `pref 100 iif ${DEVICE} lookup main`,

@@ -15,7 +15,7 @@ const PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 export async function makeNodeImage(tags: readonly string[], target: string, log: string): Promise<void> {
   const root = `${target}-root`;
   await debianRootfs("bookworm", ["libstdc++6", "libatomic1"], root, log, true);
-  // In a build without privileges apt cannot switch to its own user.
+  // Let apt stay root. In an unprivileged image build, apt cannot switch to its sandbox user.
   writeFileSync(join(root, "etc/apt/apt.conf.d/build"), 'APT::Sandbox::User "root";\n');
   const node = realpathSync(join(PROJECT, "node_modules", ".bin", "node"));
   copyFileSync(node, join(root, "usr/local/bin/node"));

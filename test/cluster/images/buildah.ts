@@ -9,7 +9,10 @@ const TIMEOUT_MS = 900_000;
 /** buildah keeps its cache of layer information in this folder, even if its storage is elsewhere. */
 const LAYER_RECORDS = "/var/lib/containers";
 
-/** Mounts a folder of the cache over `LAYER_RECORDS`. The mounts end with the process. */
+/**
+ * A shell script that bind-mounts a cache folder over `LAYER_RECORDS`, so that buildah leaves no files in the host's
+ * folder. The mount disappears when buildah exits.
+ */
 const OWN_MOUNTS = 'mount --bind "$1" "$2" && shift 2 && exec "$@"';
 
 export type Build = { context: string; dockerfile: string; target: string; name: string; file: string; log: string };

@@ -16,7 +16,7 @@ type Recipe = {
   make: (target: string, log: string) => Promise<void>;
 };
 
-/** Increase this number when an image changes in a way that `recipeHash` does not see. */
+/** Increase this number to force a rebuild of the cached images. `recipeHash` does not cover the build code. */
 const REVISION = 3;
 
 function server(name: string, what: Server, tags: readonly string[]): Recipe {
@@ -57,14 +57,14 @@ const CATALOG: Readonly<Record<string, Recipe>> = {
   busybox: base("busybox:1.35", ["busybox:latest"], makeBusyboxImage, "from Debian's busybox-static"),
 };
 
-/** One name of each image that the tool can make. */
+/** Lists the images that test/cluster can build, each by its first tag. */
 export function allImages(): string[] {
   return Object.values(CATALOG).flatMap((recipe) => recipe.tags.slice(0, 1));
 }
 
 /**
- * The full name of an image: "redis:7" is "docker.io/library/redis:7". "valkey:9" is "docker.io/valkey/valkey:9",
- * because the tool makes an image of that name.
+ * Expands a short image name: "redis:7" becomes "docker.io/library/redis:7". Names are looked up in CATALOG first, so
+ * "valkey:9" becomes "docker.io/valkey/valkey:9".
  */
 export function fullName(image: string): string {
   const parts = image.split("/");

@@ -87,7 +87,8 @@ export async function dockerAnswers(): Promise<boolean> {
 }
 
 /**
- * Removes the digests from a Dockerfile. The base images of test/cluster have the official names, but other digests.
+ * Removes the pinned digests from a Dockerfile. test/cluster builds its own substitutes for the base images, and their
+ * digests would not match.
  */
 export const withoutDigests = (dockerfile: string): string => dockerfile.replaceAll(/@sha256:[0-9a-f]{64}/g, "");
 

@@ -12,8 +12,8 @@ const RELA_SECTION = 4;
 const RELA_BYTES = 24;
 
 /**
- * Changes the default of `protected-mode` to "no" in a server's program. Debian's packages have the default "yes". The
- * official images have "no", because clients connect from other addresses.
+ * Patches a Redis or Valkey binary so that `protected-mode` defaults to "no", as in the official images. Debian's
+ * default is "yes", which can refuse clients from other pods.
  */
 export function patchProtectedMode(program: Buffer): Buffer {
   const setting = findSetting(program, "protected-mode");
@@ -25,8 +25,8 @@ export function patchProtectedMode(program: Buffer): Buffer {
 }
 
 /**
- * Returns the position of a setting's table entry in the file. The entry begins with a pointer to the setting's name,
- * which the loader fills in.
+ * Returns the file offset of a setting's table entry in the ELF binary. The entry begins with a pointer to the
+ * setting's name. So this function searches for the relocation that points to that name.
  */
 function findSetting(program: Buffer, name: string): number {
   const sections = readSections(program);

@@ -17,7 +17,7 @@ const USELESS = [
   "tmp",
 ];
 
-/** Kept only in base images, because builds on a base image install packages and copy licences. */
+/** Removed from all images except base images. A Dockerfile build needs them to install packages and copy licences. */
 const FOR_BASES = [
   "usr/share/doc",
   "usr/lib/x86_64-linux-gnu/gconv",

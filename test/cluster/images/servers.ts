@@ -60,8 +60,8 @@ async function renumberUser(root: string, user: string, log: string): Promise<vo
 function linkCommands(root: string, flavour: string): void {
   for (const tool of TOOLS) {
     const command = `/usr/bin/${flavour}-${tool}`;
-    // Debian's sentinel is in a separate package, which is not installed here. Link to check-rdb instead: server,
-    // sentinel and check-rdb are one program, which chooses its task by the name with which it is called.
+    // Debian's sentinel package is not installed, so link the sentinel command to check-rdb. Server, sentinel and
+    // check-rdb are the same binary, and argv[0] selects the mode.
     const program = existsSync(join(root, command)) ? command : `/usr/bin/${flavour}-check-rdb`;
     for (const name of new Set([`${flavour}-${tool}`, `redis-${tool}`])) symlinkSync(program, join(root, "usr/local/bin", name));
   }

@@ -14,8 +14,8 @@ const KEPT = 3;
 const MAX_WAIT_MS = 30_000;
 
 /**
- * Returns the folder of a containerd store that contains these images, unpacked. `copyStore` copies it to each node:
- * the layers as hard links, because containerd never changes them, and the databases as real copies.
+ * Unpacks these images into a cached containerd data folder (a store), and returns its path. `copyStore` later gives
+ * each node a copy. The copies share the layers through hard links, because containerd never changes a layer.
  */
 export async function seedStore(binaries: Binaries, archives: readonly string[]): Promise<string> {
   const hash = createHash("sha256").update(binaries.containerd);
@@ -72,7 +72,7 @@ export async function copyStore(store: string, node: NodeMachine): Promise<void>
   mkdirSync(node.dir, { recursive: true });
   const linked = await run("cp", ["--archive", "--link", store, own], { allowFailure: true });
   if (linked.code !== 0) {
-    // Hard links do not work because the cache is on another file system.
+    // Fall back to a full copy. Hard links fail if the cache is on another file system.
     rmSync(own, { recursive: true, force: true });
     await run("cp", ["--archive", "--reflink=auto", store, own]);
     return;

@@ -1,4 +1,4 @@
-# One pod in memory, as in the default values of valkey-io and groundhog2k, and in the Redis of Argo CD and Harbor.
+# Imitates charts with one Redis pod and no volume: the defaults of valkey-io and groundhog2k, Argo CD and Harbor.
 apiVersion: v1
 kind: Service
 metadata: { name: {{ .Release.Name }}-redis, annotations: { redis-ha.io/cluster: cache } }

@@ -1,4 +1,4 @@
-# One StatefulSet for the master and one for the replicas, as in Bitnami's chart. The Service selects the first one.
+# Imitates Bitnami's chart: the master and the replicas each have their own StatefulSet and their own Service.
 {{- range $component, $replicas := dict "master" 1 "replica" 2 }}
 ---
 apiVersion: v1

@@ -15,13 +15,13 @@ async function scaledToOne(space: Space): Promise<Group> {
     expect([await monitored(group, A, "quorum"), await monitored(group, A, "parallel-syncs")]).toEqual(["2", "2"]);
   });
   await group.k8s.kubectl(["-n", space.namespace, "scale", "statefulset", "store", "--replicas=1"]);
-  // redis-ha computes parallel-syncs and the quorum together. So parallel-syncs 1 shows that redis-ha has seen the
-  // deletion of a pod, and has computed the quorum again.
+  // Wait until redis-ha has recomputed the quorum. The quorum may stay the same, so watch parallel-syncs instead:
+  // redis-ha computes both together, and parallel-syncs drops to 1 when a pod is deleted.
   await waitUntil("redis-ha to configure the smaller group", 30_000, async () => {
     for (const pod of [B, C]) expect((await podNamed(group, pod)).metadata?.deletionTimestamp).toBeDefined();
     expect(await monitored(group, A, "parallel-syncs")).toBe("1");
   });
-  // A kubelet that has not seen the deletion yet would restart a killed container.
+  // Wait until the kubelets have seen the deletion. Otherwise they would restart the containers that the tests kill.
   await waitUntil("the kubelets to stop both pods", 30_000, async () => {
     for (const pod of [B, C])
       expect((await eventsSoFar(group.k8s, space.namespace, "Pod", pod)).map(({ reason }) => reason)).toContain("Killing");
@@ -47,7 +47,7 @@ test("a second master is demoted although the sentinels of two terminating pods 
   await waitUntil("both sentinels to refuse connections", 10_000, expectEnded);
 
   await redis(group, B, "REPLICAOF", "NO", "ONE");
-  // The sentinel of A would demote the server too, but later. The Event shows that redis-ha did it.
+  // Check the Event to prove that redis-ha demoted B. The sentinel of A would also demote B, only later.
   await waitForEvent(k8s, space.namespace, "Service", SERVICE, REASON.StaleMasterFenced, { containing: `demotes ${B}` });
   await waitUntil(`${B} to be a replica`, 5000, async () => expect(await info(group, B, "role")).toBe("slave"));
   await expectEnded();

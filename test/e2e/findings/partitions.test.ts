@@ -19,9 +19,9 @@ async function startProtected(space: Space): Promise<Group> {
 }
 
 /**
- * The first stage of the partition: the handlers cannot reach the replicas' Redis servers, but still reach their
- * sentinels. With silent sentinels, redis-ha always keeps min-replicas-to-write (ADR 0079). The test would then pass
- * even if redis-ha miscounted the pods.
+ * The first stage of the partition: cuts the handlers off from the replicas' Redis servers. The sentinels stay
+ * reachable on purpose. Without them, redis-ha never lowers min-replicas-to-write (ADR 0079), so the test could not
+ * catch a wrong decision to lower it.
  */
 async function hideReplicas(group: Group): Promise<void> {
   const others = await allExcept(group, [A, B, C, "client"]);

@@ -1,4 +1,4 @@
-/** The password in the Secret changes while a server is silent, or while the group has no master. */
+/** The password in the Secret changes while a server does not answer, or while the group has no master. */
 import { expect } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import { ANNOTATION, MARK, secretName } from "../../../model/names.ts";
@@ -15,8 +15,8 @@ const NEW = "another-one-123";
 /** Time limit in ms for the handlers to apply a changed Secret. They read the Secret every 30 s. */
 const READ_MS = 60_000;
 /**
- * Time limit in ms for a reaction that must not wait for the routine check of the passwords. The limit is half the
- * period of that check (LOOK_MS in handlers/group/passwords.ts).
+ * Timeout in ms for a reaction that must be immediate. It is half the interval of the periodic password check (LOOK_MS
+ * in handlers/group/passwords.ts).
  */
 const AT_ONCE_MS = 5000;
 
@@ -29,13 +29,13 @@ async function startWithPassword(space: Space, store: Store): Promise<Group> {
   return group;
 }
 
-/** Changes the Secret, and returns the group as a client with the new password sees it. */
+/** Changes the password in the Secret. Returns a new `Group` object that logs in with the new password. */
 async function changePassword({ k8s }: Group, space: Space): Promise<Group> {
   await k8s.kube.mergePatch(PATH.secrets(space.namespace, secretName("store")), { stringData: { password: NEW } });
   return space.group("store", { anew: true });
 }
 
-/** The password with which the sentinel logs in to Redis. Only its file shows that password. */
+/** Returns the password with which the sentinel logs in to Redis. Reads sentinel.conf, because no command shows it. */
 async function authPass(group: Group, pod: string): Promise<string | undefined> {
   return /^sentinel auth-pass \S+ "?([^"\n]+)/m.exec(await shell(group, pod, SENTINEL, `cat ${SENTINEL_FILE}`))?.[1];
 }
@@ -45,8 +45,8 @@ async function startedWith(group: Group, pod: string, container: string): Promis
 }
 
 test("all sentinels use the former password while the handlers cannot reach the master", async ({ k8s, space }) => {
-  // Raise down-after. On a busy machine, the handlers may need longer than the default down-after to give the former
-  // password to the restarted sentinel.
+  // Raise down-after, so that the sentinel restarted below does not mark the master as down. That sentinel cannot log
+  // in until the handlers give it the former password, which can be slow on a busy machine.
   const former = await startWithPassword(space, { annotations: { [ANNOTATION.downAfter]: "20s" } });
   const [password, history] = [await former.password(), await former.history()];
   await drop(former, A, [`ip saddr { ${await handlerAddresses(k8s)} } tcp dport 6379`]);

@@ -1,4 +1,4 @@
-/** After an outage, the recorded master is empty or outdated. */
+/** Tests recovery from an outage in which the last master known to redis-ha comes back with no data or stale data. */
 import { expect } from "vitest";
 import { ANNOTATION, MARK } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
@@ -12,7 +12,7 @@ import { crash, release, shell, signalAll, untilConfigured } from "./lib/faults.
 import { expectChosenBy, expectKept, expectStale, KEYS, save, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, startStore, untilWhole } from "./lib/store.ts";
 
-/** A time in seconds that is longer than `RECOVERY.pendingMs` (model/timing.ts). */
+/** In seconds. Exceeds a recovery's short wait for missing pods (`RECOVERY.pendingMs` in model/timing.ts). */
 const PENDING_WAIT_S = 9;
 
 test("the recorded master's append-only file loses if Sentinel replaced that master", async ({ k8s, space }) => {
@@ -65,7 +65,7 @@ test("an empty last master waits for a pod that has files but no volume", async 
 test("the group halts while the only server with keys is silent", async ({ space }) => {
   const group = await startStore(space, { files: "none", annotations: { [ANNOTATION.recoveryWait]: "5s" } });
   await write(group, "old");
-  // Wait until a round has read C, so that redis-ha knows that C has keys before the server is stopped.
+  // Before C is frozen, wait until redis-ha has seen that C has keys.
   await untilConfigured(group, C);
   await signalAll(group, [C], ["redis"], "SIGSTOP");
   await crash(group, [B, A]);

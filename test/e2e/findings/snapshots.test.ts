@@ -44,7 +44,7 @@ test("the newest snapshot wins if no server has saved since the last promotion",
   await write(group, "old");
   await save(group, [A, B, C]);
   const first = await historyOf(group, A);
-  // The snapshot of C gets another replication ID, so the offsets of the snapshots cannot be compared.
+  // Promote C, so that its snapshot gets a new replication ID. The snapshots then cannot be compared by offset.
   await handOver(group, C);
   await write(group, "late");
   await save(group, [C]);
@@ -85,7 +85,7 @@ test("a replica that never stopped wins over an older snapshot of the same histo
   await save(group, [A, B]);
   await write(group, "late");
   const first = await historyOf(group, A);
-  // C never reaches the new master. So C keeps the former replication ID, and a failover cannot promote it.
+  // Block C from syncing with the next master, B. So C keeps the former replication ID, and no failover can promote C.
   await drop(group, C, [`ip saddr ${await ipOf(group, B)} tcp sport 6379`]);
   await handOver(group, B);
 

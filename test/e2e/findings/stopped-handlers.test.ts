@@ -73,7 +73,7 @@ test("a leader that lost the Lease and got it back asks for new votes", async ({
     await stop.reached(15_000);
     const voted = Math.max(await votedEpoch(group, B), await votedEpoch(group, C));
     expect(voted).toBeGreaterThan(before);
-    // The promotion waits one second for the stopped replica C. In that time the leader gets the Lease back.
+    // Give the leader time to get the Lease back: stop replica C, so that the promotion waits one second for C.
     await signalAll(group, [C], ["redis"], "SIGSTOP");
     await waitUntil("the Lease to expire", 15_000, async () => expect(await leaseAgeMs(k8s)).toBeGreaterThan(LEADERSHIP.leaseMs));
     const since = new Date().toISOString();
@@ -100,8 +100,8 @@ test("the Service stays with a promoted server that the answering sentinels do n
   await withOneHandler(k8s, { kind: "handover", step: "promoted" }, async (stop) => {
     await request(group, "handover", B);
     await stop.reached(15_000);
-    // A test cannot stop the leader between two hello messages to the sentinels. So the test moves the Service itself,
-    // as the other handler would after the first message.
+    // Simulate a leader that dies after it has announced the new master to only one sentinel. No breakpoint exists
+    // there, so the test moves the Service itself. Normally the other handler would move it after that announcement.
     const instance = metadata?.labels?.[LABEL.instance];
     const [ip, replid, epoch] = [await ipOf(group, B), await info(group, B, "master_replid"), await votedEpoch(group, B)];
     await signalAll(group, [B], [SENTINEL], "SIGSTOP");

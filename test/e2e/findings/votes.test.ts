@@ -51,8 +51,8 @@ test("the only sentinel that answers is not asked for its vote", async ({ space 
 });
 
 test("new sentinels vote on the promotion while the only old sentinel is silent", async ({ space }) => {
-  // Use no data files, so that a wrong promotion without votes (by a recovery) is possible and the test can detect it.
-  // With data files, a recovery would wait for the crashed master.
+  // Use no data files, so that the test fails if the handlers wrongly promote a replica without votes. With data files,
+  // that code path (outage recovery) would wait for the crashed master, and the bug would stay hidden.
   const group = await startStore(space, { files: "none" });
   await write(group, "old");
   await signalAll(group, [A, B, C], [SENTINEL], "SIGSTOP");
@@ -61,7 +61,7 @@ test("new sentinels vote on the promotion while the only old sentinel is silent"
   await restart(group, [B, C], [SENTINEL]);
 
   await untilReplaced(group, A);
-  // The message in either log is enough: the sentinel that starts second may copy the state of the first.
+  // Only one of the two logs needs the message. The second sentinel to start may learn the master from the first.
   expect((await sentinelLog(group, B)) + (await sentinelLog(group, C))).toContain(WITHOUT_MASTER);
   for (const pod of [B, C]) expect(await sentinelLog(group, pod)).toContain("+vote-for-leader");
   await expectChosenBy(group, REASON.FailedOver);
@@ -75,7 +75,7 @@ test("sentinels that restart with an older master get the address of the lost ma
   await untilWhole(group);
   await write(group, "old");
   const [older, lost] = [await ipOf(group, A), await ipOf(group, B)];
-  // Only the sentinel of B knows the lost master, and its hellos do not reach the other pods.
+  // Block all packets from B. Otherwise B's sentinel would tell the restarted sentinels that B is the master.
   for (const pod of [A, C]) await drop(group, pod, [`ip saddr ${lost}`]);
   await signalAll(group, [A, C], [SENTINEL], "SIGSTOP");
   await signalAll(group, [B], ["redis"], "SIGSTOP");

@@ -13,12 +13,12 @@ export interface AdmissionResult {
   readonly sent: number;
   readonly failures: readonly string[];
   readonly seconds: number;
-  /** from the request to the API server's answer */
+  /** the median latency of a request to the API server */
   readonly p50Ms: number;
   readonly p99Ms: number;
   /** the share of one core that this generator used */
   readonly ownCpu: number;
-  /** how many requests were left out, because too many were waiting for an answer or this process had been stalled */
+  /** how many requests were skipped, because too many were in flight or this process had stalled */
   readonly leftOut: number;
 }
 
@@ -26,7 +26,7 @@ export interface AdmissionLoad {
   stop(): Promise<AdmissionResult>;
 }
 
-/** While this many requests wait for an answer, no further request is sent (see `leftOut`). */
+/** The maximum number of requests in flight. */
 const MOST_WAITING = 60;
 const ANSWER_MS = 15_000;
 /**
@@ -34,7 +34,7 @@ const ANSWER_MS = 15_000;
  * of requests, which would distort the result.
  */
 const CATCH_UP_MS = 200;
-/** Answers in Protobuf contain strings as plain text, so they can be searched without parsing. */
+/** The requested response format. Protobuf keeps strings as plain text, so a label can be found without parsing. */
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 
 export const plainPod = (name: string, annotations: Readonly<Record<string, string>> = {}): object => ({

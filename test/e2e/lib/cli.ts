@@ -10,9 +10,9 @@ const TIMEOUT_MS = 150_000;
 export interface CommandLine {
   /** the bundle's path */
   readonly program: string;
-  /** Runs the program as in a script: without questions and colours. A failure is a result, not an exception. */
+  /** Runs the program without a terminal, so it shows no prompts or colours. Does not throw on a non-zero exit. */
   run(...args: readonly string[]): Promise<RunResult>;
-  /** Runs the program at a terminal and types `typed`. The output includes standard error. */
+  /** Runs the program in a pseudo-terminal, with `typed` as keyboard input. The output includes standard error. */
   atTerminal(typed: string, ...args: readonly string[]): Promise<RunResult>;
 }
 

@@ -94,8 +94,8 @@ export class ClientPod {
   }
 
   /**
-   * Sends commands to many servers at once. If the client itself fails for a server, for example with a timeout, the
-   * answer for that server is the kind of the failure.
+   * Sends commands to many servers at once, and returns one entry for each server. The entry is the list of replies, or
+   * a string with the kind of failure, for example after a timeout.
    */
   async askAll(questions: readonly (Target & { commands: readonly (readonly string[])[] })[]): Promise<(Answer[] | string)[]> {
     const answers = await this.#post<(Answer[] | Failure)[]>("/ask-all", questions);
@@ -113,15 +113,15 @@ export class ClientPod {
     await this.#post("/writers/start", { ...where, writers: 4, pauseMs: 5, timeoutMs: 1000, ...options });
   }
 
-  /** Returns what happened to the writes since the last reset, and then resets if `reset` is true. */
+  /** Returns the write statistics since the last reset. If `reset` is true, also resets them. */
   async window(reset = false): Promise<Window> {
     return await this.#post<Window>("/writers/window", { reset });
   }
 
   /**
-   * Waits until writes have been acknowledged for 2 s without an error and without a gap of over 0.5 s.
-   * Call it before a fault, so that kube-proxy has applied earlier changes of Services. It syncs at most once a second,
-   * so a recent change would delay the switch to the new master.
+   * Waits until writes have succeeded for 2 s, with no error and no gap over 0.5 s. Call it before a fault. kube-proxy
+   * syncs at most once a second. Without this wait, a recent change of a Service could delay the switch to the new
+   * master.
    */
   async calm(withinMs = 20_000): Promise<void> {
     await this.window(true);
@@ -139,7 +139,10 @@ export class ClientPod {
     return await this.#post<Window>("/writers/stop", {});
   }
 
-  /** Keeps `each` connections of every kind open (test/client/holders.ts). Opens a connection again if it is closed. */
+  /**
+   * Keeps idle, reading and subscribed connections open, and reconnects them if they close (test/client/holders.ts).
+   * @param each the number of connections of each kind
+   */
   async startHolders(where: Where, each: number): Promise<void> {
     await this.#post("/holders/start", { ...where, each });
   }

@@ -13,7 +13,7 @@ export function commit(): string {
   return changed === "" ? head : `${head}-dirty`;
 }
 
-/** Adds the commit `now` to the field `commit` of `about`, unless the field already lists it. */
+/** Returns a copy of `about` with a hash added to its `commit` field: "abc" becomes "abc and def". No duplicates. */
 export function withCommit<T>(about: Readonly<Record<string, T>>, now: string = commit()): Record<string, T | string> {
   const before = about.commit === undefined ? [] : String(about.commit).split(" and ");
   return { ...about, commit: (before.includes(now) ? before : [...before, now]).join(" and ") };

@@ -12,7 +12,7 @@ const SCRIPT_MS = 5000;
 const WRITTEN_MS = 15_000;
 const REPLICATED_MS = 30_000;
 
-/** Writes `count` keys `kind:1` … with this value, in batches, and waits until `replicas` replicas have them. */
+/** Sets the keys `<kind>:1` to `<kind>:<count>` to `value`. Waits until the given number of replicas has them. */
 export async function seed(group: Group, kind: string, count: number, value: string, replicas: number): Promise<void> {
   const target = await group.throughService();
   const script = "for i = tonumber(ARGV[2]), tonumber(ARGV[3]) do redis.call('set', ARGV[1] .. ':' .. i, ARGV[4]) end";
@@ -44,7 +44,7 @@ export async function script(client: ClientPod, target: Target, text: string, ..
   return answer.reply;
 }
 
-/** Counts the keys `kind:1` … `kind:count` with this value at `target`. */
+/** Counts how many of the keys that `seed` writes have this value. By default, reads through the master Service. */
 export async function countOf(group: Group, kind: string, count: number, value: string, target?: Target): Promise<number> {
   const counted =
     "local n = 0 for i = 1, tonumber(ARGV[2]) do if redis.call('get', ARGV[1] .. ':' .. i) == ARGV[3] then n = n + 1 end end return n";

@@ -1,4 +1,4 @@
-/** Makes a namespace a dedicated namespace (docs/security.md). */
+/** Marks a namespace as dedicated. A policy then limits, for example, which Secrets pods can use (docs/security.md). */
 import { expect } from "vitest";
 import type { K8s } from "./k8s.ts";
 import { waitUntil } from "./wait.ts";

@@ -5,8 +5,8 @@ import { type Expected, type Group, WHOLE_MS } from "./group.ts";
 import { say, waitUntil } from "./wait.ts";
 
 /**
- * At most this many writes may be lost: those that the master had acknowledged but not sent when it was killed.
- * Replication is asynchronous.
+ * The maximum number of writes that a kill of the master may lose. Replication is asynchronous, so the master
+ * acknowledges a write before the replicas have it.
  */
 export const KILL_LOST = 8;
 

@@ -3,9 +3,9 @@ import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
 
 /**
- * These files of test/e2e run in this order, while no other file runs. `tls` and `quickstart` have time limits that
- * they could exceed under the load of other clusters. `rights` is last, because it compares the rights in the manifests
- * with the requests to the API server during the whole run.
+ * These files of test/e2e run alone, in this order.
+ * `tls` and `quickstart` could exceed their time limits while other tests load the machine.
+ * `rights` is last, because it checks the API requests of the whole run against the RBAC rules.
  */
 const ALONE = ["tls", "quickstart", "rights"];
 

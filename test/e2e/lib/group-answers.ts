@@ -1,4 +1,4 @@
-/** What the servers of a group answer, and what makes the group ready or whole. */
+/** Parses the replies of a group's Redis servers and sentinels, and checks whether the group is usable and healthy. */
 import { LABEL, REDIS_PORT } from "../../../model/names.ts";
 import type { Answer } from "./client-pod.ts";
 
@@ -20,7 +20,7 @@ export interface SentinelSeen {
   readonly pod: string;
   /** the reply to SENTINEL CKQUORUM, or why there is none */
   readonly quorum: string;
-  /** the address that the sentinel names as the master; empty: none */
+  /** the master's address according to this sentinel; empty if the sentinel reports no master */
   readonly master: string;
   readonly peers: number;
   readonly replicas: number;

@@ -48,9 +48,7 @@ export class Group {
   readonly cluster: string;
   /** for a group with TLS: the CA that its clients trust (PEM) */
   authority: string | undefined;
-  /**
-   * Set this if the group uses the user's own Service and password. `password` is undefined if the servers need none.
-   */
+  /** Set this if the test brings its own Service and password. `password` is undefined if the servers need none. */
   own: { readonly service: string; readonly password: string | undefined } | undefined;
   /** the value of the annotation `master-name`, if the group has it */
   chosenMasterName: string | undefined;
@@ -96,7 +94,7 @@ export class Group {
     return JSON.parse((await this.service()).metadata?.annotations?.[MARK.history] ?? "[]") as never;
   }
 
-  /** The timelines on the Service, newest first. */
+  /** The timelines on the Service, newest first. A timeline lists the steps of one change of master. */
   async timelines(): Promise<Timeline[]> {
     return unpackTimelines((await this.service()).metadata?.annotations?.[MARK.timelines]);
   }

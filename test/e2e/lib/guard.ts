@@ -16,8 +16,8 @@ export async function guardLines({ k8s, namespace }: Group, pod: string): Promis
 }
 
 /**
- * Waits until the guard of the master is armed and connected to all other pods. In a group of more than three pods,
- * a new guard can log "armed" before its sentinel lists all of them.
+ * Waits until the master's guard is armed and connected to all other pods. "armed" alone is not enough: with more than
+ * three pods, a new guard can be armed before it knows every pod.
  */
 export async function untilArmed(group: Group): Promise<void> {
   await waitUntil("an armed guard", WHOLE_MS, async () => {

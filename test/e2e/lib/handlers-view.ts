@@ -1,6 +1,6 @@
 /**
- * The handlers' view of a group from their admin port, for messages and timelines. Tests check the state of a group
- * from outside (group.ts), not with this view.
+ * Reads the status and the timelines of groups from the handlers' admin port. To check the real state of a group, use
+ * group.ts, which does not rely on the handlers.
  */
 
 import { handlerPods } from "../../../cli/handlers.ts";
@@ -11,7 +11,7 @@ import { type K8s, SYSTEM } from "./k8s.ts";
 
 const ADMIN_PORT = 8080;
 
-/** The answer of each replica of the handlers to this path of its admin port. */
+/** Sends a GET for `path` to the admin port of each replica of the handlers, and returns the responses. */
 async function ofEach<T>(k8s: K8s, path: string): Promise<{ pod: string; answer: T }[]> {
   return await Promise.all(
     (await handlerPods({ kube: k8s.kube, system: SYSTEM })).map(async ({ metadata }) => {

@@ -62,7 +62,7 @@ export async function leader(k8s: K8s): Promise<string> {
 /** The pod of a process, from its identity. */
 export const podOf = (identity: string): string => podOfIdentity(identity) ?? "";
 
-/** All pods of the handlers, also those that are starting or ending. */
+/** All pods of the handlers, including starting and terminating pods. */
 export async function allHandlerPods(k8s: K8s): Promise<Pod[]> {
   const { items } = await k8s.kube.list<Pod>(PATH.pods(SYSTEM), { query: withLabels(HANDLERS_LABELS) });
   return items;

@@ -21,7 +21,7 @@ export async function scaleRedisHa(k8s: K8s, replicas: number): Promise<void> {
   });
 }
 
-/** The pods of the webhook, also those that are ending. */
+/** The pods of the webhook, including terminating pods. */
 export async function webhookPods(k8s: K8s): Promise<Pod[]> {
   const query = { labelSelector: "app.kubernetes.io/component=server" };
   return (await k8s.kube.list<Pod>(PATH.pods(SYSTEM), { query })).items;

@@ -1,6 +1,6 @@
 /**
- * The Kubernetes cluster for tests and the demo: a cluster of test/cluster, or the user's own through a context of the
- * kubeconfig.
+ * Connects tests and the demo to a Kubernetes cluster. The tool in test/cluster can create that cluster, or the user
+ * can supply a kubeconfig context.
  */
 import { basename, join } from "node:path";
 import type { Access } from "../../../kube/access.ts";
@@ -25,7 +25,7 @@ export const SYSTEM = "redis-ha-system";
 export const EXAMPLES = join(PROJECT, "manifests", "examples");
 const OVERLAY = join(PROJECT, "manifests", "overlays", "default");
 
-/** A cluster of test/cluster by its name, or any other by its context. */
+/** Identifies a cluster: by name if test/cluster created it, otherwise by its kubeconfig context. */
 export type Where = { readonly cluster: string } | { readonly context: string };
 
 export interface K8s {
@@ -37,7 +37,7 @@ export interface K8s {
   close(): void;
 }
 
-/** How to reach the cluster's API server with another client. */
+/** Returns the API server's address and credentials, for tests that need their own HTTP client. */
 export function accessOf(where: Where): Access {
   return "cluster" in where
     ? kubeconfigAccess([kubeconfigPath({ name: where.cluster })])

@@ -3,7 +3,7 @@ import type { Timeline } from "../../../model/timeline.ts";
 import type { Group } from "./group.ts";
 import { waitUntil } from "./wait.ts";
 
-/** The newest timeline, as soon as it names the current master. */
+/** Waits until the newest timeline describes the change to the current master, and returns that timeline. */
 export async function newestTimeline(group: Group): Promise<Timeline | undefined> {
   return await waitUntil("the timeline of the failover", 10_000, async () => {
     const [newest] = await group.timelines();

@@ -101,8 +101,8 @@ export async function groupWithStaleReplica(k8s: K8s, space: Space, yaml: string
 }
 
 /**
- * Deletes all pods at once, the replicas first, so that no hand-over is possible. Cordons both nodes until all pods are
- * gone, then uncordons only the replicas' node. So the last master's new pod cannot start.
+ * Causes a total outage in which only the replicas' pods can come back: the last master's node stays cordoned. Deletes
+ * the replicas just before the master, so that no hand-over is possible.
  */
 export async function outage(k8s: K8s, { group, last, fresh, stale, node, other }: Outage): Promise<void> {
   await goneFrom(k8s, group, [fresh, stale, last], [node, other]);

@@ -10,9 +10,7 @@ import { PROJECT } from "./k8s.ts";
 export interface Asked {
   /** "verb group/resource", with the number of requests */
   readonly used: ReadonlyMap<string, number>;
-  /**
-   * each missing right as "verb group/resource", with one request that the API server refused for lack of this right
-   */
+  /** maps each missing right ("verb group/resource") to an example of a denied request */
   readonly denied: Map<string, string>;
 }
 
@@ -44,7 +42,7 @@ interface AuditEvent {
   readonly responseStatus?: { readonly code?: number };
 }
 
-/** The API server applies API Priority and Fairness before authorization, so a 429 says nothing about rights. */
+/** Requests with this status are skipped. The API server throttles a request before it checks the rights. */
 const TOO_MANY_REQUESTS = 429;
 
 interface Rule {
@@ -53,7 +51,7 @@ interface Rule {
   readonly verbs: readonly string[];
 }
 
-/** The pod that a service account token belongs to, in the audit log (KEP-4193). */
+/** The audit log key for the name of the pod whose token made the request (KEP-4193). */
 const POD_NAME = "authentication.kubernetes.io/pod-name";
 
 /**

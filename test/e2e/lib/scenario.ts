@@ -64,9 +64,9 @@ async function openSpace(k8s: K8s): Promise<OpenSpace> {
 }
 
 /**
- * A test chooses between two fixtures. `space` is a new, empty namespace. `sharedGroup` is the whole group of the
- * quickstart, which all tests of the file use in turn. A test that uses `sharedGroup` must stop its writers at the end,
- * and the group must have three pods again.
+ * Vitest's `test` with two fixtures to choose from. `space` is a new, empty namespace.
+ * `sharedGroup` is a running quickstart group that all tests of the file share.
+ * A test that uses `sharedGroup` must stop its writers at the end, and must leave the group with three pods.
  */
 export const test = base.extend<Fixtures>({
   k8s: [

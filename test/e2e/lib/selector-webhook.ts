@@ -19,7 +19,7 @@ export async function withoutSelectorWebhook<T>(
     await k8s.kube.mergePatch(`/api/v1/namespaces/${namespace}`, { metadata: { labels: { [LABEL.injection]: value } } });
   await label("disabled");
   try {
-    // The API server reads the namespace's labels through a watch, so they apply after a delay.
+    // The API server caches namespace labels. Retry a dry run until the new label takes effect.
     await waitUntil("the API server to leave the webhook out", 10_000, async () => {
       const { spec } = await k8s.kube.request<Service>({
         method: "PATCH",

@@ -28,7 +28,7 @@ async function start(cluster: string, images: Promise<readonly ProjectImage[]>):
   // rights.test.ts reads the audit log.
   await up({ name: cluster, images: IMAGES, auditLog: true });
   const k8s = connectK8s({ cluster });
-  // Remove what an interrupted run or a kept failed test has left.
+  // Delete leftover namespaces from interrupted runs, and from failed tests with REDIS_HA_KEEP=all.
   await k8s.kubectl(["delete", "namespaces", "-l", "redis-ha-test=true", "--wait=false"]);
   await loadMissing(k8s, cluster);
   const built = await images;

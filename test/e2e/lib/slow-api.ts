@@ -17,8 +17,8 @@ const HELD = "held-";
 const PROBE_MS = 10_000;
 const HOLD_AGAIN_MS = 1500;
 /**
- * The API server's time limit for a TLS handshake, in s. The dead webhook never completes the handshake, so a longer
- * `timeoutSeconds` has no effect on it.
+ * The longest delay that one call to the dead webhook can cause, in s. The webhook never completes the TLS handshake,
+ * and the API server's handshake timeout applies even if `timeoutSeconds` is longer.
  */
 const SILENT_S = 10;
 
@@ -81,7 +81,7 @@ export async function deadWebhook(k8s: K8s, namespace: string): Promise<DeadWebh
       const name = `${namespace}-slow`;
       await configure("ValidatingWebhookConfiguration", name, [seconds], { rules: rulesFor("services") });
       const end = removed("validatingwebhookconfiguration", name);
-      // The API server reads its webhooks through a watch, so they apply after a delay.
+      // The API server caches webhook configurations. Retry a dry run until the new webhook takes effect.
       await waitUntil("changes of Services to be slow", PROBE_MS, async () => {
         const begun = performance.now();
         await k8s.kubectl(["-n", namespace, "create", "service", "clusterip", "probe", "--tcp=80", "--dry-run=server"]);
@@ -92,7 +92,7 @@ export async function deadWebhook(k8s: K8s, namespace: string): Promise<DeadWebh
 
     noSeats: async (withinS) => {
       const name = `${namespace}-seats`;
-      // The API server calls mutating webhooks one after the other, so their delays add up.
+      // Register several webhooks for a longer delay. The API server calls mutating webhooks one after the other.
       const limits = Array.from({ length: Math.ceil(withinS / SILENT_S) }, () => SILENT_S);
       const held = { name: "held", expression: `object.metadata.name.startsWith("${HELD}")` };
       await configure("MutatingWebhookConfiguration", name, limits, { rules: rulesFor("events"), matchConditions: [held] });
@@ -135,8 +135,8 @@ export async function deadWebhook(k8s: K8s, namespace: string): Promise<DeadWebh
       const end = async (): Promise<void> => {
         for (const one of ends) await one();
       };
-      // A priority level without seats still serves one request at a time. So occupy the level with a request that
-      // waits for the dead webhook. Within a second, the API server then refuses the renewal of the Lease (a PUT).
+      // A priority level without seats still serves one request at a time. Block it with a request that waits for the
+      // dead webhook. To confirm the block, wait until the handlers get a 429 for their next Lease renewal (a PUT).
       const before = await refusedOf(k8s, "PUT");
       let holders = 0;
       let heldAt = 0;

@@ -1,6 +1,6 @@
 /**
- * The Secret of a group with TLS, as cert-manager creates it. The certificate has the names of the master Service. It
- * is valid for servers only, as certificates of public CAs are.
+ * Creates a group's TLS Secret in the format of cert-manager. The certificate covers the DNS names of the master
+ * Service. Like certificates from public CAs, it cannot be used as a client certificate.
  */
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
 import { PATH } from "../../../kube/paths.ts";
@@ -8,7 +8,7 @@ import { masterNames, masterServiceName, TLS_FILES } from "../../../model/names.
 import type { K8s } from "./k8s.ts";
 
 const DAY_MS = 86_400_000;
-/** The Secret that the group of manifests/examples/tls.yaml names. */
+/** The name of the TLS Secret in manifests/examples/tls.yaml. */
 export const TLS_SECRET = "cache-tls";
 /** The name that clients use for the group `cache`. */
 export const TLS_SERVICE = masterServiceName("cache");

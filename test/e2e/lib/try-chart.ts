@@ -35,14 +35,17 @@ export const RELEASE = "shop";
 export const CHART_MS = 900_000;
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = Array.from({ length: 1000 }, (_, at) => `key-${at}`);
-/** The longest allowed gap in writes, in ms. The check can also fail because kube-proxy is busy with other changes. */
+/** The longest allowed gap in writes, in ms. A kube-proxy that is busy with other changes can cause a longer gap. */
 const GAP_MS = 1000;
 
 async function hasAllKeys(group: Group): Promise<void> {
   expect(await group.client.command(await group.throughService(), "EXISTS", ...KEYS)).toBe(KEYS.length);
 }
 
-/** Fails if an initial key or over KILL_LOST writes are lost, writes stop for too long, or the group is not whole. */
+/**
+ * Runs all steps for one chart. Fails if the group does not recover from a step, or if writes stop for too long. Also
+ * fails on data loss: a missing key of KEYS, or more than KILL_LOST lost writes.
+ */
 export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...space }: Space): Promise<void> {
   const { name, folder, container } = chart;
   const group = space.group();

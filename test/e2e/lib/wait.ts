@@ -2,7 +2,7 @@
 import { stderr } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** After this time in ms, and then every SAY_EVERY_MS, a line says what the test waits for. */
+/** The delay before the first progress message, in ms. Further messages follow every SAY_EVERY_MS. */
 const SAY_AFTER_MS = 3000;
 const SAY_EVERY_MS = 10_000;
 /** The pause in ms between two tries. It grows during a long wait, because each try costs the API server CPU time. */

@@ -5,11 +5,12 @@ import { ANNOTATION, LABEL, MARK } from "../../../model/names.ts";
 import type { K8s } from "./k8s.ts";
 import { messageOf, waitUntil } from "./wait.ts";
 
-/** The API server reads policies, webhooks, bindings and labels through watches, so they apply after a delay. */
+/** Timeout in ms for a changed policy, webhook, binding or label to reach the API server's caches. */
 const IN_FORCE_MS = 30_000;
 const GROUP = { [ANNOTATION.cluster]: "probe" };
 /**
- * The webhook refuses these annotations before the policies run. So the webhook's message proves that it was called.
+ * Invalid annotations that show whether the webhook is called. The webhook runs before the admission policies. So if
+ * the webhook is called, the error message comes from the webhook and not from a policy.
  */
 const INVALID = { ...GROUP, [ANNOTATION.quorum]: "many" };
 
@@ -71,8 +72,8 @@ export async function untilReached(k8s: K8s, namespace: string): Promise<void> {
 }
 
 /**
- * Waits until no webhook is called in a namespace that `createProbes` has prepared. `policy` must then refuse groups,
- * but allow plain objects. Returns the arguments of the kubectl command that the refusal suggests.
+ * Waits until the webhooks skip this namespace, and `policy` refuses groups there but allows other objects. Call
+ * `createProbes` first. Returns the arguments of the kubectl command in the policy's error message.
  */
 export async function untilRefused(k8s: K8s, namespace: string, policy: string): Promise<string[]> {
   const refused = `ValidatingAdmissionPolicy '${policy}'`;

@@ -19,7 +19,7 @@ export interface SentinelAnswer {
   readonly fields: ReadonlyMap<string, string>;
 }
 
-/** The result of best_answer: `agreeing` of `voters` sentinels name this master. */
+/** The result of best_answer. `voters` is the number of sentinels, and `agreeing` is how many report this master. */
 export interface Best {
   readonly ip: string;
   readonly epoch: number;
@@ -58,8 +58,8 @@ export async function askSentinels(asker: Asker, addresses: readonly string[]): 
 }
 
 /**
- * Returns the current master's address if this sentinel leads a failover, otherwise undefined. After the promotion,
- * SENTINEL MASTER already reports the new epoch, but still the old address.
+ * If this sentinel leads a failover, asks it for the master's current address. Otherwise returns undefined. The extra
+ * query is needed because SENTINEL MASTER reports the new epoch with the old address right after a promotion.
  */
 async function promoted(asker: Asker, from: string, fields: ReadonlyMap<string, string>): Promise<string | undefined> {
   if (fields.get("flags")?.includes("failover_in_progress") !== true) return undefined;
@@ -78,7 +78,7 @@ export function bestAnswer(words: readonly SentinelAnswer[]): Best | undefined {
   return { ip: best[0], epoch, agreeing: best[1], voters: Math.max(...top.map(({ others }) => others + 1)) };
 }
 
-/** is_reached: whether at least half of the sentinels at the addresses `others` name this master and reach it */
+/** is_reached: whether at least half of the sentinels in `others` monitor `master` and get PING replies from it */
 export function isReached(words: readonly SentinelAnswer[], master: string, others: readonly string[]): boolean {
   const pingAge = ({ ip, fields }: SentinelAnswer): number =>
     ip === fields.get("ip") ? Number(fields.get("last-ping-sent")) : 0;

@@ -29,8 +29,8 @@ export interface Pod extends Asker {
 }
 
 /**
- * Models usual_down_after in lib.sh: returns `ms`, or the pod's configured down-after if `ms` is one of the guard's
- * temporary values.
+ * Models usual_down_after in lib.sh. The guard (guard.ts) temporarily overrides a sentinel's down-after. If `ms` is an
+ * override, returns the pod's configured down-after. Otherwise returns `ms`.
  */
 export const usualDownAfter = (pod: Pod, ms: number): number =>
   ms === GUARD.downAfterMs.lost || ms === GUARD.downAfterMs.busy ? pod.downAfterMs : ms;
@@ -52,8 +52,9 @@ export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number
 }
 
 /**
- * Models watch.sh: makes the server follow the master that a majority of the sentinels has named for 3 s. Requests a
- * failover if the server has restarted as a replica, and the sentinels still name it as the master after down-after.
+ * Models watch.sh, which runs beside Redis. It attaches a disconnected replica to the master that most sentinels have
+ * reported for 3 s. It also handles a master that has restarted as a replica: if the sentinels have not replaced that
+ * master within down-after, it requests a failover.
  */
 export class Watcher {
   readonly #pod: Pod;
@@ -76,7 +77,7 @@ export class Watcher {
     }
   }
 
-  /** Returns the time in ms since the first of the consecutive calls with this `fact`. */
+  /** Returns for how many ms `fact` has been unchanged. A call with a different `fact` restarts the timer. */
   #hold(fact: string): number {
     if (this.#fact !== fact) {
       this.#fact = fact;
@@ -167,8 +168,8 @@ export class Watcher {
     const top = this.#words.filter(({ epoch }) => epoch === this.#best?.epoch);
     const sentinel = (top.find(({ from }) => from !== pod.ip) ?? top[0])?.from;
     if (sentinel === undefined || !(await this.#failoverIsSafe(sentinel))) return;
-    // The checks took a while. If Sentinel's own election has begun or ended, a second failover would replace its new
-    // master.
+    // Check again, because Sentinel may have started or finished its own failover meanwhile. A second failover would
+    // replace the new master.
     if (await this.#failoverIsOn()) return;
     const [word] = await askSentinels(pod, [sentinel]);
     if (word === undefined || word.epoch !== this.#best.epoch || word.ip !== pod.ip) return;
@@ -198,8 +199,8 @@ export async function makeSentinelFile(
   const best = bestAnswer(words);
   const peer = words.find(({ epoch, ip }) => epoch === best?.epoch && ip === best.ip);
   if (best === undefined || peer === undefined) return { myId, currentEpoch: 0, master: undefined };
-  // The new sentinel takes over the identity of the former sentinel in its slot, and must not vote twice in an epoch.
-  // The former sentinel may have voted in `best.epoch` or later, so ask the peers for the highest epoch with a vote.
+  // Prevent a double vote: this sentinel reuses the ID of the sentinel that it replaces, which may have voted already.
+  // Ask the peers for the latest election, and start as if this sentinel had voted in it.
   let voted = best.epoch;
   for (const { from: address, ip, port } of words) {
     const reply = await call(pod, address, SENTINEL_PORT, [["SENTINEL", "IS-MASTER-DOWN-BY-ADDR", ip, String(port), "0", myId]]);

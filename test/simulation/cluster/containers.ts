@@ -12,7 +12,7 @@ import type { PodState, PodWorld } from "./pod-world.ts";
 
 const identity = (of: string): string => Buffer.from(of.padEnd(20, "-")).toString("hex").slice(0, 40);
 
-/** What the kubelet (pod.ts) learns from the containers. */
+/** Callbacks through which the containers notify the simulated kubelet (pod.ts). */
 interface ContainerEvents {
   /** called when the server of the main container has started: Redis, or the sentinel in a pod without Redis */
   running(): void;
@@ -60,7 +60,7 @@ export class Containers {
     return { proc, pod };
   }
 
-  /** Without redis-ha the image starts the server as a master. */
+  /** Starts a Redis that runs without redis-ha. It has no boot script, so it starts as a master. */
   #startPlain(site: Site): void {
     const { world } = this.#shared;
     world.schedule(50 + world.random.next() * 100, () => {
@@ -167,8 +167,8 @@ export class Containers {
   }
 
   /**
-   * A sentinel's ID is derived from its pod's slot, a number that the handlers assign. If the slot has changed, returns
-   * the file with the new ID. The sentinel keeps its state and its votes.
+   * Returns the sentinel's saved configuration with an up-to-date ID. The ID changes when the handlers give the pod
+   * another slot number. The sentinel keeps its state and its votes.
    */
   #renamed(file: SentinelFile | undefined): SentinelFile | undefined {
     const slot = this.#pod.object?.metadata.annotations?.[MARK.sentinelSlot];

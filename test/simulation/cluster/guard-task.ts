@@ -13,9 +13,9 @@ export type State = "lost" | "busy" | "stopped" | "late";
 const minReplicasOf = (server: RedisServer): number => Number(server.parameters.get("min-replicas-to-write") ?? 0);
 
 /**
- * Returns the addresses of the other sentinels, and how many of them the guard must reach (0: the guard does not pause
- * writes). Returns undefined if the Redis or the sentinel would not answer. Reads the servers' state directly, because
- * every pod calls this function often, and simulated commands are slow.
+ * Returns the other sentinels' addresses. The guard pauses writes if it reaches fewer than `needed` of them. Returns
+ * undefined if the local Redis or sentinel would not answer. Reads the servers' state directly, because simulated
+ * commands are too slow for this frequent call.
  */
 export function peers(server: RedisServer, sentinel: SentinelServer | undefined): { needed: number; ips: string[] } | undefined {
   if (sentinel?.proc.alive !== true || sentinel.proc.frozen || server.proc.frozen) return undefined;
@@ -44,9 +44,9 @@ export async function pause(pod: Pod, server: RedisServer): Promise<void> {
 }
 
 /**
- * Looks up the master's IP address in `states`, and sets down-after on this pod's sentinel to match that state.
- * Returns false if the sentinel does not answer or refuses.
- * `is_still_lost` has no model, because each simulated group with a guard has the default down-after.
+ * Sets down-after on this pod's sentinel: short for a lost or stopped master, long for a busy master. Returns false if
+ * the sentinel does not answer or refuses. Omits the script's `is_still_lost` check, which has no effect with the
+ * default down-after that is simulated here.
  */
 export async function report(pod: Pod, states: ReadonlyMap<string, State>): Promise<boolean> {
   const [word] = await askSentinels(pod, [pod.ip]);

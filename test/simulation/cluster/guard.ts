@@ -25,7 +25,7 @@ interface Connection {
 }
 
 const REFRESH_MS = { least: 1000, most: 30_000 };
-/** The guard disarms after this many failures of the task `peers` in a row. */
+/** After this many failed calls of `peers()` in a row, the guard disarms: it no longer pauses an isolated master. */
 const TRIES = 3;
 /** The time that the script of a task (guard-task.ts) needs to start. */
 const START_MS = 10;
@@ -111,12 +111,11 @@ export class Guard {
     const accepts = other.alive && to.#peers.ips.includes(this.#pod.ip);
     if (connection === undefined) {
       if (isOpen && accepts) this.#connections.set(ip, { to, heartbeat: to.#heartbeat, waitedMs: 0, quietMs: 0 });
-      // An armed guard refreshes its peers soon after a connection from an unknown address (accept_peers in guard.c).
+      // The other guard does not know this pod yet. Make it reload its peer list soon (accept_peers in guard.c).
       else if (isOpen && to.#heartbeat.isArmed) to.#changedAt = to.#now;
       return;
     }
-    // During a network cut, TCP retransmits at intervals that double. So the connection recovers only at the next
-    // retransmission.
+    // Model TCP's exponential backoff: after a network cut, the connection recovers only at the next retransmission.
     const isRepeated = connection.waitedMs === 0 || Number.isInteger(Math.log2(connection.waitedMs / GUARD.tickMs));
     connection.waitedMs = isOpen && isRepeated ? 0 : connection.waitedMs + GUARD.tickMs;
     connection.quietMs = hears && connection.waitedMs <= UNACKNOWLEDGED_MS ? 0 : connection.quietMs + GUARD.tickMs;

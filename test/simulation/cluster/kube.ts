@@ -88,8 +88,8 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
       signal.addEventListener("abort", abort);
       const onEvent = (type: string, thing: Thing): void => {
         if (isCutOff()) {
-          // A real TCP connection would survive the cut. The model closes the watch when the cut ends, which only costs
-          // one more list request.
+          // This event cannot be delivered. Close the watch when the network is back, so that the client lists again.
+          // Real TCP would retransmit the event, but the only difference is the extra list request.
           stop();
           const wait = (): void => {
             if (isCutOff()) proc.after(300, wait);

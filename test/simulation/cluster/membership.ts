@@ -1,6 +1,7 @@
 /**
- * A Deployment that runs one plain Redis at first, joins the group, and can leave it again, in the steps of
- * docs/adoption.md. The roll-out creates the new pod before it deletes the old one.
+ * Simulates a user who enables redis-ha on a Deployment ("join") and may disable it again ("leave"), as in
+ * docs/adoption.md. The Deployment starts with one plain Redis, that is, a Redis without redis-ha. Each roll-out
+ * creates the new pod before it deletes the old pod.
  */
 import { ANNOTATION, IN_SYNC_GATE, LABEL } from "../../../model/names.ts";
 import type { World } from "../world/world.ts";
@@ -53,8 +54,8 @@ export class Membership {
   }
 
   /**
-   * Leaving has failed: the last pod did not become the master, for example because the other pods' nodes had no power.
-   * The simulated user scales the workload up again.
+   * Cancels `leave` and scales the workload up again. Called if the remaining pod does not become the master in time,
+   * for example because the other pods' nodes have no power.
    */
   #stay(): void {
     const { workload, replicas } = this.#options;
@@ -115,15 +116,16 @@ export class Membership {
   }
 
   /**
-   * Called if no pod of the group became ready in time. For example, the plain Redis restarted empty after the new pod
-   * had copied its data. redis-ha lets the user choose; the simulated user keeps the plain Redis, which clients use.
+   * Retries a stuck roll-out. For example, the plain Redis restarted empty after the new pod had copied its data. The
+   * user must then choose which data to keep. The simulated user deletes the new pod, because clients still use the
+   * plain Redis.
    */
   #chooseData(): void {
     if (this.#pods(true).some(isWritable)) for (const pod of this.#pods(false)) pod.deleteGracefully();
     this.#rollOut();
   }
 
-  /** Calls `then` as soon as the API server is up and the condition is met, or `late` after MAX_WAIT_MS. */
+  /** Polls until the API server is up and `condition` holds, and calls `then`. On timeout, calls `late` if given. */
   #when(condition: () => boolean, then: () => void, late?: () => void, waitedMs = 0): void {
     const { world, api } = this.#options;
     if (api.state === "well" && condition()) then();

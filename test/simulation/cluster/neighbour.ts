@@ -1,6 +1,6 @@
 /**
- * A second group in the same namespace, without clients. It shares the handlers, the nodes and the addresses with the
- * first group. Its pods are deleted now and then, so that addresses move between the groups.
+ * A second Redis group, without clients. It shares the namespace, the handlers, the nodes and the IP pool with the
+ * group under test (the first group). Random pod deletions make addresses move between the groups.
  */
 import { masterServiceName, SECRET_KEY, secretName } from "../../../model/names.ts";
 import { NAMESPACE, type NodeProxy } from "./controllers.ts";

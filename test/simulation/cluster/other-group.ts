@@ -1,4 +1,4 @@
-/** Pods of another group. They get the addresses of ended pods, and have another password and another master name. */
+/** Simulates an unrelated Redis group that reuses the IPs of ended pods. It has its own password and master name. */
 import { REDIS_PORT } from "../../../model/names.ts";
 import { EMPTY } from "../servers/data.ts";
 import { RedisServer } from "../servers/redis.ts";

@@ -1,7 +1,4 @@
-/**
- * Makes the object of a pod in the API server: an outsider (a Redis without redis-ha), or a pod of the group with the
- * changes of the webhook.
- */
+/** Builds the Pod object for the simulated API server, with or without the changes of the redis-ha webhook. */
 import {
   ANNOTATION,
   ENV,
@@ -50,7 +47,7 @@ export function podObject(made: {
   readonly claim: string | undefined;
   readonly part: Part;
   readonly settings: PodSettings;
-  /** the workload's own labels and the owner of its pods; only set if the workload can also have outsiders */
+  /** the pod's labels and owner references; set only if the workload runs without redis-ha for part of the run */
   readonly workload?: Pick<Meta, "labels" | "ownerReferences"> | undefined;
 }): Omit<Thing, "metadata"> & { metadata: Omit<Meta, "resourceVersion"> } {
   const { claim, part, settings, workload = {} } = made;

@@ -41,10 +41,10 @@ export interface PodWorld {
   /** called when a sentinel votes for a candidate */
   voted(sentinel: string, candidate: string): void;
   /**
-   * called when a sentinel begins an election although the quorum for the current master is not reached: it has
-   * counted stale "master is down" replies that its peers gave about the previous master
+   * called when a sentinel starts an election by mistake: it reached the quorum only by counting stale "master is down"
+   * replies about the previous master
    */
   falseElection(): void;
-  /** called when the redis of a normally deleted pod ends */
+  /** called when Redis shuts down during the graceful deletion of its pod */
   ending(server: RedisServer, pod: PodState): void;
 }

@@ -80,8 +80,7 @@ export class SimPod implements PodState {
 
   /** Starts the sandbox with its address, then the containers. */
   #start(): void {
-    // Without power nothing starts; `powerOn` starts the pod later. This check also stops a start that was scheduled
-    // before the power failed.
+    // The node may have lost power since this call was scheduled. In that case, `powerOn` starts the pod later.
     if (this.#gone || this.#ending || this.#powerless || this.site !== undefined) return;
     const { network, api, world } = this.#shared;
     // Without the API server the kubelet does not see new pods.

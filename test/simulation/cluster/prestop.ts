@@ -1,6 +1,6 @@
 /**
- * A model of docker/boot/prestop: delays the end of a master until another server is the master. If the handlers do not
- * hand over in time, the hook hands over through Sentinel.
+ * Models the preStop hook (docker/boot/prestop). The hook keeps a terminating master running until another server is
+ * the master. If the handlers do not move the master role in time, the hook asks Sentinel for a failover.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";

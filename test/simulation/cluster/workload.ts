@@ -72,8 +72,8 @@ export class Workload {
   #newName(): string {
     this.#made += 1;
     const letter = "abcdefghijklmnopqrstuvwxyz"[this.#made % 26];
-    // Use realistic pod names. When a workload leaves the group, redis-ha derives the Deployment's name from a pod
-    // name.
+    // Use the real format DEPLOYMENT-HASH-SUFFIX. When a Deployment stops using redis-ha, the handlers derive its name
+    // from a pod name.
     if (this.#options.plain === true) return `${this.#options.name}-7d9c5b8f64-${letter}${String(this.#made).padStart(4, "0")}`;
     return `${this.#options.name}-${letter}${this.#made}`;
   }

@@ -72,7 +72,7 @@ export class Followers {
     return lines;
   }
 
-  /** Sends new entries to all replicas in sync, and to those that are still receiving or loading their copy. */
+  /** Sends new entries to the replicas, including replicas that are still receiving or loading a snapshot. */
   feed(): void {
     const { head } = this.#server;
     for (const [connection, one] of this.#all) {
@@ -108,7 +108,7 @@ export class Followers {
     const server = this.#server;
     const { proc } = server;
     const wrong = !server.accepts(psync.password);
-    // A replica without a link to its own master refuses (NOMASTERLINK), and so does a server that is loading.
+    // Refuse if the password is wrong, or if this server is loading or is a disconnected replica (NOMASTERLINK).
     if (wrong || server.loading || (!server.isMaster && !server.following.up)) {
       connection.end.send({ refused: !wrong && !server.loading && server.stale ? "stale" : "no" } satisfies Stream);
       return;
@@ -133,8 +133,8 @@ export class Followers {
       this.feed();
       return;
     }
-    // Without a backlog no partial resynchronization is possible. So the master takes a new replication ID when its
-    // first replica connects (syncCommand).
+    // When the first replica connects, create the backlog and take a new replication ID (syncCommand). The old ID is of
+    // no use, because no backlog exists for a partial resynchronization.
     if (this.#all.size === 1 && server.backlogFrom === undefined) {
       server.replid = proc.world.random.hex(40);
       server.replid2 = NO_HISTORY;

@@ -6,9 +6,9 @@ import { type Ack, NO_HISTORY, type Psync, type ReplicationServer, type Stream, 
 const ACK_MS = 1000;
 
 /**
- * How long INFO still reports a sync after the master has refused it with MASTERDOWN, in ms. A real replica retries
- * more than 1000 times a second, and reports a sync for up to a third of the time (ADR 0056). The model retries less
- * often, but also reports a sync for about a third of the time.
+ * How long INFO still reports a sync after the master has answered MASTERDOWN, in ms. A real replica retries in a tight
+ * loop, so its INFO shows a sync for up to a third of the time (ADR 0056). The model keeps that ratio with fewer
+ * retries.
  */
 const REFUSED_SYNC_MS = 20;
 
@@ -43,8 +43,8 @@ export class Following {
   }
 
   /**
-   * For how long the link has been down, in ms. 0: the link is up, or a full sync without a cached master is in
-   * progress. Infinity: the link was never up.
+   * For how long the link has been down, in ms. Returns Infinity if the link was never up.
+   * Returns 0 while the link is up, and also during a full sync if `#cached` is false.
    */
   get linkDownMs(): number {
     if (this.up || (this.syncing && !this.#cached)) return 0;
@@ -67,7 +67,7 @@ export class Following {
 
   /** REPLICAOF */
   follow(master: { ip: string; port: number }): void {
-    // replicationCacheMasterUsingMyself: a former master continues from its own history.
+    // Let a demoted master request a partial sync with its own ID and offset (replicationCacheMasterUsingMyself).
     if (this.master === undefined) {
       this.#cached = true;
       this.#server.backlogFrom ??= this.#server.offset;
@@ -106,7 +106,8 @@ export class Following {
     if (master === undefined || this.#state !== "connect" || server.loading) return;
     this.#state = "connecting";
     this.#heardAt = server.proc.world.now;
-    // The placeholder address of a waiting replica: the kernel accepts the connection, but no reply comes (ADR 0006).
+    // A replica that has no master yet points to a loopback address, which never replies (ADR 0006). So stay in the
+    // state "connecting".
     if (master.ip.startsWith("127.")) return;
     const attempt = ++this.#attempt;
     server.network.dial(server.proc, master.ip, master.port, (end) => {
@@ -151,8 +152,8 @@ export class Following {
     const { world } = server.proc;
     this.#heardAt = world.now;
     if (message.refused !== undefined) {
-      // In a group without a password, a stale master refuses even the PING that precedes PSYNC. The replica then does
-      // not retry at once, but waits for replicationCron.
+      // Retry quickly only after MASTERDOWN ("stale") in a group with a password. Otherwise wait for `cron`. Without a
+      // password, a real replica already fails at the PING before PSYNC, and waits for replicationCron.
       if (message.refused === "no" || server.password === undefined) this.#hangUp();
       else this.#refusedSync();
       return;

@@ -1,7 +1,4 @@
-/**
- * Replaces the package ioredis in the simulation: the part of its Redis class that handlers/observe uses, on the
- * simulated network.
- */
+/** A fake of the package ioredis that uses the simulated network. It implements only what handlers/observe calls. */
 import { EventEmitter } from "node:events";
 import { End, type Network } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
@@ -121,7 +118,7 @@ export class Redis extends EventEmitter {
     if (this.#over) return;
     this.#over = true;
     for (const { reject } of this.#waiting.splice(0)) reject(new Error("Connection is closed."));
-    // The real class does not emit `end` at once either.
+    // Emit `end` asynchronously, as the real ioredis does.
     this.#proc.after(0.1, () => this.emit("end"));
   }
 }

@@ -10,8 +10,8 @@ export function role(server: RedisProcess): unknown {
 }
 
 /**
- * What INFO reports about the data. While a server loads its files, INFO has the keys loaded so far, no offset, and a
- * replication ID that is not the ID in the files (loadDataFromDisk and genRedisInfoString in server.c).
+ * Returns the values that INFO reports about the data. A server that is still loading reports the keys loaded so far,
+ * offset 0, and a temporary replication ID (loadDataFromDisk and genRedisInfoString in server.c).
  */
 function reportedData(
   server: RedisProcess,
@@ -23,7 +23,7 @@ function reportedData(
   return { keys, replid: server.runId, replid2: NO_HISTORY, offset: 0, secondOffset: -1 };
 }
 
-/** The reply to INFO. `loadedPart` returns which part of its files the server has loaded, from 0 to 1. */
+/** The reply to INFO. `loadedPart` returns the server's loading progress, from 0 to 1. */
 export function info(server: RedisProcess, loadedPart: () => number): string {
   const { master } = server.following;
   const reported = reportedData(server, loadedPart);

@@ -16,7 +16,7 @@ export interface RedisOptions {
   readonly password: string | undefined;
   /** the data on its disk */
   readonly disk: Disk;
-  /** how much longer the server loads its data because the disk is slow, in ms */
+  /** the extra loading time that a slow disk causes, in ms */
   readonly diskMs: number;
   readonly parameters: Readonly<Record<string, string>>;
   readonly replicaof: { ip: string; port: number } | undefined;
@@ -24,10 +24,9 @@ export interface RedisOptions {
 
 /** Size of a PING in the replication stream, in bytes. */
 const PING_BYTES = 14;
-/**
- * How often a master pings its replicas (repl-ping-replica-period), in ms. CRON_MS is the period of replicationCron.
- */
+/** How often a master pings its replicas (repl-ping-replica-period), in ms. */
 const PING_MS = 10_000;
+/** The period of replicationCron, in ms. */
 const CRON_MS = 1000;
 
 export abstract class RedisProcess extends Server {
@@ -45,7 +44,7 @@ export abstract class RedisProcess extends Server {
   /** the offset at which the backlog begins; undefined: no backlog */
   backlogFrom: number | undefined;
   loading = true;
-  /** which part of its files the server has loaded, from 0 to 1 */
+  /** returns the progress of loading the data files, from 0 to 1 */
   protected readonly loadedPart: () => number;
   /** when the pause of writes ends, by the server's clock, in ms since 1970 */
   pausedUntil = 0;
@@ -53,7 +52,10 @@ export abstract class RedisProcess extends Server {
   readonly followers: Followers;
   /** called when a client's write is accepted, so that verdict.ts can record the write */
   onWrite: (write: string, entry: Entry) => void = () => undefined;
-  /** called when the client `by` promotes this replica; `linkDownMs`: how long its replication link had been down */
+  /**
+   * Called when this replica is promoted. `by` is the name of the client that sent the command. `linkDownMs` is how
+   * long the replication link had been down.
+   */
   onPromotion: (entry: Entry, by: string, linkDownMs: number) => void = () => undefined;
 
   constructor(options: RedisOptions) {
@@ -143,8 +145,8 @@ export abstract class RedisProcess extends Server {
   }
 
   /**
-   * Writes new keys to the append-only file. The file's modification time is that of the last write. A later fsync,
-   * restart, ping or hello does not change that time (test/boot/data.test.ts).
+   * Writes new keys to the append-only file, and sets the file's mtime to the time of the last write. On a real server,
+   * a later fsync, restart, ping or Sentinel hello does not change the mtime either (test/boot/data.test.ts).
    */
   #append(): void {
     if (this.disk.kind === "aof" && !this.loading && this.head.keys !== this.disk.head.keys) this.#write(this.#changedAt);
@@ -165,7 +167,8 @@ export abstract class RedisProcess extends Server {
   }
 
   #died(): void {
-    // Data that was written to the file survives a crash of the process, but not of the machine.
+    // If only the process crashes, the writes since the last fsync still reach the disk. A power failure (`silent`)
+    // loses these writes.
     if (!this.proc.silent) this.#append();
   }
 

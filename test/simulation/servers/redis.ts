@@ -1,7 +1,7 @@
 /**
  * A model of the parts of redis-server 7 that redis-ha depends on. This file has the commands; redis-process.ts has the
- * state. Each behaviour follows the Redis source that its comment names, or else was observed on real servers.
- * test/conformance compares this model with real servers.
+ * state. Names in comments, such as processCommand, refer to the Redis source. Behaviour without a reference was
+ * observed on real servers. test/conformance compares this model with real servers.
  */
 import { promoted } from "./data.ts";
 import { error } from "./protocol.ts";
@@ -80,15 +80,15 @@ export class RedisServer extends RedisProcess {
       const current = this.following.master;
       if (current?.ip === host && current.port === Number(port)) return "OK Already connected to specified master";
       this.#log(`becomes a replica of ${host}`);
-      // The replicas of this server stay connected until the server gets another replication ID (replicationSetMaster,
-      // since Redis 7.0).
+      // Do not disconnect this server's own replicas yet. Since 7.0, Redis disconnects them only when its replication
+      // ID changes (replicationSetMaster).
       this.following.follow({ ip: host, port: Number(port) });
       this.following.begin();
     }
     return "OK";
   }
 
-  /** shiftReplicationId: the former history stays valid up to the current offset. */
+  /** Makes this replica a master. The old replication ID stays valid up to the current offset (shiftReplicationId). */
   #promote(by: string): void {
     const { world } = this.proc;
     const linkDownMs = this.following.linkDownMs;

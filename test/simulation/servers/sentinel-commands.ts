@@ -90,7 +90,7 @@ function subcommand(sentinel: Sentinel, name: string, rest: readonly string[]): 
       drop(sentinel, master);
       return "OK";
     case "SET":
-      // A real sentinel publishes +set for every option. The model publishes only the event that the guard needs.
+      // A real sentinel publishes +set for every option. The model does so only for the option that the guard changes.
       if (rest[1] === "down-after-milliseconds") sentinel.event("+set", sentinel.describe(master));
       return set(master, rest.slice(1));
     case "FAILOVER":
@@ -126,7 +126,7 @@ function monitor(sentinel: Sentinel, rest: readonly string[]): unknown {
   return "OK";
 }
 
-/** The master is identified by its address, not by its name. In TILT mode the answer is always "not down". */
+/** Answers IS-MASTER-DOWN-BY-ADDR, and votes if the request has a run ID. In TILT mode the answer is "not down". */
 function isMasterDown(sentinel: Sentinel, rest: readonly string[]): unknown {
   const [ip, port, epoch, runId = "*"] = rest;
   const { master } = sentinel;
@@ -157,7 +157,7 @@ function set(master: WatchedMaster, rest: readonly string[]): unknown {
   return "OK";
 }
 
-/** dropInstanceConnections: the links to the master and its replicas are opened again */
+/** Sets auth-pass, and forces a reconnect to the master and its replicas (dropInstanceConnections). */
 function authenticate(master: WatchedMaster, password: string | undefined): void {
   master.authPass = password;
   for (const one of [master, ...master.slaves]) one.hangUp();

@@ -1,4 +1,4 @@
-/** What the parts of the Sentinel model read and change in their sentinel (sentinel.ts). */
+/** The interface through which the files sentinel-*.ts access the simulated sentinel (sentinel.ts). */
 import type { Instance, MasterInstance } from "./sentinel-instance.ts";
 import type { Server } from "./server.ts";
 

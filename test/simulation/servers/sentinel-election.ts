@@ -55,8 +55,8 @@ export class Election {
   }
 
   /**
-   * A sentinel counts its peers' answers of the last 5 s, even if they were about a former master. Reports an election
-   * that reaches the quorum only because of such answers.
+   * Calls `onFalseElection` if the quorum was reached only with stale replies. Sentinel keeps a peer's "master is down"
+   * reply for 5 s, even if the master has changed in that time.
    */
   reportIfFalse(): void {
     const master = this.#master;
@@ -74,7 +74,10 @@ export class Election {
     this.#startTime = this.#now + sentinel.proc.world.random.integer(0, DESYNC_MS - 1);
   }
 
-  /** sentinelAskMasterStateToOtherSentinels; `candidate` is the ID that the peers should vote for, or "*" */
+  /**
+   * Asks the peers whether the master is down, and requests their votes (sentinelAskMasterStateToOtherSentinels).
+   * `candidate` is the run ID to vote for. "*" requests no vote.
+   */
   ask(forced: boolean, candidate: string): void {
     const sentinel = this.#sentinel;
     const master = this.#master;

@@ -1,4 +1,7 @@
-/** The states of a sentinel's failover, from the election (sentinel-election.ts) to the new address (sentinel.c). */
+/**
+ * The failover state machine of a simulated sentinel. The election is in sentinel-election.ts.
+ * Names in comments, such as sentinelStartFailover, are the matching functions in Redis's sentinel.c.
+ */
 import { PERIOD } from "./sentinel-constants.ts";
 import type { SentinelContext } from "./sentinel-context.ts";
 import { Election } from "./sentinel-election.ts";
@@ -171,7 +174,7 @@ export class Failover {
     this.#become("reconf");
     this.#event("+promoted-slave", one);
     this.#event("+failover-state-reconf-slaves");
-    // sentinelForceHelloUpdateForMaster
+    // Announce the new master without delay: make the next hello messages due now (sentinelForceHelloUpdateForMaster).
     for (const each of [master, ...master.slaves, ...master.sentinels])
       each.lastPubTime = Math.min(each.lastPubTime, now - PERIOD.publish - 1);
   }

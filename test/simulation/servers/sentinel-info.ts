@@ -82,7 +82,7 @@ function looksSane(sentinel: SentinelContext, master: WatchedMaster): boolean {
   return master.roleReported === "master" && !master.sDown && !master.oDown && fresh;
 }
 
-/** sentinelRedisInstanceNoDownFor */
+/** Whether the instance was last marked down more than `ms` ago, or never (sentinelRedisInstanceNoDownFor). */
 function noDownFor(one: Instance, ms: number, now: number): boolean {
   const latest = Math.max(one.sDownSince, one.oDownSince);
   return latest === 0 || now - latest > ms;

@@ -48,7 +48,7 @@ export class Instance {
   reconf: "" | "sent" | "inprog" | "done" = "";
   // only for another sentinel
   masterDown = false;
-  /** the address in the IS-MASTER-DOWN-BY-ADDR request to which `masterDown` is the reply */
+  /** the master IP that this peer was asked about; `masterDown` holds the peer's reply */
   masterDownIp = "";
   lastMasterDownReplyTime = 0;
   leader: string | undefined;

@@ -11,7 +11,7 @@ import { Instance, type MasterInstance, type MasterSettings } from "./sentinel-i
 import { checkSubjectivelyDown, reconnect, sendPeriodic } from "./sentinel-links.ts";
 import { Server } from "./server.ts";
 
-/** The content of a sentinel's file, with which a restarted sentinel continues. */
+/** The state that a sentinel saves in its configuration file and restores after a restart. */
 export interface SentinelFile {
   readonly myId: string;
   readonly currentEpoch: number;
@@ -39,7 +39,7 @@ export abstract class Sentinel extends Server {
   onShutdown: () => void = () => undefined;
   /** called when this sentinel votes */
   onVote: (leader: string) => void = () => undefined;
-  /** called when this sentinel begins an election only because it counts old answers about the former master */
+  /** called when this sentinel begins an election only because of stale "down" replies about the former master */
   onFalseElection: () => void = () => undefined;
   /** SENTINEL DEBUG ping-period */
   pingPeriod = PERIOD.ping;
@@ -123,7 +123,7 @@ export abstract class Sentinel extends Server {
     this.publish(channel, text);
   }
 
-  /** An instance in the text of an event: `%@` in sentinelEvent. */
+  /** Formats an instance for the text of an event, as the format specifier `%@` of sentinelEvent does. */
   describe(one: Instance): string {
     const { master } = this;
     if (master === undefined || one === master) return `master ${this.group} ${one.ip} ${one.port}`;

@@ -24,12 +24,12 @@ function hashOf(password: string): string {
 export type CommandFault = { readonly kind: "lost" } | { readonly kind: "late"; readonly ms: number };
 
 /**
- * The connection is closed this long after a lost command, in ms. For most commands of a hand-over, the handlers time
- * out earlier (`TRANSFER.answerMs`).
+ * The delay in ms between a lost command and the closing of its connection. It exceeds the handlers' timeout for most
+ * hand-over commands (`TRANSFER.answerMs`), so the handlers usually see a timeout first.
  */
 const LOST_MS = 600;
 
-/** The result of a command whose answer comes later. */
+/** `execute` returns this value if a command blocks. The command stays queued until `resume` retries it. */
 export const LATER = Symbol("later");
 
 export class Connection {
@@ -106,8 +106,8 @@ export abstract class Server {
   }
 
   /**
-   * Called before each try of a command. A fault can replace this hook to see each command. Return a CommandFault to
-   * drop the command or to delay its answer.
+   * A hook for fault injection, called before each attempt to execute a command. Return a CommandFault to drop the
+   * command or to delay its answer.
    */
   onCommand: (connection: Connection, command: readonly string[]) => CommandFault | undefined = () => undefined;
 
@@ -144,7 +144,7 @@ export abstract class Server {
         this.proc.after(LOST_MS, () => this.close(connection));
         break;
       }
-      // Later messages do not overtake the delayed one.
+      // Delay this reply and all later messages of the connection, so that their order is kept.
       if (fault?.kind === "late") connection.end.arrival = this.proc.world.now + fault.ms;
       const reply = connection.allowed ? this.execute(connection, command) : error("NOAUTH Authentication required.");
       if (reply === LATER) {

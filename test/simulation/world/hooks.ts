@@ -1,4 +1,4 @@
-/** Module hooks of a simulation thread: the product gets the simulated ioredis, and the changed source of a mutant. */
+/** Node module hooks for the simulation. They replace ioredis with a fake, and edit source files for mutation tests. */
 import { readFileSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { join } from "node:path";
@@ -15,8 +15,8 @@ export const ROOT = join(import.meta.dirname, "../../..");
 const IOREDIS = pathToFileURL(join(import.meta.dirname, "../servers/ioredis.ts")).href;
 
 /**
- * Call it once in a thread, before the product is loaded. Throws if the text of a change is not in its file exactly
- * once.
+ * Installs the hooks. Call it once per thread, before redis-ha is loaded.
+ * @throws if the `find` text of a change does not occur exactly once in its file
  */
 export function replaceModules(changes: readonly Change[] = []): void {
   const changed = new Map<string, string>();

@@ -85,30 +85,27 @@ interface Stalled {
 }
 
 /**
- * The longest delay of a retransmission after a path has healed, in ms. TCP doubles its retry interval during a cut, so
- * the model chooses a random delay of at most the time that the message has waited.
+ * The longest delay of a retransmission after a path has healed, in ms. The actual delay is random, and grows with the
+ * length of the cut to model TCP's exponential backoff.
  */
 const RETRANSMIT_MS = 3000;
 
 /**
- * If only the way back is cut, data still arrives for this long after the first unacknowledged packet, in ms. After
- * that, TCP only retransmits the unacknowledged packet. Measured between two network namespaces: 0.3 s.
+ * How long a sender's data still arrives if only the return path is cut, in ms. Without ACKs, TCP soon stops sending
+ * new data and only retransmits. Measured between two network namespaces: 0.3 s.
  */
 export const UNACKNOWLEDGED_MS = 300;
 
 /** The share of a dying process's connections that are reset. */
 const RESET = 0.5;
 
-/**
- * The pauses after which the kernel repeats an unanswered connection attempt, in ms. The list omits the next pause,
- * 16 s, because no caller waits that long.
- */
+/** The kernel's backoff between SYN retries, in ms. The list ends at 8 s, because no caller waits longer. */
 const SYN_AGAIN_MS = [1000, 2000, 4000, 8000];
 
 export class Network {
   readonly world: World;
   readonly sites = new Map<string, Site>();
-  /** probability that a message is lost, and sent again after TCP's first interval */
+  /** the probability of packet loss; a lost message arrives about 200 ms late, after TCP retransmits it */
   loss = 0;
   /** only the paths that a fault has changed */
   readonly #paths = new Map<Host, Map<Host, Path>>();
@@ -261,7 +258,7 @@ export class Network {
       serverEnd.peer = clientEnd;
       if (!proc.alive) return;
       world.schedule(0, () => listener.accept(serverEnd), listener.proc);
-      // The server's process may have died in between, and closed the connection before the client knew of it.
+      // Report a reset if the server's process has died during the handshake.
       world.schedule(answerMs, () => onEnd(clientEnd.closed ? "reset" : clientEnd), proc);
     });
   }

@@ -1,6 +1,6 @@
 /**
- * Replaces JavaScript's clock, timers and random numbers, so that the product runs unchanged in virtual time. Clock and
- * timers are those of the process whose event is running.
+ * Replaces JavaScript's clock, timers and random numbers, so that redis-ha runs unchanged in virtual time. Each
+ * call uses the clock and the timers of the simulated process that is running now (`world.current`).
  */
 import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";

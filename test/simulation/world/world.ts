@@ -1,6 +1,6 @@
 /**
- * Virtual time and the simulated processes. One event runs at a time and belongs to a process or to the world. The
- * promise callbacks of an event run before the next event, so the same seed gives the same events.
+ * Virtual time and the simulated processes: a discrete-event simulation. Events run one at a time, and the promise
+ * callbacks of an event finish before the next event. So the same seed always gives the same run.
  */
 import { Random } from "./random.ts";
 import { drain, immediately } from "./real.ts";
@@ -42,7 +42,7 @@ export class Proc {
   readonly name: string;
   readonly host: Host;
   readonly world: World;
-  /** whether the process uses promises; their callbacks then run after each of its events */
+  /** true: the process uses promises, so the microtask queue is drained after each of its events */
   readonly promises: boolean;
   alive = true;
   silent = false;
@@ -77,14 +77,14 @@ export class Proc {
     });
   }
 
-  /** If the process is frozen, keeps `run` until it is thawed, and returns true. Otherwise returns false. */
+  /** If the process is frozen, queues the callback until `thaw` and returns true. Otherwise returns false. */
   hold(run: () => void): boolean {
     if (!this.frozen) return false;
     this.#held.push(run);
     return true;
   }
 
-  /** The state that the kernel reports: stopped by a signal, or at work on a long command. undefined: not frozen. */
+  /** Why the process is frozen: "stopped" by a signal, or "working" on a long command. undefined: not frozen. */
   get state(): "stopped" | "working" | undefined {
     return this.#state;
   }
@@ -159,7 +159,7 @@ export class World {
 
   /** Runs until `untilMs`, or until `enough` returns true after an event. */
   run(untilMs: number, enough: () => boolean = () => false): Promise<void> {
-    // Start outside of all promise callbacks, because `drain` has no effect within one.
+    // Run the loop from setImmediate. Inside a promise callback, `drain` could not flush the microtask queue.
     return new Promise((resolve, reject) => {
       immediately(() => {
         try {

@@ -13,7 +13,7 @@ export function element(tag: number, ...parts: Buffer[]): Buffer {
 
 export const sequence = (...parts: Buffer[]): Buffer => element(0x30, ...parts);
 
-/** Returns a certificate as DER. The parts can be any bytes. `extension` is the value of the extension `oid`. */
+/** Returns a DER certificate without validating its parts. Its one extension has the ID `oid` (in hex). */
 export function bareCertificate(
   spki: Buffer,
   { signature = hex("00"), issuer = sequence(), oid = "551d1f", extension = sequence() } = {},

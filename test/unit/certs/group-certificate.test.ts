@@ -268,11 +268,11 @@ test("a file with more than 64 certificates is refused", () => {
 test.each<[string, Parameters<typeof bareCertificate>[1], number]>([
   ["issuer, subject or key has more than 2048 bytes", { issuer: sequence(element(0x14, Buffer.alloc(3000))) }, 1],
   ["too many CRL distribution points", { extension: sequence(crlPoints(150)) }, 1],
-  // OpenSSL copies the issuer's name for each point with a relative name (tag a1).
+  // A CRL distribution point with a relative name (tag a1) costs memory: OpenSSL copies the issuer's name for it.
   ["without a full name", { extension: sequence(sequence(element(0xa0, element(0xa1)))) }, 1],
-  // The tag 81 marks the list of names as primitive. OpenSSL still reads the names inside.
+  // Hide 900 names in a list that is tagged as primitive (0x81). They must count, because OpenSSL still parses them.
   ["more than 512 values", { oid: "551d23", extension: sequence(element(0x81, Buffer.from("a4023000".repeat(900), "hex"))) }, 1],
-  // The tag 81 marks the list as primitive. OpenSSL still reads the constraints inside.
+  // Name constraints that are tagged as primitive (0x81) must count too, because OpenSSL still parses them.
   ["more than 1024 bytes of name constraints", { oid: "551d1e", extension: sequence(element(0x81, Buffer.alloc(400))) }, 3],
 ])("certificates are refused before they are parsed: %s", (problem, parts, count) => {
   const text = toPem(bareCertificate(ecPair("named").publicKey, parts)).repeat(count);

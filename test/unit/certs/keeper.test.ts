@@ -199,7 +199,8 @@ describe("keepCertificates", () => {
     const LAG_MS = 200;
     const history = [{ at: performance.now(), text: bundle() }];
     const put = api.put;
-    // Record the caBundle at the moment of its change: this process may be delayed before its next check.
+    // Intercept writes to record exactly when the caBundle changes. Polling could see the change late on a busy
+    // machine.
     api.put = (path, object) => {
       const stored = put(path, object);
       if (path === CONFIGURATION) history.push({ at: performance.now(), text: bundle() });
@@ -217,8 +218,7 @@ describe("keepCertificates", () => {
     const authorities = new Set(one.pairs.map(({ ca }) => ca));
     expect(authorities.size).toBeGreaterThanOrEqual(2);
     expect(one.pairs.length).toBeGreaterThanOrEqual(3);
-    // If the machine stalls for seconds, such a short-lived certificate can expire. Its repair then adds another
-    // reason, so the list may have more entries.
+    // Allow additional reasons. If the machine stalls for seconds, a certificate can expire and be repaired.
     expect(reasons).toEqual(expect.arrayContaining(["CertificateCreated", "CertificateRenewed"]));
   }, 20_000);
 });

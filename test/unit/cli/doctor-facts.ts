@@ -130,7 +130,7 @@ export const DENY_ALL: NetworkPolicy = {
   spec: { podSelector: {}, policyTypes: ["Ingress"] },
 };
 
-/** The group with the Service that `event` names. */
+/** Facts for a group with the master Service cache-master. The Events from `event()` refer to this Service. */
 export const WITH_SERVICE = {
   groups: [group("ok", { service: "cache-master" })],
   services: [service("cache-master", undefined)],

@@ -1,4 +1,4 @@
-/** The commands that doctor suggests fix their findings. */
+/** Tests that each command that `redis-ha doctor` suggests fixes the reported problem. */
 import { expect, test } from "vitest";
 import { examine } from "../../../cli/doctor/examine.ts";
 import type { Facts, Finding } from "../../../cli/doctor/findings.ts";

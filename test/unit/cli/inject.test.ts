@@ -137,7 +137,7 @@ describe("uninject", () => {
   test.each(fixtures)("restores the pod of fixtures/%s, or warns that it cannot", (name) => {
     const pod = yaml(readFileSync(new URL(name, folder), "utf8"));
     const { operations, warnings } = uninject(injected(pod));
-    // The command of a container that only runs a sentinel is replaced and cannot be restored; a warning says so.
+    // Only the sentinel-only fixtures may warn. Injection overwrites their command, so uninject cannot restore it.
     if (warnings.length > 0) expect(["role-sentinel.yaml", "tls-sentinel.yaml"]).toContain(name);
     else expect(plain(apply(injected(pod), { operations }))).toEqual(plain(pod));
   });

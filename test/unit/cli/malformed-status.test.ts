@@ -1,4 +1,4 @@
-/** A compromised pod of the handlers can send any answer. */
+/** Tests that the CLI tolerates a malformed status, which a compromised handler pod could send. */
 import { expect, test } from "vitest";
 import { states } from "../../../cli/doctor/group-checks.ts";
 import { consequences } from "../../../cli/install/uninstall-command.ts";
@@ -26,7 +26,9 @@ const GOOD = groupStatus({
   timelines: [{ kind: "handover", cause: "", startedAt: "", from: "b", to: "a", outcome: "", steps: [{ step: "s", ms: 1 }] }],
 });
 
-/** Formats the answer as the commands do, and returns the source of each group. */
+/**
+ * Renders the handlers' answer as the CLI does. Returns where each group's status came from, such as "x kubernetes".
+ */
 async function sources(answered: unknown): Promise<string[]> {
   const pods = ["good", "x"].map((name) => ({ metadata: { namespace: "shop", name, labels: { [LABEL.cluster]: name } } }));
   const kube = {

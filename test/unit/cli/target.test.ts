@@ -1,4 +1,4 @@
-/** The connection of a command removes control characters from the objects that it reads. */
+/** Tests that the CLI's Kubernetes client removes control characters from the API server's responses. */
 
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** docs/simulation-findings.md names a test for each fault. */
+/** Checks that each bug listed in docs/simulation-findings.md links to an existing test. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** A rendered table with many columns does not fit a normal window. `splitTable` in bench/markdown.ts splits one. */
+/**
+ * Checks that no Markdown table is too wide for a normal window. To split a table, see `splitTable` in
+ * bench/markdown.ts.
+ */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -6,7 +9,7 @@ import { expect, test } from "vitest";
 const ROOT = join(import.meta.dirname, "..", "..", "..");
 const MAX_COLUMNS = 7;
 
-/** The line numbers of the headers of tables with too many columns. The row of dashes gives the number of columns. */
+/** Returns the header's line number for each table that is too wide. Counts the columns in the `|---|---|` row. */
 function wideTables(markdown: string): number[] {
   return markdown.split("\n").flatMap((line, at) => {
     const columns = /^[-|:>\s]+$/.test(line) ? line.split("|").filter((cell) => cell.includes("-")).length : 0;

@@ -1,4 +1,6 @@
-/** The next owner of a pod's address gets no changing command, and soon no connection. */
+/**
+ * A pod's IP address can be reused. The new pod gets no write commands, and the handlers soon stop connecting to it.
+ */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type AddressState, mayConnect } from "../../../handlers/observe/address-owner.ts";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
@@ -16,7 +18,9 @@ import { freePort, redisServer, startServer } from "./server.ts";
 const binary = await redisServer();
 const CHANGE = ["ACL", "SETUSER", "intruder", "on"];
 
-/** Starts a server with this `syslog-ident`. The test can change `address.state` without a round. */
+/**
+ * Starts a Redis with this `syslog-ident`. A test sets `address.state` to say whether the pod still has its IP address.
+ */
 async function setUp(ident: string, state: AddressState) {
   const port = await freePort();
   const server = await startServer(binary, port, ["--syslog-ident", ident]);

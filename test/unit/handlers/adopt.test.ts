@@ -70,7 +70,7 @@ class Server {
 /** An API server with one Service. The next `faults` patches fail. */
 class Api {
   faults = 0;
-  /** called for each request with its time limit, in ms */
+  /** called with the timeout of each request, in ms */
   onRequest: (timeoutMs: number) => void = () => undefined;
   readonly bodies: object[] = [];
   readonly #calls: string[];
@@ -86,7 +86,7 @@ class Api {
     return { metadata: { name: "legacy", uid: "s", resourceVersion: "1", annotations }, spec: { selector } };
   }
 
-  /** The EndpointSlices already lead to the outsider, as after a release. */
+  /** Lists EndpointSlices that already point to the plain Redis (pod f), as they do after a release. */
   async list(): Promise<unknown> {
     return { items: [{ endpoints: [{ addresses: ["10.0.0.6"] }] }] };
   }
@@ -115,7 +115,7 @@ interface Setup {
   run(what: "adopt" | "release"): Promise<ActResult>;
 }
 
-/** Pod a is injected, pod f is plain. */
+/** Creates two fake servers: pod a belongs to the group, and pod f is a plain Redis without redis-ha. */
 function setup(roles: { a: string; f: string }): Setup {
   const calls: string[] = [];
   const made: Setup = {
@@ -292,8 +292,8 @@ test("release: no try to give the Service back outlasts the pause", async () => 
     if (words === "REPLICAOF NO ONE") ahead(250);
     return undefined;
   };
-  // The durations of the first four requests, in ms. Each try makes two requests: the first try is slow, and the second
-  // is fast. All later requests take their whole time limit.
+  // The durations of the first four API requests, in ms: a slow GET and PATCH, then a fast GET and PATCH. All later
+  // requests last until their timeout.
   const tookMs = [1500, 1500, 400, 0];
   const ends: number[] = [];
   made.api.onRequest = (timeoutMs) => {
@@ -301,7 +301,7 @@ test("release: no try to give the Service back outlasts the pause", async () => 
     ends.push(performance.now() - pausedAt);
   };
   expect(await made.run("release")).toMatchObject({ outcome: "failed" });
-  // The old master is paused for 10 s, and reverting the promotion needs some of that time too.
+  // The requests must end early enough to revert the promotion within the old master's write pause of 10 s.
   expect(Math.max(...ends)).toBeLessThan(9500);
   expect(made.calls.at(-1)).toBe("a: CLIENT UNPAUSE");
 });

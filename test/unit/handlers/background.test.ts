@@ -1,4 +1,4 @@
-/** The work that actions leave in the background is limited, also if a server causes the same action in every round. */
+/** Some actions start a background loop. These loops must not pile up when the same action runs again and again. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { CarryOut } from "../../../handlers/group/carry-out.ts";
 import { EndpointsView } from "../../../handlers/service/endpoints-view.ts";
@@ -73,8 +73,8 @@ test("after 5 rounds with a fence, one loop repeats the disconnection", async ()
   const { kill, round, move, callsOf } = setUp();
   move();
   for (let at = 0; at < 5; at += 1) await round([ACTIONS.fence]);
-  // In the next 10 s, only the loop of the last fence disconnects the clients, and it does so once. Each disconnection
-  // sends two CLIENT KILL commands.
+  // The first four loops must have stopped. The fifth loop disconnects the clients once in the next 10 s. One
+  // disconnection takes two CLIENT KILL commands.
   expect(await callsOf(kill)).toBe(2);
 });
 

@@ -1,4 +1,4 @@
-/** How often the links of one namespace connect again. */
+/** Tests the rate limit for reconnects. All connections to the servers of one namespace share this limit. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ATTEMPTS, ConnectPace } from "../../../handlers/observe/connect-pace.ts";
 import { CpuBudget } from "../../../handlers/observe/cpu-budget.ts";

@@ -19,7 +19,10 @@ const sliceOf = (...addresses: string[]): EndpointSlice => ({
   endpoints: [{ addresses }],
 });
 
-/** A server that records its commands. Its role, and the answers of the watch and the API server, can be changed. */
+/**
+ * Fakes a Redis that records its commands, and the EndpointSlices of the master Service. The watch returns `watched`. A
+ * direct request to the API server returns `asked`.
+ */
 class Setup {
   role = "slave";
   readonly commands: string[] = [];
@@ -59,7 +62,7 @@ class Setup {
     return Math.round(performance.now() - this.startedAt);
   }
 
-  /** Moves the Service, and the watch reports it. */
+  /** Points the Service to the new master, and reports the change through the watch. */
   move(): void {
     this.watched = [sliceOf(NEW)];
     this.asked = this.watched;

@@ -15,7 +15,7 @@ function deletedGroups(workloadExists: boolean): DeletedGroups {
 }
 const answered = async (): Promise<void> => await new Promise(setImmediate);
 
-/** How long after its last pod the group is forgotten, in ms, with a check every 5 s. */
+/** Removes the group's last pod. Returns the ms until the group counts as deleted, checking every 5 s. */
 async function forgottenAfter(groups: DeletedGroups, kind: string, hasService: boolean): Promise<number | undefined> {
   expect(groups.has(CACHE, [podOf(kind)], hasService, 1_000_000)).toBe(false);
   for (let after = 5000; after <= 900_000; after += 5000) {

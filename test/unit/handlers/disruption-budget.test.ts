@@ -191,7 +191,7 @@ describe("how the budget is applied", () => {
   afterEach(async () => await api.close());
 
   const stored = (): PodDisruptionBudget | undefined => api.objects.get(PLACE) as PodDisruptionBudget | undefined;
-  /** Writes the change that these facts need. Returns its message; undefined: nothing was written. */
+  /** Creates or updates the budget. Returns the message for the user, or undefined if nothing was written. */
   const apply = async (facts: BudgetFacts, wish?: string): Promise<string | undefined> => {
     const [change] = budgetChanges([facts], settings(wish), service) ?? [];
     const written = change !== undefined && (await writeChange({ kube: api.kube, group: GROUP } as GroupOptions, change));

@@ -1,5 +1,6 @@
 /**
- * The handlers send no password to the address of an ended pod. A pod of another tenant can get that address at once.
+ * The handlers send no password to the IP address of a terminated pod. Another tenant's pod may already have that
+ * address.
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";

@@ -1,4 +1,4 @@
-/** The type of the master Service follows the annotation; a type that the user has chosen is never reverted. */
+/** The annotation `expose` sets the type of the master Service. A type that the user set by hand is never reverted. */
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { exposure as exposureCheck } from "../../../cli/doctor/exposure-check.ts";
 import type { Facts } from "../../../cli/doctor/findings.ts";

@@ -1,4 +1,7 @@
-/** The facts about a server count against the memory of its namespace, even if its replies are small. */
+/**
+ * The data that the handlers keep about a server counts against the memory budget of the server's namespace. Small
+ * replies count too.
+ */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import { Link } from "../../../handlers/observe/link.ts";
@@ -10,7 +13,10 @@ import { expand } from "../../scenarios/expand.ts";
 
 const USUAL = { settings: 150, peers: 9 };
 
-/** Reads a pod twice, in a namespace without room. The second read includes the settings. */
+/**
+ * Reads a pod's Redis and Sentinel while the namespace's memory budget is used up. Reads twice, because only the second
+ * read fetches the Redis settings.
+ */
 async function read(counts: typeof USUAL) {
   const peer = ["runid", "a".repeat(40), "ip", "10.100.100.100", "flags", "sentinel"];
   const replies: Record<string, unknown> = {

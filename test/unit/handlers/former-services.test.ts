@@ -1,6 +1,6 @@
 /**
- * The work of a round stays limited, although a tenant controls the number of former master Services and the size of
- * the selector.
+ * A tenant can create thousands of former master Services, or a huge selector. The handlers must still do only a
+ * limited amount of work in each pass of the control loop.
  */
 import { expect, test } from "vitest";
 import { serviceRepairs } from "../../../handlers/owned/service-repairs.ts";

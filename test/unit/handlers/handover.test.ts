@@ -1,6 +1,6 @@
 /**
- * Hand-over and fence while commands get lost and sentinels do not answer, on simulated servers and a simulated API
- * server.
+ * Tests the hand-over (a planned change of master) and fencing, with lost commands and unresponsive sentinels. The
+ * servers and the API server are simulated.
  */
 import { expect, test, vi } from "vitest";
 import type { ActContext, ActResult } from "../../../handlers/act/context.ts";
@@ -60,13 +60,14 @@ class Server {
 }
 
 /**
- * A fake sentinel. It votes for every candidate unless `electing` is set. After a hello it names pod b as the master.
+ * A fake sentinel. It votes for every candidate unless `electing` is set. It reports pod a as the master until it
+ * receives a hello message (PUBLISH), and pod b afterwards.
  */
 class Sentinel {
   readonly state = "up";
-  /** no hello: the hello is lost. silent: it accepts the hello, and then answers no command */
+  /** "no hello": the hello message is lost. "silent": the sentinel accepts the message, and then stops answering. */
   failure: "no hello" | "silent" | undefined;
-  /** it has a failover in progress, and has voted for another candidate */
+  /** whether the sentinel has a failover in progress and has voted for another candidate */
   electing = false;
   #hasHello = false;
 
@@ -134,7 +135,10 @@ function setup(): Setup {
 
 const callsToOld = (calls: readonly string[]): string[] =>
   calls.filter((line) => line.startsWith("a: ") || line.startsWith("Service"));
-/** FIRST_PAUSE stops the old master's writes until the promotion. PAUSE stops them until the demotion. */
+/**
+ * Both commands pause writes on the old master. FIRST_PAUSE is sent before the successor is promoted. PAUSE is sent
+ * again before each attempt to demote the old master.
+ */
 const FIRST_PAUSE = "a: CLIENT PAUSE 4000 WRITE";
 const PAUSE = "a: CLIENT PAUSE 10000 WRITE";
 

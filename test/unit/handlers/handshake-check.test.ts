@@ -113,8 +113,8 @@ test("a long list of CAs after the certificates of TLS 1.2 is refused", async ()
 
 test("an answer that arrives just after the connection was ended does not end the process", async () => {
   const port = await serve("", { maxVersion: "TLSv1.2" });
-  // A message on the connection `signal` makes the test end `socket`. That message and the server's answer arrive in
-  // the same turn of the event loop, in this order.
+  // End `socket` just before it receives the server's answer, in the same turn of the event loop. To get this timing,
+  // the proxy writes to a second connection, `signal`, right before it forwards the answer.
   const signal = connect(await listen(createServer((other) => other.once("data", () => socket.end()))), "127.0.0.1");
   onTestFinished(() => void signal.destroy());
   await once(signal, "connect");
@@ -128,8 +128,8 @@ test("an answer that arrives just after the connection was ended does not end th
   expect(socket.writableEnded).toBe(true);
 });
 
-// If two CAs have signed each other's certificates, Node follows the chain of issuers in an endless loop. A test with
-// such CAs would hang instead of failing. So this test uses a normal CA, and checks that Node collects no issuer.
+// Node must not follow the chain of issuers, because it loops forever if two CAs have signed each other. The test uses
+// a normal CA, so that a regression fails the test instead of hanging it.
 test("Node does not collect the issuers of the server's certificate", async () => {
   const { promise, resolve } = Promise.withResolvers<PeerCertificate>();
   const tls = { ca: authority.cert, checkServerIdentity: (_: string, seen: PeerCertificate) => void resolve(seen) };

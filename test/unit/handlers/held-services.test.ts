@@ -1,4 +1,4 @@
-/** A Service can take megabytes, so it must not stay in memory while the next request waits. */
+/** A Service object can take megabytes. The handlers must not keep it in memory while they wait for a patch. */
 import { queryObjects } from "node:v8";
 import { expect, test } from "vitest";
 import { relabel, takeOver } from "../../../handlers/owned/take-over.ts";

@@ -1,6 +1,6 @@
 /**
- * A group drops the answers of closed links and old versions of watched objects. Otherwise they would use memory that
- * the budgets of its namespace no longer count.
+ * A group must drop the replies from closed connections, and old versions of watched objects. The namespace's memory
+ * budget no longer counts this data, so keeping it would bypass the budget.
  */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { GroupObjects } from "../../../handlers/group/objects.ts";
@@ -44,7 +44,7 @@ async function startGroup() {
   });
   const answers = () => group.view().facts?.members.map(({ pod, redis }) => `${pod.name} ${redis?.state}`);
   await expect.poll(answers, SOON).toEqual(["a up", "b up", "c up"]);
-  /** The pod b is deleted, a new pod d has its address, and c has another address. */
+  /** Replaces pod b with a new pod d at the same IP address, and gives pod c a new IP address. */
   const replacePods = (): void => {
     source.pods = () => [a, { ...c, ip: "127.0.0.9" }, { ...b, name: "d", uid: "d" }];
     group.wake();

@@ -153,8 +153,8 @@ test("a connection offers no cipher with DHE", async () => {
     port: (listener.address() as AddressInfo).port,
   });
   cleanups.push(() => client.destroy());
-  // The ClientHello (RFC 5246, 7.4.1.2) with its headers: byte 43 is the length of the session ID. The list of ciphers
-  // comes after that ID.
+  // Read the offered ciphers from the ClientHello (RFC 5246, 7.4.1.2). They follow the session ID. Byte 43 of the TLS
+  // record holds the length of the session ID.
   const bytes = await hello.promise;
   const start = 44 + bytes.readUInt8(43);
   const count = bytes.readUInt16BE(start) / 2;

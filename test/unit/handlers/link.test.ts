@@ -140,8 +140,8 @@ test("a refused password leads to the state denied, also if the replies to the n
 });
 
 test("an address without a route fails before a listener is attached, and counts as a timeout", async () => {
-  // A connection to a broadcast address fails at once. The test connects from a timer, as a retry does. Node then emits
-  // the error before it runs promise callbacks, and so before the link has attached its listener.
+  // Provoke an error before the link has attached its listener. A connection to a broadcast address fails at once.
+  // Connect from a timer, as a retry does, because Node then emits the error before it runs promise callbacks.
   const { until } = await new Promise<Watched>((resolve) => {
     setTimeout(() => resolve(watch(6379, { host: "255.255.255.255" })));
   });
@@ -193,7 +193,7 @@ test("SIGSTOP: silent, never refused; SIGCONT: up on the same connection", async
   expect(await link.call(["PING"])).toBe("PONG");
 });
 
-/** Starts a TCP relay to the server. After `lose`, the open connections stay silent, but new connections work. */
+/** Starts a TCP proxy to the server. `lose()` stops forwarding on the open connections; new connections still work. */
 async function network(to: number): Promise<{ port: number; lose(): void; taken: () => number }> {
   const open = new Set<Socket>();
   let taken = 0;
@@ -232,7 +232,7 @@ test("a connection that the network dropped is replaced long before TCP would no
   await until("up", 3000);
   expect(await link.call(["PING"])).toBe("PONG");
   expect(seen.map(({ state }) => state)).toEqual(["up", "timeout", "up"]);
-  // The silent connection is closed. Its events must not mark the link as down.
+  // Wait for late events of the old, closed connection. These events must not mark the link as down.
   await sleep(400);
   expect(link.state).toBe("up");
   expect(way.taken()).toBe(2);

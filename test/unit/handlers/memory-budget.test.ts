@@ -1,4 +1,4 @@
-/** How much of a namespace's objects the handlers keep, and what happens with a namespace that needs more. */
+/** Tests the memory budget for each namespace's cached Kubernetes objects, and what happens when it is exceeded. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startHandlers } from "../../../handlers/manager.ts";
 import { NamespaceBudgets } from "../../../handlers/namespace-budgets.ts";

@@ -45,7 +45,7 @@ const other = (name: string, spec: object): NetworkPolicy =>
 const asMap = (policies: readonly NetworkPolicy[]) => new Map(policies.map((one) => [`shop/${one.metadata?.name}`, one]));
 
 /**
- * Returns those of `ports` that `from` can reach on a pod of the group.
+ * Returns the ports on which a client (`from`) can reach a pod of the group.
  * @param policy the value of the group's annotation `network-policy`
  * @param others the NetworkPolicies that exist besides the group's own
  */

@@ -23,7 +23,7 @@ function setUp() {
   const [member] = expand({ redis: { a: "master 1000" } }).members;
   const pod = { ...member?.pod, ip: "127.0.0.1", port: 1, hasSentinel: false } as PodFact;
   links.sync([pod], undefined);
-  /** Runs a round without the pod. Returns whether the pod is still a member. */
+  /** Updates the links with an empty pod list, as after the deletion. Returns whether the pod is still a member. */
   const isKept = async (): Promise<boolean> => {
     links.sync([], undefined);
     return (await links.read([])).some((one) => one.pod.orphan);

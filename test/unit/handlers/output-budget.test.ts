@@ -42,7 +42,7 @@ function setUp() {
     const carryOut = new CarryOut({ options, links, notifier, facts: () => FACTS, recordTimeline: () => undefined });
     return { notifier, run: (action: Action) => carryOut.run([action], FACTS, freshMemory(0)) };
   };
-  /** Runs the action once in each of so many new groups. */
+  /** Starts `count` new groups, and runs the action once in each group. */
   const inGroups = async (count: number, action: Action, namespace = "evil"): Promise<void> => {
     for (let at = 0; at < count; at += 1) await groupIn(namespace).run(action);
   };

@@ -1,6 +1,4 @@
-/**
- * How a changed password is applied: any container may restart, and the Secret may change again, between any two steps.
- */
+/** Tests password rotation. Between any two steps, a container may restart or the Secret may change again. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type PasswordPlan, planPassword } from "../../../handlers/policies/password.ts";
@@ -105,7 +103,7 @@ describe("the next steps", () => {
   });
 });
 
-/** A container in a model of a group. It gets the Secret's current password when it starts. */
+/** A simulated container. It gets the Secret's current password when it starts. */
 type Container = { -readonly [Key in keyof Login]: Login[Key] };
 
 const COMMANDS = fc.array(
@@ -121,13 +119,13 @@ test("restarts, silent servers and further changes of the Secret lock no contain
   fc.assert(
     fc.property(COMMANDS, (commands) => {
       let secret = "p1";
-      // The former values of the Secret. redis-ha stores a former password before it changes any server.
+      // The former passwords. The test never loses this list, because redis-ha saves it before changing any server.
       let others: string[] = [];
       const fresh = (pod: string): Container => ({ ...login(pod), startedWith: secret, accepts: [secret], uses: secret });
       const group = Array.from({ length: 6 }, (_, at) => fresh(`c${at}`));
       let inUse = secret;
       /**
-       * @param mostSteps the process of redis-ha ends after this many steps
+       * @param mostSteps simulates a crash of redis-ha after this many steps of the plan
        * @param silent the index of a container that does not answer; the default, 6, means that all answer
        */
       const round = (mostSteps: number, silent = 6): number => {

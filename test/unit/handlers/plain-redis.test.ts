@@ -1,4 +1,4 @@
-/** A real Redis that runs without redis-ha, after an adoption or a release was interrupted. */
+/** Tests a real Redis without redis-ha ("plain") after an interrupted data migration into or out of a group. */
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { Redis } from "ioredis";
@@ -69,7 +69,7 @@ test("a plain replica that waits for a copy becomes a master only if the copy co
 test("a plain replica whose link looks up becomes a master only if the link leads to the last master", async () => {
   const master = await start(["--repl-diskless-sync-delay", "0"]);
   const { address, client } = await replicaOf(master.port, "master_link_status:up");
-  // A stopped process closes no connection, like a node without power.
+  // Simulate a power failure of the master's node: a stopped process does not close its connections either.
   master.signal("SIGSTOP");
   expect(await promote(address, "10.0.0.1")).toBe(false);
   await promote(address, IP);

@@ -1,4 +1,4 @@
-/** The size of a plan does not grow with what hostile pods and servers say. */
+/** The result of `decide` has a limited size, even if hostile pods and servers report huge amounts of data. */
 import { expect, test } from "vitest";
 import { decide } from "../../../handlers/policies/decide.ts";
 import type { MemberFact } from "../../../model/facts.ts";

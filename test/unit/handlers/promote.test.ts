@@ -23,8 +23,8 @@ interface World {
 }
 
 /**
- * Carries out the promotion that the policies plan. Returns the commands REPLICAOF, SENTINEL REMOVE and SENTINEL
- * MONITOR that were sent.
+ * Runs the promotion that `decide` plans for this situation. Returns the sent commands, but only REPLICAOF, SENTINEL
+ * REMOVE and SENTINEL MONITOR.
  */
 async function promotion(situation: Situation, duringVotes?: (world: World) => unknown): Promise<string[]> {
   const facts = expand(situation);
@@ -54,7 +54,7 @@ async function promotion(situation: Situation, duringVotes?: (world: World) => u
       group: facts.group,
       log: silentLog(),
       metrics: { acts: { inc: nothing } },
-      // The endpoints never change, so the work after the promotion does not begin.
+      // `endpoints.until` never resolves, so the follow-up work after the promotion does not run.
       source: {
         term: () => world.term,
         leading: () => true,

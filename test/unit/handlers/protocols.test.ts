@@ -21,7 +21,7 @@ function facts(withTls: readonly string[]): GroupFacts {
       ? { ...member, pod: { ...pod, settings: { ...pod.settings, tlsSecret: "cache-tls" } } }
       : member;
   });
-  // The newest pod's settings are those of the group.
+  // A group takes its settings from its newest pod, so use those of the last pod in the list.
   return { ...plain, settings: members.at(-1)?.pod.settings ?? plain.settings, members };
 }
 

@@ -8,7 +8,7 @@ import { PROXIES } from "../../../model/timing.ts";
 import { silentLog } from "../../../report/log.ts";
 import { type FakeApi, startFakeApi } from "../kube/fake-api.ts";
 
-/** kube-proxy's pause after a sync plus the longest assumed duration of a sync, in ms. */
+/** The length of one kube-proxy cycle, in ms: a pause of 1000 ms, plus at most 120 ms (assumed) for the sync. */
 const PERIOD_MS = 1000 + 120;
 /** How much later than redis-ha a proxy may see a change, in ms. */
 const LAG_MS = 30;
@@ -38,8 +38,8 @@ describe("the schedule of kube-proxy", () => {
   });
 
   test("a change that may have missed the deferred sync counts as too late", () => {
-    // The second sync begins 1005 ms after START if a sync takes 5 ms, and 1120 ms after START if it takes 120 ms. So
-    // the change at 1060 ms may miss the second sync and need a third.
+    // The second sync begins between 1005 and 1120 ms after START, depending on how long the first sync takes. So the
+    // change at 1060 ms may miss the second sync and need a third.
     expect(freeAfter(START, START + 200, START + 1060)).toBeGreaterThanOrEqual(START + 3 * 1005);
   });
 
@@ -60,16 +60,15 @@ describe("the schedule of kube-proxy", () => {
 });
 
 /**
- * Returns the time from which kube-proxy can sync again at once, after it has applied these changes. Simulates
- * BoundedFrequencyRunner.Loop of kube-proxy 1.34–1.37: sync, wait for minInterval after the end of the sync, and sync
- * again if a change has arrived.
+ * Returns the time at which kube-proxy is idle again after these changes. Simulates BoundedFrequencyRunner.Loop of
+ * kube-proxy 1.34–1.37: sync, pause for minInterval, and sync again if a change has arrived.
  */
 function runnerFreeAt(changes: readonly number[], syncMs: number): number {
   const queue = [...changes];
   let free = 0;
   for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
     const start = Math.max(next, free);
-    // A change before the start of the sync is part of it.
+    // One sync applies all changes that arrived before it started.
     while (queue[0] !== undefined && queue[0] <= start) queue.shift();
     free = start + syncMs + 1000;
   }

@@ -1,4 +1,4 @@
-/** The facts about a real Redis that misses answers. */
+/** Tests what the handlers record about a real Redis that temporarily stops answering. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import type { PodFact } from "../../../model/facts.ts";

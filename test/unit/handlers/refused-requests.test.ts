@@ -37,7 +37,7 @@ const serviceWith = (annotations: Readonly<Record<string, string>>): KubeObject 
   return service as KubeObject;
 };
 
-/** Writes these requests to the Service; the watch shows them. */
+/** Stores the requests as annotations on the Service, both in the API server and in the simulated watch cache. */
 function writeRequests(requests: Readonly<Record<string, string>>): void {
   shown = api.put(PLACE, serviceWith({ [MARK.history]: "[]", ...requests })) as Service;
 }

@@ -7,7 +7,7 @@ import type { MemberFact } from "../../../model/facts.ts";
 import { wantedSettings } from "../../../model/sentinel-settings.ts";
 import { expand } from "../../scenarios/expand.ts";
 
-/** A link to a sentinel. `writes` has the commands of each write to the connection. */
+/** Creates a fake connection to a sentinel. Each entry of `writes` lists the commands that were sent together. */
 function recordingLink(): { link: object; writes: string[][] } {
   const writes: string[][] = [];
   const all = async (commands: readonly (readonly string[])[]): Promise<string[]> => {

@@ -38,7 +38,7 @@ const put = (name: string, { labels, annotations, ...spec }: Record<string, unkn
   void api.put(PATH.services("shop", name), { metadata: { name, namespace: "shop", labels, annotations }, spec } as never);
 const PLAIN = { selector: { app: "orders" }, ports: [{ port: 6379 }], type: "ClusterIP", clusterIP: "10.96.0.9" };
 
-/** A group whose pods name this Service in the annotation `master-service`; undefined: without the annotation. */
+/** Creates a group. The argument, if given, is the value of its pods' annotation `master-service`. */
 function group(masterService?: string) {
   const { settings } = parseSettings({
     "redis-ha.io/cluster": "orders",

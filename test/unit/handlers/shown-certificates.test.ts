@@ -54,7 +54,7 @@ function newCheck(pods: readonly PodFact[], certificate: GroupCertificate) {
   const client = shop.client({ material: certificate, names: NAMES });
   return {
     reasons,
-    /** Each call checks at once, as after a change of the Secret. */
+    /** Checks the servers' certificates. Simulates a change of the Secret first, so that the check runs at once. */
     look: () => {
       check.renewed();
       check.look(pods, () => ({ certificate, client }));

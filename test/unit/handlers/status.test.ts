@@ -18,7 +18,7 @@ const HEALTHY: Situation = {
   service: { selects: "a", record: "a epoch 7 since=-60s" },
 };
 
-/** No master, and redis-ha may not choose one: `recovery` is manual. */
+/** A group that has no master. redis-ha must not choose a new master, because `recovery` is manual. */
 const HALTED: Situation = {
   settings: { recovery: "manual" },
   redis: { b: "replica none 500 keys=5", c: "replica none 900 keys=9" },
@@ -36,7 +36,7 @@ function statusOf(situation: Situation, halted?: Notice, change = (redis: RedisU
 
 const secretMissing: Notice = { reason: REASON.HaltedSecretMissing, message: "Secret cache-redis-ha is gone" };
 
-/** undefined: the status must not have this field */
+/** The expected fields of a status. The value undefined means that the field must be missing. */
 type Expected = { readonly [Key in keyof GroupStatus]?: GroupStatus[Key] | undefined };
 
 const SITUATIONS: readonly (readonly [name: string, Situation, Expected])[] = [

@@ -1,4 +1,4 @@
-/** The bundled program starts its TLS process. */
+/** Tests that the bundled program can start the child process that handles TLS. */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";

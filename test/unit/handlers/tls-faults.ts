@@ -1,6 +1,6 @@
 /**
- * Simulates bugs of OpenSSL. Tests load this file into the TLS process before the program starts. A test selects a
- * fault by using a key of `FAULTS` as the DNS name that the certificate must have.
+ * Simulates bugs of OpenSSL. Tests preload this file into the child process that handles TLS. To trigger a fault, a
+ * test passes a key of `FAULTS`, such as "crash", as the expected DNS name of a certificate.
  */
 import { X509Certificate } from "node:crypto";
 import { TLSSocket } from "node:tls";

@@ -1,4 +1,4 @@
-/** The loop of a group with a real Redis and a real TLS process: what the group does when that process fails. */
+/** Tests a group's control loop while the child process that handles TLS fails. That process and Redis are real. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -37,7 +37,7 @@ async function startRedis(): Promise<number> {
   return port;
 }
 
-/** Starts a group that is not led by this process. Records the state of its Redis in each decision. */
+/** Starts a group's control loop as a non-leader. `states` collects the state of the Redis after each pass. */
 function startGroup(supervisor: TlsSupervisor, namespace: string, port: number) {
   const { settings, members } = expand({ settings: { tlsSecret: "tls" }, redis: { a: "master 1000" } });
   const pods = members.map(({ pod }) => ({ ...pod, ip: "127.0.0.1", port, hasSentinel: false }));
@@ -86,7 +86,7 @@ test("while the TLS process is blocked or replaced, no group decides that its se
   const rounds = evil.rounds();
   await expect.poll(evil.rounds, LONG_WAIT).toBeGreaterThan(rounds + 1);
 
-  // On a busy machine a single answer can be late. The state is then "unknown", which is no decision about the server.
+  // Ignore "unknown", which one late answer on a busy machine can cause. It does not mean that the server is down.
   shop.states.delete("unknown");
   expect([[...shop.states], [...evil.states]]).toEqual([["up"], []]);
   expect([[...shop.reasons], [...evil.reasons]]).toEqual([[], [REASON.HaltedTlsSuspended]]);

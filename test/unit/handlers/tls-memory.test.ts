@@ -1,4 +1,7 @@
-/** The TLS connections of a namespace count against its memory, so they cannot fill the shared TLS process. */
+/**
+ * All namespaces share one child process for TLS. Each connection counts against the memory budget of its namespace, so
+ * that one namespace cannot use up the memory of that process.
+ */
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import { createServer, type TlsOptions } from "node:tls";

@@ -1,4 +1,4 @@
-/** A real TLS process for the tests of one file. */
+/** Starts the real child process that handles TLS. The tests of one file share this process. */
 import { afterAll } from "vitest";
 import { NamespaceTls } from "../../../handlers/tls/namespace-tls.ts";
 import { TlsSupervisor } from "../../../handlers/tls/supervisor.ts";

@@ -1,4 +1,7 @@
-/** A real TLS process that blocks, crashes or grows is replaced, and only the namespace that caused it is suspended. */
+/**
+ * A child process handles TLS. The supervisor replaces this process if it hangs, crashes or uses too much memory. TLS
+ * is suspended only for the namespace that caused the failure.
+ */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -58,7 +61,7 @@ const childrenOf = (pid = process.pid): number[] =>
     .filter((child) => commandOf(Number(child)).includes(TLS_ARGUMENT))
     .map(Number);
 
-/** Empty after the process has ended. */
+/** Returns the command line of a process, or "" if the process has ended. */
 function commandOf(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8");

@@ -1,4 +1,4 @@
-/** Separate users: which ones each server needs, and the Secret with the password of redis-ha's own user. */
+/** Tests `users: separate`: the ACL users of each server, and the Secret with the password of redis-ha's own user. */
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { userCommands } from "../../../handlers/act/users.ts";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";

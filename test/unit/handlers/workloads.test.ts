@@ -1,4 +1,4 @@
-/** What is kept about the workloads of pods. */
+/** Tests how the handlers look up and cache the workload, such as a Deployment, that owns a pod. */
 import { expect, test } from "vitest";
 import { WorkloadRefs } from "../../../handlers/watch/workloads.ts";
 import type { Kube, RequestOptions } from "../../../kube/client.ts";

@@ -10,7 +10,10 @@ import { silentLog } from "../../../report/log.ts";
 import { type FakeApi, startFakeApi } from "./fake-api.ts";
 
 const SOON = { timeout: 30_000 };
-/** Each of these pods takes a quarter of the budget. The fields are in the order of the API server. */
+/**
+ * Creates a pod that takes a quarter of the budget. Keep the metadata fields in the API server's order, because the
+ * watch looks for the name and the namespace before `resourceVersion`.
+ */
 const large = (namespace: string, name: string): Pod => ({
   metadata: { name, namespace, uid: name, resourceVersion: "0" },
   spec: { containers: [{ name: "a", args: ["a".repeat(READ_BYTES.atOnce / 4)] }] },

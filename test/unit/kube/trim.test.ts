@@ -1,4 +1,4 @@
-/** Which parts of a watched object are kept. A tenant decides how large the object is. */
+/** Tests how watched objects are trimmed to save memory. A tenant can make these objects very large. */
 import { expect, test } from "vitest";
 import { trim } from "../../../kube/trim.ts";
 import type { KubeObject } from "../../../kube/types.ts";

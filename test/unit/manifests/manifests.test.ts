@@ -129,7 +129,7 @@ describe("RBAC", () => {
     base().flatMap((object) => (object.kind === kind ? ((object as V1ClusterRole).rules ?? []) : []));
   const granted = new Set([...rules("ClusterRole"), ...rules("Role")].flatMap((rule) => rule.resources ?? []));
   const used = new Set(
-    // Of cli/, only `serve` counts. The other commands use the rights of the user who runs them.
+    // In cli/, scan only `serve`. The other commands run with the user's permissions, so they need no RBAC rules here.
     ["handlers/**", "certs/**", "kube/**", "webhook/**", "cli/serve*", "report/**"].flatMap((files) =>
       globSync(files.endsWith("**") ? `${files}/*.ts` : `${files}.ts`, { cwd: ROOT }).flatMap((file) =>
         [...text(file).matchAll(/\bPATH\.(\w+)\(/g)].map(([, name]) => resourceOf(name as keyof typeof PATH)),
@@ -198,7 +198,7 @@ describe("examples", () => {
   });
 });
 
-/** The plural name of the resource to which a path of PATH leads. */
+/** Returns the resource name for a key of PATH, for example "networkpolicies" for `networkPolicies`. */
 function resourceOf(name: keyof typeof PATH): string {
   const path: string = PATH[name]();
   return path.split("/").at(-1) ?? "";

@@ -42,7 +42,10 @@ test("every panel has a description", () => {
 });
 
 describe("the metrics of a group", () => {
-  /** The series with a value above 0. The key is the label `state`, or else the metric's name without its prefix. */
+  /**
+   * Parses the group metrics with a value above 0 into an object such as `{ ok: 1, redis_pods: 3 }`. The key is the
+   * value of the label `state`, if there is one, or else the short name of the metric.
+   */
   const values = (text: string): Record<string, number> =>
     Object.fromEntries(
       [...text.matchAll(/^redis_ha_group_(\w+)\{.*?(?:state="(\w+)")?\} (\S+)$/gm)].flatMap(([, name = "", state, value]) =>

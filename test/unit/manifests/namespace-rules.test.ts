@@ -1,4 +1,7 @@
-/** The rules for namespaces (ADR 0094). test/e2e/chosen-namespaces.test.ts tests them with a real API server. */
+/**
+ * Tests the rules that limit the webhook to certain namespaces (ADR 0094). test/e2e/chosen-namespaces.test.ts tests
+ * these rules with a real API server.
+ */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

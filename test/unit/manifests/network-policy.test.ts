@@ -13,7 +13,7 @@ const end = (namespace: string, labels = {}): End => ({
   labels,
 });
 
-/** The policy without its `ipBlock` peers (the API server). This test describes peers only by their labels. */
+/** Reads the policy and removes its `ipBlock` peers (the API server), because this test matches only by labels. */
 function policy(): NetworkPolicy {
   const { metadata, spec } = parse(readFileSync(FILE, "utf8")) as NetworkPolicy;
   const ingress = spec?.ingress?.map((rule) => ({ ...rule, from: rule.from?.filter(({ ipBlock }) => ipBlock === undefined) }));

@@ -1,4 +1,4 @@
-/** The count of values in a JSON text, compared with the parsed value. */
+/** Tests the scanner that counts values and finds overlong keys in JSON text without parsing the text. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { mayHaveMoreValues, scan, withoutLongKeys } from "../../../model/long-values.ts";

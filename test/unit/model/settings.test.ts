@@ -318,6 +318,6 @@ test("thousands of unknown keys, or very long ones, cost little and give few war
   const before = performance.now();
   expect(parseSettings({ ...CLUSTER, ...many }).warnings.length).toBeLessThanOrEqual(100);
   expect(parseSettings({ ...long, ...CLUSTER }).warnings).toHaveLength(1);
-  // Without the limits this takes many seconds.
+  // Parsing would take many seconds if `parseSettings` did not limit its work on unknown keys.
   expect(performance.now() - before).toBeLessThan(2000);
 });

@@ -26,7 +26,7 @@ test.each([
 ])("a shell reads %j as one word that is no option", (value) => {
   const words = shell`one ${value} --name=${value} four`;
   expect(words).not.toMatch(/\p{C}/u);
-  // PowerShell also ends a quoted word at these quotation marks.
+  // Typographic quotes must not appear either, because PowerShell treats them as single quotes.
   expect(words).not.toMatch(/[‘’‚‛]/);
   const script = `set -- ${words}; echo $#; case "$2" in -*) echo option;; esac`;
   expect(spawnSync("sh", ["-c", script], { encoding: "utf8" }).stdout).toBe("4\n");

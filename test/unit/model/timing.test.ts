@@ -23,7 +23,7 @@ const LONGEST_SYNC_MS = PROXIES.minSyncMs + Math.max(...PROXIES.syncMs);
 
 test("handlers/policies declares no time limit", () => {
   const folder = new URL("../../../handlers/policies/", import.meta.url);
-  // Finds a constant with a unit of time, and a duration that is set to or compared with a number other than 0.
+  // Matches hard-coded durations, such as `const WAIT_MS`, `waitMs: 500` or `ageMs > 500`. `waitMs: 0` is allowed.
   const limit = /const \w+_(?:MS|S|SECONDS)\b.*|\w+Ms(?::| =| [<>]=?) [1-9].*/g;
   const found = readdirSync(folder).flatMap((file) =>
     [...readFileSync(new URL(file, folder), "utf8").matchAll(limit)].map(([text]) => `${file}: ${text}`),
@@ -56,7 +56,7 @@ describe("LEADERSHIP", () => {
   const { leaseMs, renewMs, marginMs } = LEADERSHIP;
 
   test("one renewal may time out, and the next one begins before the holder stops", () => {
-    const pauseMs = renewMs / 4 + 100; // kube/lease.ts, after a failed write
+    const pauseMs = renewMs / 4 + 100; // the longest backoff after a failed write in kube/lease.ts
     expect(renewMs + renewMs + pauseMs).toBeLessThan(leaseMs - marginMs);
   });
 
@@ -70,15 +70,15 @@ describe("LEADERSHIP", () => {
 describe("TRANSFER", () => {
   const { pauseMs, equalMs, promoteWithinMs, bySentinelMs, answerMs, demoteMs, giveBackMs } = TRANSFER;
 
-  // The promotion may begin just before `promoteWithinMs` ends. Its answer can take another `CONNECTION.answerMs`.
+  // The worst case: the promotion starts at the last allowed moment, and its reply takes the whole timeout.
   const promotedMs = promoteWithinMs + CONNECTION.answerMs;
 
   test.each([
     ["hand-over by votes", promotedMs + FAILOVER.agreeMs],
     ["hand-over by Sentinel", promoteWithinMs + bySentinelMs.answer + bySentinelMs.promotion],
     ["adoption", promotedMs],
-    // A release restores the original selector of the Service. The first attempt takes two requests, and runs even if
-    // it ends after `giveBackMs.sincePause`.
+    // A release (leaving redis-ha) restores the Service's original selector. The first attempt, a GET and a PATCH,
+    // always runs. Only retries must end within `giveBackMs.sincePause`.
     ["release", Math.max(promotedMs + 2 * giveBackMs.request, giveBackMs.sincePause)],
   ])("%s: the pause lasts longer than all steps until the old master is demoted", (_way, untilDemotionMs) => {
     expect(untilDemotionMs + answerMs).toBeLessThan(pauseMs);
@@ -138,7 +138,7 @@ test("the wait for a plain replica lasts longer than a handshake", () => {
 
 describe("PROXIES and ROUTING", () => {
   test("if nothing else changes, the proxies are free before the wait ends", () => {
-    // A change during one sync is applied by the next one.
+    // Allow for two syncs of kube-proxy, because a change that arrives during a sync must wait for the next sync.
     expect(2 * LONGEST_SYNC_MS + PROXIES.lagMs).toBeLessThan(PROXIES.waitMs);
   });
 
@@ -198,7 +198,8 @@ describe("the boot scripts", () => {
     test("has the same default of the grace period as the webhook", () => expect(graceS).toBe(DEFAULT_GRACE_S));
 
     test("a replica answers until every proxy has applied a change that had to wait for a sync", () => {
-      const wholeS = read("prestop", /^replica_wait_s=(\d+)/) - 1; // the clock of the script counts whole seconds
+      // Subtract 1 s: the script counts whole seconds, so its wait can end almost a second early.
+      const wholeS = read("prestop", /^replica_wait_s=(\d+)/) - 1;
       expect(wholeS * 1000).toBeGreaterThan(LONGEST_SYNC_MS + Math.max(...PROXIES.syncMs) + PROXIES.lagMs);
     });
 

@@ -45,7 +45,7 @@ describe("the page's files", () => {
   test("contain no addresses of other hosts", async () => {
     for (const { path, text } of await pageAssets()) {
       const addresses = text.match(/(?:https?:)?\/\/[a-z0-9.-]+\.[a-z]{2,}[^\s"'`)]*/gi) ?? [];
-      // An XML namespace is only a name; the browser does not load it.
+      // Allow the URL of the SVG namespace. It is only a name, and the browser does not load it.
       expect(
         addresses.filter((address) => !address.includes("www.w3.org/2000/svg")),
         path,
@@ -120,7 +120,7 @@ describe("what the port answers", () => {
   });
 });
 
-/** The first part of an endless answer. */
+/** Requests a stream, returns its headers and first chunk, and closes the connection. */
 function firstOf(url: URL): Promise<{ headers: object; text: string }> {
   return new Promise((resolve, reject) => {
     const asked = request(url, (answer) => {
@@ -159,7 +159,7 @@ describe("streams", () => {
     }
   }
 
-  /** Streams with simulated data and a simulated clock. `to` sets the clock, and checks the data as the timer would. */
+  /** Creates streams with sample data and a fake clock. `to(ms)` sets the clock and makes the streams send updates. */
   function setup() {
     let now = START;
     const feed: Feed = sampleFeed(START);

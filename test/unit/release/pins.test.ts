@@ -40,7 +40,7 @@ test("the lock file has a checksum for each npm package, and no install script r
 });
 
 test("the manifests name images that no registry can have, and the quickstart builds them", () => {
-  // RFC 2606 reserves .invalid.
+  // RFC 2606 reserves the domain .invalid, so no third party can run a registry there.
   for (const image of Object.values(defaultImages())) {
     expect(image).toMatch(/^[\w-]+\.invalid\//);
     expect(read("docs/quickstart.md")).toContain(`-t ${image} .`);

@@ -1,6 +1,7 @@
 /**
- * A mutant is a deliberate bug that the simulator must find. Most mutants run only by hand (`npm run simulate:mutants`)
- * and could become outdated unnoticed. This test checks that each text that a mutant replaces occurs exactly once.
+ * A mutant is a deliberate bug, inserted by search and replace, that the simulator must find. Most mutants run only by
+ * hand (`npm run simulate:mutants`), so they could become outdated unnoticed. This test checks that each search text
+ * still occurs exactly once in its source file.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

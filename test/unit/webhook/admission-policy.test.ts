@@ -36,7 +36,7 @@ interface Change {
   readonly kind?: string;
 }
 
-/** CEL distinguishes integers from other numbers, JavaScript does not. */
+/** Converts all numbers to BigInt, so that the CEL library treats them as integers and not as doubles. */
 const asCel = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value ?? null), (_key, part: unknown) => (typeof part === "number" ? BigInt(part) : part));
 

@@ -128,8 +128,8 @@ describe("connections", () => {
     const first = await client.post("/mutate/pods", review(redisPod()));
     const second = await client.post("/mutate/pods", review(redisPod()));
     expect(second.port).toBe(first.port);
-    // The API server closes an idle connection after 90 s, so the webhook must wait longer. Node also applies
-    // headersTimeout and requestTimeout to a connection that has not sent a request yet.
+    // The webhook must not close an idle connection before the API server does, which is after 90 s. Check all three
+    // timeouts, because Node applies the last two to a connection that has not sent a request yet.
     const { keepAliveTimeout, headersTimeout, requestTimeout } = served.webhook.app.server;
     for (const limit of [keepAliveTimeout, headersTimeout, requestTimeout]) expect(limit).toBeGreaterThan(91_000);
   });

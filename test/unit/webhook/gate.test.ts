@@ -78,7 +78,7 @@ test("a caller that never reads its answers loses its connection", async () => {
   const responses: ServerResponse[] = [];
   server.on("request", (_, response) => responses.push(response));
   const isStopped = (): boolean => accepted.destroyed;
-  // The kernel accepts the first few hundred answers.
+  // Send until the server closes the connection. The first few hundred answers still fit into the kernel's buffers.
   for (let sent = 0; !isStopped(); sent += 1) {
     caller.write(`${POST.replace("close", "keep-alive")}content-length: ${BODY.length}\r\n\r\n${BODY}`);
     while (responses[sent]?.writableEnded !== true && !isStopped()) await nextTurn();
@@ -89,7 +89,7 @@ test("a caller that never reads its answers loses its connection", async () => {
 });
 
 test("of more than 600 connections that wait with a long body, one is refused", async () => {
-  // On a busy machine, the first request would reach its time limit before the last connection is open.
+  // Freeze the timers. On a busy machine, the first request would otherwise time out before all connections are open.
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   const waiting = Array.from({ length: 601 }, () => send([`${POST}content-length: 100000\r\n\r\n`, " ".repeat(FIRST_BYTES)]));

@@ -1,4 +1,4 @@
-/** The admission path depends only on the request. */
+/** Checks the webhook's imports, to make sure that it calls no other server during an admission. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -82,8 +82,8 @@ export function startLoad(options: LoadOptions): Load {
       );
       outgoing.on("timeout", () => outgoing.destroy(new Error("no answer in 5 s")));
       outgoing.on("error", (error) => {
-        // The server closed a kept connection. This counts as a failure, because the API server's Go client repeats a
-        // POST only if it has written nothing of the request.
+        // A reset of a keep-alive connection counts as a failure too. The API server's Go client does not retry a POST
+        // once it has begun to send it.
         if (outgoing.reusedSocket && /ECONNRESET|EPIPE|socket hang up/.test(String(error)))
           fail(`on a kept connection: ${error}`);
         else fail(String(error));
@@ -98,7 +98,7 @@ export function startLoad(options: LoadOptions): Load {
     let due = performance.now();
     while (!stopping) {
       const now = performance.now();
-      // After a stall of this process do not catch up: a burst would measure this process and not the server.
+      // If this process has stalled, skip the missed requests. Sending them in a burst would distort the measurement.
       if (now - due > 100) due = now;
       for (; due <= now && flying.size < MOST_FLYING; due += everyMs) {
         const one = send();

@@ -27,7 +27,10 @@ afterEach(async () => {
   await served.close();
 });
 
-/** A review with `name` before `namespace`, as the API server writes it. Its `uid` is the namespace. */
+/**
+ * Returns a review with `name` before `namespace`, as the API server writes it. The `uid` is set to the namespace, so
+ * that tests can find the review in the log.
+ */
 function reviewOf(namespace: string, name = "cache"): string {
   const { request, ...rest } = review(redisPod(), { uid: namespace, namespace });
   return JSON.stringify({ ...rest, request: { name, ...(request as JsonObject) } });
@@ -40,8 +43,8 @@ interface Call {
 }
 
 /**
- * Sends a request with the Content-Length `bytes`, and `body` padded to `sent` bytes. Resolves when the webhook has
- * received the headers.
+ * Sends a request, and resolves when the webhook has received the headers. `bytes` is the Content-Length. The body is
+ * padded with spaces to the length given in `sent`.
  */
 async function send(body: string, bytes: number, { sent = bytes, from = API_SERVER } = {}): Promise<Call> {
   const { server } = served.webhook.app;
@@ -73,8 +76,8 @@ async function times(count: number, call: (index: number) => Promise<Call>): Pro
 }
 
 /**
- * Sends only the beginning of a body. The unfinished review keeps its turn: the permission and the memory to read its
- * body (webhook/turns.ts). Later reviews must wait if that memory is used up.
+ * Sends only the beginning of a body, so that the webhook keeps memory reserved for the rest (webhook/turns.ts). Later
+ * reviews must wait if too little memory is left.
  */
 const stall = (namespace: string, bytes: number, from = API_SERVER): Promise<Call> =>
   send(reviewOf(namespace), bytes, { sent: 4 * KIB, from });

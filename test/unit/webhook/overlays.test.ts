@@ -1,4 +1,4 @@
-/** The overlays that change rights have the intended content. The cluster tests check that kustomize can build them. */
+/** Checks the content of the kustomize overlays that change RBAC. The cluster tests check that they build. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";

@@ -66,7 +66,7 @@ function trust(): () => string {
   };
   const history = [{ at: performance.now(), text: bundle() }];
   const put = api.put;
-  // Record the caBundle at the moment of its change: this process may be delayed before its next request.
+  // Record each change of the caBundle when it is written. Polling could see the change late on a busy machine.
   api.put = (path, object) => {
     const stored = put(path, object);
     if (path === CONFIGURATION) history.push({ at: performance.now(), text: bundle() });
@@ -148,7 +148,8 @@ test("SIGTERM under 100 admissions/s: no admission fails, and each process ends 
   const startedAt = performance.now();
   await sleep(1000);
   for (const [index, one] of replicas.entries()) {
-    // In a cluster the endpoints change before SIGTERM, while preStop sleeps. Here they change 300 ms after SIGTERM.
+    // Keep sending to the process for 300 ms after SIGTERM. This is harsher than a real cluster, which removes the
+    // endpoint before SIGTERM, while the preStop hook sleeps.
     const began = performance.now();
     one.child.kill("SIGTERM");
     await sleep(300);

@@ -110,7 +110,7 @@ describe("a pod", () => {
 
   test("keeps unknown fields: no operation contains them, and they exist afterwards", () => {
     check((object) => {
-      // An init container with the name of the injected sentinel counts as an old sentinel, so the patch replaces it.
+      // Skip pods that already have a sentinel container. The patch may replace it, including its unknown fields.
       if (namesOf(at(object, "spec", "initContainers")).includes("redis-ha-sentinel")) return;
       const result = injectPod(object, contextAt());
       expect(JSON.stringify(result.operations)).not.toContain(UNKNOWN);

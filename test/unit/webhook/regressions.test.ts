@@ -109,7 +109,8 @@ test("runAsNonRoot kept containers from starting (opentelemetry-operator#2272, #
     const pod = injected(redisPod(undefined, { securityContext }));
     for (const { object } of objects(spec(pod, "initContainers"))) {
       const own = at(object, "securityContext", "runAsUser") ?? user;
-      // The boot image sets a numeric user ID itself. The sentinel runs in the group's Redis image, which may set none.
+      // Only the boot container may lack runAsUser, because its image sets a numeric user ID. The sentinel uses the
+      // Redis image, which may not set a user ID.
       if (object.name !== "redis-ha-boot" || own !== undefined) expect(own).toBeGreaterThan(0);
     }
   }

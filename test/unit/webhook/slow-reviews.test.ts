@@ -1,4 +1,4 @@
-/** A review that would take long, or has taken long, must leave time for the reviews of other tenants. */
+/** Checks that one tenant's CPU-heavy AdmissionReviews do not starve the reviews of other tenants. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { connect } from "./client.ts";
 import { review } from "./review.ts";
@@ -44,7 +44,8 @@ test("after a costly review, the next review of that namespace waits, and that o
   await post("evil");
   const paused = post("evil");
   await post("shop");
-  // On a cold machine, the first review of `shop` may be costly too. Let its pause end; that of `evil` lasts longer.
+  // The webhook may have paused `shop` too, if its first review was slow on a cold machine. Advance the time past that
+  // short pause. The namespace `evil` stays paused.
   vi.advanceTimersByTime(500);
   await post("shop");
   vi.advanceTimersByTime(2000);
@@ -56,7 +57,8 @@ test("a caller that names a new namespace in each review waits after a costly re
   const { served, answered, post } = await withCostlyFirstReview();
   const stranger = connect(served.webhook, served.authority.ca, { localAddress: "127.0.0.2", family: 4 });
   onTestFinished(() => stranger.close());
-  // Advance the clock only with CPU time, so that a connection stays new on a busy machine.
+  // The webhook throttles a caller only for 1 s after another caller has connected. Make the clock count CPU time, so
+  // that this second does not run out early on a busy machine.
   const clock = vi.spyOn(performance, "now").mockImplementation(() => process.threadCpuUsage().user / 1000);
   onTestFinished(() => clock.mockRestore());
   await served.client.post("/mutate/pods", {});

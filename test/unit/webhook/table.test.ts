@@ -1,4 +1,4 @@
-/** docs/webhook-tests.md names only existing tests. */
+/** Checks that every test listed in docs/webhook-tests.md exists. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

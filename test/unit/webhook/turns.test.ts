@@ -23,8 +23,8 @@ describe("turns", () => {
 
   const MAX_DELAY_MS = 1000;
   /**
-   * Requests one turn for each size in bytes, and records the order in which the turns begin. `room` limits the bytes
-   * of all callers, and `share` those of one caller. Each character of `addresses` is the caller of one turn.
+   * Requests one turn for each size in bytes, and records the order in which the turns begin. `room` is the total byte
+   * limit, and `share` is the limit per caller. `addresses` has one letter per turn: "aab" means callers a, a and b.
    */
   function taken(room: number, sizes: readonly number[], addresses = "", share = room): { begun: number[]; turns: Turn[] } {
     const take = createTurns(room, MAX_DELAY_MS, share);

@@ -1,6 +1,7 @@
 /**
- * redis-benchmark prints its request rate four times a second, and no keys. Each report with a rate above 0 counts as
- * one acknowledged write of writer 0. redis-benchmark ends at the first error, which counts as one failure.
+ * Converts the output of redis-benchmark to the format of test/clients/README.md. redis-benchmark prints no single
+ * writes, only its request rate, four times a second. Each rate above 0 is reported as one acknowledged write.
+ * redis-benchmark exits at the first error. The exit is reported as one failed write.
  */
 import { spawn } from "node:child_process";
 import { argv, env, stdin, stdout } from "node:process";

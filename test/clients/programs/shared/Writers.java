@@ -1,4 +1,4 @@
-/** The contract of test/clients/README.md for programs in Java. */
+/** The write loop that the Java client programs share. test/clients/README.md defines its input and output. */
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 

@@ -1,4 +1,4 @@
-/** The contract of test/clients/README.md for programs in JavaScript. */
+/** The write loop that the JavaScript client programs share. test/clients/README.md defines its input and output. */
 import { env, stdin, stdout } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 

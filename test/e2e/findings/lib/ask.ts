@@ -1,4 +1,4 @@
-/** Questions to the Redis or the sentinel of one pod. */
+/** Helpers that query the Redis server or the sentinel of one pod. */
 import { PATH } from "../../../../kube/paths.ts";
 import type { Pod } from "../../../../kube/types.ts";
 import { INJECTED, masterName, SENTINEL_PORT } from "../../../../model/names.ts";
@@ -36,7 +36,7 @@ export async function info(group: Group, pod: string, field: string): Promise<st
   });
 }
 
-/** The number of keys. A server without a master refuses DBSIZE, so this function reads INFO. */
+/** Returns the number of keys. Reads INFO, because a replica without a master refuses DBSIZE. */
 export async function keysOf(group: Group, pod: string): Promise<number> {
   return Number(/keys=(\d+)/.exec(await info(group, pod, "db0"))?.[1] ?? 0);
 }
@@ -52,7 +52,7 @@ export async function monitored(group: Group, pod: string, field: string): Promi
   return list.find((_, at) => at % 2 === 1 && list[at - 1] === field) ?? "";
 }
 
-/** The epoch of the sentinel's last vote. The request has the epoch 0, so it causes no vote. */
+/** Returns the epoch of the sentinel's last vote. Sends a vote request for epoch 0, which is too old to get a vote. */
 export async function votedEpoch(group: Group, pod: string): Promise<number> {
   const [ip, port] = [await monitored(group, pod, "ip"), await monitored(group, pod, "port")];
   return Number((await sentinel(group, pod, "IS-MASTER-DOWN-BY-ADDR", ip, port, "0", "0".repeat(40)))[2]);

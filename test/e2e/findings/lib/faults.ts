@@ -47,7 +47,7 @@ export async function restart(group: Group, pods: readonly string[], containers:
   });
 }
 
-/** Keeps the next server of each pod from starting, until `release`. */
+/** Keeps Redis in these pods from starting again until `release` is called. A running server is not affected. */
 export async function hold(group: Group, pods: readonly string[]): Promise<void> {
   await Promise.all(pods.map((pod) => shell(group, pod, "redis", `touch ${HOLD}`)));
 }
@@ -75,14 +75,17 @@ export async function drop(group: Group, pod: string, matches: readonly string[]
   await run("nsenter", [`--net=/proc/${await pidOf(group, pod, SENTINEL)}/ns/net`, "nft", "-f", "-"], { input });
 }
 
-/** A match for `drop`: all senders except these pods and the kubelet, whose probes would restart the container. */
+/**
+ * Returns a match for `drop` that covers all senders except these pods and their kubelets. Blocking a kubelet would
+ * fail its probes and restart the container.
+ */
 export async function allExcept(group: Group, pods: readonly string[]): Promise<string> {
   const ips = (await Promise.all(pods.map((pod) => podNamed(group, pod)))).flatMap(({ status }) => status?.podIP ?? []);
   const bridges = ips.map((ip) => ip.replace(/\d+$/, "1"));
   return `ip saddr != { ${[...new Set(["127.0.0.1", ...ips, ...bridges])].join(", ")} }`;
 }
 
-/** Changes a parameter that redis-ha maintains, and waits until a round has read the server and restored the value. */
+/** Waits until redis-ha has reconciled this server: sets a parameter to a wrong value, and waits for the repair. */
 export async function untilConfigured(group: Group, pod: string): Promise<void> {
   await redis(group, pod, "CONFIG", "SET", "min-replicas-max-lag", "1");
   await waitUntil(`redis-ha to configure ${pod}`, 30_000, async () => {

@@ -25,7 +25,7 @@ export async function save(group: Group, pods: readonly string[]): Promise<void>
   for (const pod of pods) await redis(group, pod, "SAVE");
 }
 
-/** Checks that the server has the old keys, but not the late keys. */
+/** Checks by the number of keys that the server has the first batch of `write` ("old"), but not the second ("late"). */
 export async function expectStale(group: Group, pod: string): Promise<void> {
   expect(Math.floor((await keysOf(group, pod)) / KEYS), `thousands of keys in ${pod}`).toBe(1);
 }
@@ -42,8 +42,8 @@ export async function untilWaiting(group: Group, text: string): Promise<void> {
 }
 
 /**
- * Waits for the Event that says how the master was chosen. The reason in the master record is not reliable here: it is
- * MasterRouted if the redis-ha process that is not the leader updates the Service first.
+ * Waits for the Event that says how the master was chosen. The master Service's annotation also has a reason, but it
+ * depends on a race: if a non-leader handler updates the Service first, that reason is MasterRouted.
  */
 export async function expectChosenBy({ k8s, namespace }: Group, reason: Reason): Promise<void> {
   await waitForEvent(k8s, namespace, "Service", SERVICE, reason);

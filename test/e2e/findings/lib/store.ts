@@ -37,7 +37,8 @@ function manifest({ pods = 3, files = "snapshot", volumes = false, endsSlowly = 
   const labels = { app: "store" };
   const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const template = {
-    // Disable the guard. With it, a stopped or cut-off master would be replaced before the test has set up its fault.
+    // Disable the guard, which detects a lost master early. Otherwise a stopped or cut-off master would be replaced
+    // before the test has set up its fault.
     metadata: { labels, annotations: { [ANNOTATION.cluster]: "store", [ANNOTATION.guard]: "disabled", ...annotations } },
     spec: {
       terminationGracePeriodSeconds: 120,
@@ -85,7 +86,7 @@ export async function untilWhole(group: Group): Promise<string> {
   return (await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(THREE, { lists: false }))).master;
 }
 
-/** Waits until the Service leads to another pod than `former`, and returns that pod. */
+/** Waits until the master Service selects a pod other than `former`, and returns the new pod's name. */
 export async function untilReplaced(group: Group, former: string): Promise<string> {
   return await waitUntil(`another master than ${former}`, 45_000, async () => {
     const { name } = await group.master();

@@ -1,7 +1,7 @@
 /**
- * Stops a pod's Node process when a failover or a hand-over reaches a step. Runs in the pod's network namespace
- * (nsenter). The shipped program needs no change: stop-at.ts has opened its inspector with SIGUSR1, and a conditional
- * breakpoint stops the process.
+ * Pauses the handlers' Node process at one step of a failover or a hand-over, with a conditional breakpoint. stop-at.ts
+ * opens the inspector of the process with SIGUSR1, and runs this script in the pod's network namespace. So the shipped
+ * program needs no test hooks.
  */
 import { stdin, stdout } from "node:process";
 import { createInterface } from "node:readline";
@@ -10,7 +10,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 const INSPECTOR = "http://127.0.0.1:9229/json/list";
 const OPEN_MS = 10_000;
 /**
- * Finds Stopwatch.mark (handlers/act/keep-timeline.ts), which every step calls. The bundler may rename its parameter.
+ * Matches the method Stopwatch.mark (handlers/act/keep-timeline.ts) in the bundle. Every step calls this method. The
+ * pattern captures the name of the parameter, because the bundler may rename it.
  */
 const MARK = /\bmark\((\w+)\)\s*\{\s*/;
 
@@ -22,8 +23,9 @@ interface Message {
   readonly error?: { readonly message: string };
 }
 
-// `node attach.ts KIND STEP` prints "armed", then "reached". The input line "resume" lets the process continue.
-// KIND is failover or handover. STEP is a name that the handlers pass to `Stopwatch.mark`, such as promoted.
+// Usage: `node attach.ts KIND STEP`. KIND is failover or handover. STEP is a step name, such as promoted.
+// The script prints "armed" when the breakpoint is set, and "reached" when it is hit.
+// The input line "resume" lets the process continue.
 const [kind, step] = process.argv.slice(2);
 const socket = new WebSocket(await debuggerUrl());
 const waiting = new Map<number, { resolve: (result: Message["result"]) => void; reject: (error: Error) => void }>();

@@ -1,6 +1,6 @@
 /**
- * Reviews with arbitrary values in any place, as a broken or hostile caller might send them. Deterministic: fast-check
- * supplies the numbers and shrinks them.
+ * Generates AdmissionReviews with arbitrary values in any place, as a broken or hostile caller might send them. All
+ * random choices come from fast-check, so it can reproduce and shrink a failing case.
  */
 import fc from "fast-check";
 import { ANNOTATION, LABEL, MARK } from "../../../../model/names.ts";

@@ -1,6 +1,7 @@
 /**
- * The long fuzz test: npm run fuzz:webhook [-- RUNS]. 100,000 mutated reviews in this process, then raw bytes over TLS.
- * Exits with an error if a rule is broken. It prints the seed; SEED=… repeats a run.
+ * The long fuzz test: npm run fuzz:webhook [-- RUNS]. It checks 100,000 mutated AdmissionReviews in this process, and
+ * then sends raw bytes over TLS. It exits with an error if a check fails. To repeat a run, set SEED to the printed
+ * seed.
  */
 import type { AddressInfo } from "node:net";
 import { setFlagsFromString } from "node:v8";
