@@ -64,8 +64,8 @@ export function whyCostly(all: readonly Buffer[]): string | undefined {
   if (extensions(OID.crlPoints).some((bytes) => countValues(bytes, MOST.crlValues) > MOST.crlValues))
     return "a certificate with too many CRL distribution points";
   if (!extensions(OID.crlPoints).every(hasOnlyFullNames)) return "a CRL distribution point without a full name, such as a URL";
-  const isConstrained = Buffer.concat(extensions(OID.nameConstraints)).length > MOST.constraintBytes;
-  return isConstrained ? `more than ${MOST.constraintBytes} bytes of name constraints` : undefined;
+  const hasTooManyConstraints = Buffer.concat(extensions(OID.nameConstraints)).length > MOST.constraintBytes;
+  return hasTooManyConstraints ? `more than ${MOST.constraintBytes} bytes of name constraints` : undefined;
 }
 
 /** An upper estimate of OpenSSL's memory for these certificates, in bytes. They must have passed `whyCostly`. */

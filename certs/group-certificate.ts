@@ -9,13 +9,13 @@ import { TLS_FILES } from "../model/names.ts";
 import { short } from "../model/short.ts";
 import { MOST_BASE64, MOST_KIB, whyCostly } from "./costs.ts";
 import { authoritiesOf, blocksOf, certificatesIn, isSignedBy, lifeOfPair, MOST_CERTIFICATES } from "./inspect.ts";
-import { ALLOWED_KEYS, isCostly, readPrivateKey } from "./keys.ts";
+import { ALLOWED_KEYS, isKeyRefused, readPrivateKey } from "./keys.ts";
 
 export interface GroupCertificate {
   /** as PEM */
   readonly certificate: string;
   readonly key: string;
-  /** the certificates of ca.crt, except those with a key that is too slow to check (`isCostly`) */
+  /** the certificates of ca.crt, except those with a key that is too slow to check (`isKeyRefused`) */
   readonly authority: string;
   /** SHA-256 of the certificate that a server presents */
   readonly fingerprint: string;
@@ -45,7 +45,7 @@ const MOST_SIGNATURES = 2 * MOST_CERTIFICATES;
 
 /**
  * @param data the data of the Secret, in base64 as the API returns it
- * @param names the DNS names of the master Service (masterNames). The certificate must be valid for one of them
+ * @param names the DNS names of the master Service (tlsHostNames). The certificate must be valid for one of them
  * @param nowMs now, in ms since 1970
  */
 export function inspectGroupCertificate(
@@ -66,9 +66,9 @@ export function inspectGroupCertificate(
   const signers = authoritiesOf(text(TLS_FILES.authority), nowMs).map(({ pem }) => new X509Certificate(pem));
   const chain = certificatesIn(text(TLS_FILES.certificate));
   const [leaf, ...intermediates] = chain;
-  if ([...signers, ...intermediates].some(isCostly))
+  if ([...signers, ...intermediates].some(isKeyRefused))
     return unusable([`has a CA whose key takes too long to check; use ${ALLOWED_KEYS}`]);
-  const trusted = certificatesIn(text(TLS_FILES.authority)).filter((one) => !isCostly(one));
+  const trusted = certificatesIn(text(TLS_FILES.authority)).filter((one) => !isKeyRefused(one));
   if (leaf === undefined) return unusable([`has no certificate in ${TLS_FILES.certificate}`], signers);
   // If ca.crt contains the server's certificate itself, trust that certificate even if it is not a CA. cert-manager's
   // SelfSigned issuer makes such a Secret.
@@ -80,7 +80,7 @@ export function inspectGroupCertificate(
   const privateKey = readPrivateKey(text(TLS_FILES.key));
   if (privateKey === "damaged") return refused(`${TLS_FILES.key} is damaged, or is not in the format PKCS #1, PKCS #8 or SEC 1`);
   if (privateKey === "missing") return refused(`${TLS_FILES.key} has no private key`);
-  if (privateKey === "costly" || isCostly(leaf))
+  if (privateKey === "costly" || isKeyRefused(leaf))
     return refused(`${TLS_FILES.key} would take too long to use; create ${ALLOWED_KEYS}`);
   if (text(TLS_FILES.certificate).match(/-BEGIN (\w+ )?CERTIFICATE-/g)?.length !== chain.length)
     return refused(`${TLS_FILES.certificate} has a certificate that is damaged or has an unusual form`);

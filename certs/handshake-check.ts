@@ -9,7 +9,7 @@ import { memoryOf, whyCostly } from "./costs.ts";
 import { collectParsed } from "./garbage.ts";
 import { HandshakeKeys } from "./handshake-keys.ts";
 import { isSignedBy, MOST_CERTIFICATES, parseCertificate } from "./inspect.ts";
-import { ALLOWED_KEYS, isCostly } from "./keys.ts";
+import { ALLOWED_KEYS, isKeyRefused } from "./keys.ts";
 
 const RECORD = { header: 5, changeCipherSpec: 20, handshake: 22, encrypted: 23 } as const;
 const MESSAGE = {
@@ -150,7 +150,7 @@ function checkChain(chain: readonly Buffer[], clientCas: readonly X509Certificat
   for (const der of chain.toReversed()) {
     const certificate = parseCertificate(der);
     if (certificate === undefined) throw new Error("the chain has a damaged certificate");
-    if (isCostly(certificate)) throw new Error(`each certificate must have ${ALLOWED_KEYS}`);
+    if (isKeyRefused(certificate)) throw new Error(`each certificate must have ${ALLOWED_KEYS}`);
     if (issuers === undefined) continue;
     if (!issuers.some((issuer) => certificate.checkIssued(issuer) && isSignedBy(certificate, issuer)))
       throw new Error("the chain does not lead to the client CA");

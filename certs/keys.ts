@@ -47,7 +47,7 @@ export function readPrivateKey(pem: string): KeyObject | "missing" | "damaged" |
   if (type === undefined || der.length > MOST.privateBytes || hasExplicitCurve(der)) return "costly";
   try {
     const key = createPrivateKey({ key: der, format: "der", type });
-    if (isCostly(key)) return "costly";
+    if (isKeyRefused(key)) return "costly";
     return key.asymmetricKeyType === "rsa" && !isConsistent(key) ? "damaged" : key;
   } catch {
     return "damaged";
@@ -65,7 +65,7 @@ function isSequence(der: Buffer): boolean {
  * Whether a signature with this private key, or with this certificate's key, could take long to make or check. Also
  * returns true if the key is unreadable, or if its type or curve is not allowed.
  */
-export function isCostly(source: KeyObject | X509Certificate): boolean {
+export function isKeyRefused(source: KeyObject | X509Certificate): boolean {
   try {
     const key = source instanceof X509Certificate ? source.publicKey : createPublicKey(source);
     // Check the size first: `asymmetricKeyDetails` is slow for a key with a very long exponent.

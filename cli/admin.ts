@@ -54,7 +54,7 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
     const why = notReady();
     return why === undefined ? "ok\n" : reply.code(503).send(`${why}\n`);
   });
-  const measured = keepAnswer(() => metrics.registry.metrics());
+  const measured = cacheAnswer(() => metrics.registry.metrics());
   app.get("/metrics", async (_request, reply) => reply.type(metrics.registry.contentType).send(await measured()));
   // If one group's status throws, report the error and list the group without details. Other groups stay visible.
   const statusOf: typeof groupStatus = (view) => {
@@ -65,12 +65,12 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
       return groupStatus({ ...view, facts: undefined });
     }
   };
-  const groups = keepAnswer(async () => {
+  const groups = cacheAnswer(async () => {
     const answer: StatusAnswer = { version: STATUS_VERSION, program: VERSION, groups: page.groups().map(statusOf) };
     return JSON.stringify(answer);
   });
   app.get("/groups", async (_request, reply) => reply.type("application/json; charset=utf-8").send(await groups()));
-  const timelines = keepAnswer(async () =>
+  const timelines = cacheAnswer(async () =>
     JSON.stringify(page.groups().map((one) => ({ ...one.group, timelines: one.timelines }))),
   );
   app.get("/timelines", async (_request, reply) => reply.type("application/json; charset=utf-8").send(await timelines()));
@@ -106,7 +106,7 @@ const MOST_UNSENT = 24 * 1024 * 1024;
  * The cache lifetime grows with the cost (REUSE_FACTOR): a result that took 30 ms is reused for 300 ms.
  * So `make` uses at most a tenth of the CPU time, and cheap results stay fresh.
  */
-export function keepAnswer(make: () => Promise<string>): () => Promise<Buffer> {
+export function cacheAnswer(make: () => Promise<string>): () => Promise<Buffer> {
   let answer: Promise<Buffer> | undefined;
   let until = 0;
   return () => {

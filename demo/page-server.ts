@@ -5,12 +5,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createPodProxy } from "../cli/dashboard-proxy.ts";
 import { startDashboard } from "../cli/dashboard-server.ts";
-import { connectK8s, SYSTEM, type Where } from "../test/e2e/lib/k8s.ts";
+import { type ClusterRef, connectK8s, SYSTEM } from "../test/e2e/lib/k8s.ts";
 
 const CHECK_MS = 5000;
 
 const [where = "", namespace] = process.argv.slice(2);
-const { kube } = connectK8s(JSON.parse(where) as Where);
+const { kube } = connectK8s(JSON.parse(where) as ClusterRef);
 const uid = async (): Promise<string> =>
   (await kube.get<{ metadata: { uid: string } }>(`/api/v1/namespaces/${namespace}`)).metadata.uid;
 

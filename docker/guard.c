@@ -21,7 +21,7 @@
 enum { TICK_MS = 100 };
 /* Time limits, all in ticks. Most mirror model/timing/guard.ts, which has their reasons. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
-enum { REFRESH_LEAST = 10, REFRESH_MOST = 300, FAILOVER = 5 };
+enum { REFRESH_LEAST = 10, REFRESH_MOST = 300, REFRESH_DELAY = 5 };
 /*
  * After this many consecutive failures of the task `peers`, the guard disarms: it no longer pauses a cut-off master. A
  * busy Redis must not disarm the guard. Three tries take 2 s, so check_server can detect a busy Redis first.
@@ -114,7 +114,7 @@ static void refresh_peers(int own_state, bool is_armed) {
   char *text = finish(task);
   long interval = is_armed && tick - changed_at > CLOSE ? REFRESH_MOST : REFRESH_LEAST + (tick - changed_at) / 8;
   /* Delay the task after a connection has closed. The master may have died, and the failover needs the CPU. */
-  if (tick - closed_at >= FAILOVER) start(task, interval < REFRESH_MOST ? interval : REFRESH_MOST, NULL);
+  if (tick - closed_at >= REFRESH_DELAY) start(task, interval < REFRESH_MOST ? interval : REFRESH_MOST, NULL);
   if (text == NULL) return;
   struct peer listed[MOST_PEERS];
   int count = 0;

@@ -13,7 +13,7 @@ import {
   type Service,
 } from "../kube/types.ts";
 import type { ObjectWatch } from "../kube/watch.ts";
-import { readAgain, readOnce } from "../model/derived.ts";
+import { memoizeByVersion, readOnce } from "../model/derived.ts";
 import type { GroupId, PodFact } from "../model/facts.ts";
 import { budgetName, MARK, networkPolicyName, sentinelBudgetName } from "../model/names.ts";
 import type { GroupSettings } from "../model/settings.ts";
@@ -97,7 +97,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
   const podsVersion = (): number => pods.changes + (nodes?.changes ?? 0);
   const own = (): readonly Pod[] => indexes.podsOf(`${namespace}/${cluster}`);
   let lastFacts: readonly PodFact[] = [];
-  const facts = readAgain(podsVersion, (): readonly PodFact[] => {
+  const facts = memoizeByVersion(podsVersion, (): readonly PodFact[] => {
     lastFacts = own()
       .flatMap((pod) => readPod(pod) ?? [])
       .map((fact) => withLastValid(fact, lastFacts))
@@ -106,7 +106,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
   });
   let lastSettings: GroupSettings | undefined;
   let askingEndpoints = false;
-  const settings = readAgain(podsVersion, (): GroupSettings => {
+  const settings = memoizeByVersion(podsVersion, (): GroupSettings => {
     const newest = settingsPod(facts());
     // Use the group name from the pod's spec (`groupOf` in watch/pod-spec.ts). Ignore the name in the annotation,
     // because users can change an annotation on a running pod.
@@ -119,7 +119,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
     return found !== undefined && isOwn(found, group) ? found : undefined;
   };
   const endpoints = new EndpointsView(() => indexes.slicesOf(`${namespace}/${master()}`));
-  const master = readAgain(
+  const master = memoizeByVersion(
     () => podsVersion() + services.changes,
     (): string => {
       const names = masterServiceNames(group, settings());

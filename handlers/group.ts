@@ -11,7 +11,7 @@ import type { GroupSettings } from "../model/settings.ts";
 import { mergeTimelines, type Timeline } from "../model/timeline.ts";
 import { FAILOVER, ROUTINE, ROUTING } from "../model/timing.ts";
 import { CarryOut } from "./group/carry-out.ts";
-import { stillCounted } from "./group/last-facts.ts";
+import { withCurrentPodsAndLinks } from "./group/last-facts.ts";
 import { GroupNotifier } from "./group/notifier.ts";
 import { GroupObjects } from "./group/objects.ts";
 import { Outsiders } from "./group/outsiders.ts";
@@ -210,7 +210,7 @@ export class Group {
   }
 
   #dropUncounted(): void {
-    this.#facts &&= stillCounted(this.#facts, this.#options.source.pods(), this.#links);
+    this.#facts &&= withCurrentPodsAndLinks(this.#facts, this.#options.source.pods(), this.#links);
   }
 
   /**

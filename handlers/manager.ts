@@ -272,7 +272,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     const withService = new Set([...services.items().values()].map(keyOfLabels));
     for (const [key, entry] of entries) {
       const view = entry.group.view();
-      if (deletedGroups.has(key, podsOf.get(key) ?? [], withService.has(key), steadyNow())) {
+      if (deletedGroups.checkAndForget(key, podsOf.get(key) ?? [], withService.has(key), steadyNow())) {
         forget(key, entry);
         continue;
       }

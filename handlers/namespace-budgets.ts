@@ -38,10 +38,10 @@ const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
  * alone is not enough. On a busy node the handlers may get only a quarter of a core, and one namespace could use that
  * whole quarter without exceeding its budget.
  */
-const MOST_SLOWDOWN = { cpu: 1, changes: 4 } as const;
+const MOST_SLOWDOWN = { servers: 1, changes: 4 } as const;
 
 const MESSAGE = {
-  cpu:
+  servers:
     "the servers or certificates of this namespace cost redis-ha too much CPU time. It reads their answers late, " +
     "so failovers in this namespace can be late. Look for pods of groups that run another program than Redis or Sentinel",
   changes:
@@ -92,8 +92,8 @@ export class NamespaceBudgets {
   readonly #replies: MemoryRoom;
   readonly #tls: TlsSupervisor;
   readonly #options: BudgetOptions;
-  /** Two budgets per namespace, so that expensive server replies (`cpu`) do not delay watch events (`changes`). */
-  readonly #cpu = { cpu: new Map<string, CpuBudget>(), changes: new Map<string, CpuBudget>() };
+  /** Two budgets per namespace, so that expensive server replies (`servers`) do not delay watch events (`changes`). */
+  readonly #cpu = { servers: new Map<string, CpuBudget>(), changes: new Map<string, CpuBudget>() };
   readonly #output = new Map<string, OutputBudget>();
   readonly #exceeded = new Map<string, keyof typeof MESSAGE>();
   readonly #reportedAt = new Map<string, number>();
@@ -113,7 +113,7 @@ export class NamespaceBudgets {
     this.secrets = new MemoryBudget({ bytes: OF_HEAP.secrets * heap });
     this.#replies = new MemoryRoom(OF_HEAP.replies * heap);
     this.#tls = new TlsSupervisor({
-      onOverBudget: (namespace) => this.#exceeded.set(namespace, "cpu"),
+      onOverBudget: (namespace) => this.#exceeded.set(namespace, "servers"),
       onFailure: (message, fields) => options.reporter.report({ reason: REASON.TlsProcessFailed, message, fields, involved: [] }),
     });
   }
@@ -154,10 +154,10 @@ export class NamespaceBudgets {
 
   /** The budget that all groups of the namespace share. */
   cpuOf(namespace: string): CpuBudget {
-    return this.#budgetOf(namespace, "cpu");
+    return this.#budgetOf(namespace, "servers");
   }
 
-  #budgetOf(namespace: string, what: "cpu" | "changes"): CpuBudget {
+  #budgetOf(namespace: string, what: "servers" | "changes"): CpuBudget {
     const budget =
       this.#cpu[what].get(namespace) ?? new CpuBudget(() => this.#exceeded.set(namespace, what), undefined, MOST_SLOWDOWN[what]);
     this.#cpu[what].set(namespace, budget);

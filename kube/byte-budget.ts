@@ -6,8 +6,8 @@ import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promi
 import { KubeError } from "./error.ts";
 import { fewAtOnce, type Wait } from "./few-at-once.ts";
 
-/** A token bucket for each namespace. `atOnce` is the burst size, which is enough to list the pods of 500 groups. */
-export const READ_BYTES = { atOnce: 32 * 1024 * 1024, perSecond: 4 * 1024 * 1024 } as const;
+/** A token bucket for each namespace. `burst` is the burst size, which is enough to list the pods of 500 groups. */
+export const READ_BYTES = { burst: 32 * 1024 * 1024, perSecond: 4 * 1024 * 1024 } as const;
 
 /**
  * Parsing also uses up the budget, because a megabyte of JSON can take hundreds of ms. Each ms costs `bytesPerMs`.
@@ -61,7 +61,7 @@ export class ByteBudget {
 
   /** How long the next read for the namespace must wait, in ms; 0: it may start now. */
   waitMs(namespace: string): number {
-    return Math.max(0, (this.#fullAt.get(namespace) ?? 0) - performance.now() - msFor(READ_BYTES.atOnce));
+    return Math.max(0, (this.#fullAt.get(namespace) ?? 0) - performance.now() - msFor(READ_BYTES.burst));
   }
 
   /** Resolves when a read for the namespace may start. Rejects with a KubeError if that takes longer than allowed. */

@@ -106,7 +106,7 @@ export function electLeader(options: LeaderOptions): Leadership {
    * @param fresh true: the Lease comes from a GET, not from the watch. It is accepted even with a lower
    *   resourceVersion, because an etcd restore sets the versions back
    */
-  function notice(lease: Lease | undefined, fresh = false): void {
+  function storeSeen(lease: Lease | undefined, fresh = false): void {
     // Ignore a stale version. A watch event can arrive after the answer to a newer write of this process.
     if (!fresh && everSeen && lease && observed.lease && versionOf(lease) <= versionOf(observed.lease)) return;
     everSeen = true;
@@ -166,7 +166,7 @@ export function electLeader(options: LeaderOptions): Leadership {
       step === "create"
         ? await kube.create<Lease>(PATH.leases(options.namespace), body, request)
         : await kube.replace<Lease>(path, body, request);
-    notice(written);
+    storeSeen(written);
     gain(sentAt);
   }
 
@@ -184,7 +184,7 @@ export function electLeader(options: LeaderOptions): Leadership {
       kube,
       path: PATH.leases(options.namespace),
       fieldSelector: `metadata.name=${options.name}`,
-      onEvent: (type, lease) => notice(type === "DELETED" ? undefined : lease),
+      onEvent: (type, lease) => storeSeen(type === "DELETED" ? undefined : lease),
       log,
     });
     stopping.signal.addEventListener("abort", () => watch.stop());
@@ -208,9 +208,9 @@ export function electLeader(options: LeaderOptions): Leadership {
 
   async function lookAgain(): Promise<void> {
     try {
-      notice(await kube.get<Lease>(path, { timeoutMs: renewMs }), true);
+      storeSeen(await kube.get<Lease>(path, { timeoutMs: renewMs }), true);
     } catch (error) {
-      if (isNotFound(error)) notice(undefined, true);
+      if (isNotFound(error)) storeSeen(undefined, true);
     }
   }
 

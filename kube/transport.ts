@@ -106,7 +106,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   }
 
   /** Sends the request once, and resolves when the response headers have arrived. `finish` cancels the timeout. */
-  async function head(
+  async function startRequest(
     raw: RawRequest,
     streaming: boolean,
   ): Promise<{ message: IncomingMessage; request: ClientRequest; finish: () => void }> {
@@ -163,7 +163,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   }
 
   async function once(raw: RawRequest): Promise<RawResponse> {
-    const { message, finish } = await head(raw, false);
+    const { message, finish } = await startRequest(raw, false);
     try {
       const answer = { status: message.statusCode ?? 0, retryAfter: message.headers["retry-after"], body: "" };
       const text = new AnswerText(raw.shortenAt);
@@ -206,7 +206,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   return {
     send,
     open: async (raw) => {
-      const { message, finish } = await head(raw, true);
+      const { message, finish } = await startRequest(raw, true);
       finish();
       // Read new credentials now, so that the next try of the caller has them.
       if (message.statusCode === 401) current(true).catch(() => undefined);

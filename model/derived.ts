@@ -23,7 +23,7 @@ export function readLast<T extends object, R>(read: (object: T) => R): (object: 
 }
 
 /** Memoizes the function `read`. The cached result is valid until `version()` returns another number. */
-export function readAgain<R>(version: () => number, read: () => R): () => R {
+export function memoizeByVersion<R>(version: () => number, read: () => R): () => R {
   let last: { readonly version: number; readonly result: R } | undefined;
   return () => {
     const now = version();

@@ -73,9 +73,9 @@ export interface Memory {
     | undefined;
   /**
    * Detects replicas whose full synchronization fails repeatedly. `master` is the run ID of the master. When a
-   * replica's link goes down, `firstAt` stores the master's `fullSyncs` counter under the replica's pod UID.
+   * replica's link goes down, `baseline` stores the master's `fullSyncs` counter under the replica's pod UID.
    */
-  readonly fullSyncCounts: { readonly master: string; readonly firstAt: ReadonlyMap<string, number> } | undefined;
+  readonly fullSyncCounts: { readonly master: string; readonly baseline: ReadonlyMap<string, number> } | undefined;
   /** detects stuck replicas: since when each connecting replica (by pod UID) has been missing from the master's INFO */
   readonly unlistedSince?: ReadonlyMap<string, number> | undefined;
 }

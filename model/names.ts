@@ -254,7 +254,7 @@ export const networkPolicyName = (cluster: string): string => `${cluster}-redis-
  * The host names that a TLS client may expect in the group's certificate, which all servers share. These are DNS names
  * of the Service, because pod names change. redis-ha accepts any of the names, and sends the first as SNI.
  */
-export const masterNames = (namespace: string, service: string): readonly [string, ...string[]] => [
+export const tlsHostNames = (namespace: string, service: string): readonly [string, ...string[]] => [
   `${service}.${namespace}.svc`,
   `${service}.${namespace}`,
   `${service}.${namespace}.svc.cluster.local`,

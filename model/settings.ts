@@ -178,7 +178,7 @@ export function minReplicasFor(
  * How long a master may still take writes after min-replicas-max-lag has passed. Replicas report once a second, and the
  * master checks once a second.
  */
-export const COUNTED_LATE_MS = 2000;
+export const MAX_LAG_OVERRUN_MS = 2000;
 
 /**
  * The default of min-replicas-max-lag in seconds: down-after minus 2 s, clamped to 2–10 s (ADR 0036).
@@ -186,7 +186,7 @@ export const COUNTED_LATE_MS = 2000;
  * The minimum keeps one late acknowledgement of a replica from stopping the writes of a healthy master.
  */
 export function maxLagDefaultS(downAfterMs: number): number {
-  return Math.min(MAX_LAG_CEILING_S, Math.max(MAX_LAG_FLOOR_S, Math.floor((downAfterMs - COUNTED_LATE_MS) / 1000)));
+  return Math.min(MAX_LAG_CEILING_S, Math.max(MAX_LAG_FLOOR_S, Math.floor((downAfterMs - MAX_LAG_OVERRUN_MS) / 1000)));
 }
 
 /** Checks that need more than one annotation. */

@@ -22,14 +22,14 @@ export class Pauses {
    * The current pauses, keyed by `ADDRESS` or `ADDRESS NAMESPACE`. Every key contains the address, so a caller that
    * forges a namespace pauses only its own reviews.
    */
-  readonly #running = new Map<string, { readonly until: number; readonly timer: NodeJS.Timeout }>();
+  readonly #active = new Map<string, { readonly until: number; readonly timer: NodeJS.Timeout }>();
   readonly #listeners: (() => void)[] = [];
   /** the two most recent client addresses, each with the time of its last connection; newest first */
   #connections: readonly { readonly address: string; readonly at: number }[] = [];
 
   /** Whether the reviews of this namespace from this address must wait. */
   has(address: string, namespace: string): boolean {
-    return this.#running.size > 0 && (this.#running.has(address) || this.#running.has(`${address} ${namespace}`));
+    return this.#active.size > 0 && (this.#active.has(address) || this.#active.has(`${address} ${namespace}`));
   }
 
   /** Calls `listener` after each pause. */
@@ -60,14 +60,14 @@ export class Pauses {
 
   /** Starts a pause, or extends it by `addedMs`. The time spent on the review does not count as paused time. */
   #extend(key: string, began: number, addedMs: number): void {
-    const earlier = this.#running.get(key);
+    const earlier = this.#active.get(key);
     clearTimeout(earlier?.timer);
     const pauseMs = Math.min(MOST_MS, Math.max(0, (earlier?.until ?? 0) - began) + addedMs);
-    this.#running.set(key, { until: performance.now() + pauseMs, timer: setTimeout(() => this.#end(key), pauseMs).unref() });
+    this.#active.set(key, { until: performance.now() + pauseMs, timer: setTimeout(() => this.#end(key), pauseMs).unref() });
   }
 
   #end(key: string): void {
-    this.#running.delete(key);
+    this.#active.delete(key);
     for (const listener of this.#listeners) listener();
   }
 }

@@ -6,7 +6,7 @@ import { asArray, asObject, asString, at, field, type Json, objects } from "./js
  * The most entries in a map or list, such as labels, containers or mounts. No real object has this many. The API server
  * validates an object only after the mutating webhooks, so this webhook needs its own limit.
  */
-const MOST_KEYS = 2000;
+const MOST_ENTRIES = 2000;
 
 /** The most JSON values to parse in one object. A usual pod has a few hundred. */
 export const MOST_VALUES = 20_000;
@@ -35,7 +35,7 @@ export function sizeProblem(object: unknown, kind: string): string | undefined {
   return hasLongAnnotations(object) ? `the annotations of the ${kind} exceed 256 KiB. Shorten them` : undefined;
 }
 
-/** The name of a map or list with more than MOST_KEYS entries; undefined: there is none. */
+/** The name of a map or list with more than MOST_ENTRIES entries; undefined: there is none. */
 function manyKeys(object: unknown): string | undefined {
   const found = MAPS.find((path) => hasMany(at(object, ...path)));
   if (found !== undefined) return found.join(".");
@@ -82,13 +82,13 @@ function hasLongName(object: unknown): boolean {
 const podSpecsOf = (object: unknown): unknown[] =>
   [at(object, "spec", "template", "spec"), at(object, "spec")].filter((spec) => spec !== undefined);
 
-/** Whether a map or list has more than MOST_KEYS entries. Counts in a loop, because Object.keys() would take long. */
+/** Whether a map or list has more than MOST_ENTRIES entries. Counts in a loop, because Object.keys() is slow. */
 function hasMany(map: Json | undefined): boolean {
-  if (Array.isArray(map)) return map.length > MOST_KEYS;
+  if (Array.isArray(map)) return map.length > MOST_ENTRIES;
   let count = 0;
   for (const _ in asObject(map)) {
     count += 1;
-    if (count > MOST_KEYS) return true;
+    if (count > MOST_ENTRIES) return true;
   }
   return false;
 }

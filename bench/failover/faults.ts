@@ -25,7 +25,7 @@ export interface Fault {
    * the fault terminates the master's process. Plain Sentinel may keep the restarted server as its master, so those
    * runs do not wait for a new master (`masterMayReturn` in stack.ts)
    */
-  readonly ends?: boolean;
+  readonly endsProcess?: boolean;
   /** the fault runs only if `--only` lists it */
   readonly extra?: boolean;
   /** after the fault any pod may be the master, including the former master. This applies to all tested solutions */
@@ -42,17 +42,17 @@ const redisSignal =
     await signal(stack.k8s, stack.namespace, pod, "redis", name);
 
 export const FAULTS: Readonly<Record<string, Fault>> = {
-  kill9: { what: "kill -9 of the master's process", kind: "sudden", ends: true, make: redisSignal("SIGKILL") },
+  kill9: { what: "kill -9 of the master's process", kind: "sudden", endsProcess: true, make: redisSignal("SIGKILL") },
   delete: {
     what: "kubectl delete pod of the master",
     kind: "planned",
-    ends: true,
+    endsProcess: true,
     make: async ({ stack, pod }) => await stack.k8s.kube.remove(PATH.pods(stack.namespace, pod)),
   },
   drain: {
     what: "kubectl drain of the master's node",
     kind: "planned",
-    ends: true,
+    endsProcess: true,
     make: async ({ stack, node }) => {
       const options = ["--ignore-daemonsets", "--delete-emptydir-data", `--pod-selector=${stack.selector}`, "--timeout=60s"];
       try {
@@ -89,7 +89,7 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   force: {
     what: "kubectl delete pod --force --grace-period=0",
     kind: "sudden",
-    ends: true,
+    endsProcess: true,
     extra: true,
     make: async (victim) => await kubectl(victim, "delete", "pod", victim.pod, "--force", "--grace-period=0", "--wait=false"),
   },

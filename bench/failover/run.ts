@@ -96,7 +96,7 @@ export function stepsSince(faultAt: number, timeline: Timeline | undefined): Tim
 
 /** Whether the former master may be the master again after the fault. Then the run does not wait for another master. */
 const mayStay = (stack: Stack, fault: Fault): boolean =>
-  fault.anyMaster === true || (fault.ends === true && stack.masterMayReturn);
+  fault.anyMaster === true || (fault.endsProcess === true && stack.masterMayReturn);
 
 /** Empties the database, starts the writers at full speed, and waits until writes succeed without errors or delays. */
 async function startTraffic(stack: Stack, writers: number): Promise<void> {

@@ -1,6 +1,6 @@
 /** Checks the invariants INV1 to INV3 of docs/faults.md for one run. Pure. */
 import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
-import { COUNTED_LATE_MS, maxLagDefaultS } from "../../model/settings.ts";
+import { MAX_LAG_OVERRUN_MS, maxLagDefaultS } from "../../model/settings.ts";
 import type { Allowed } from "./fault.ts";
 import type { Span } from "./spans.ts";
 
@@ -35,7 +35,7 @@ export interface Verdict {
 }
 
 /** How long a cut-off master takes writes with the default min-replicas-max-lag, in ms. */
-export const FENCE_MS = maxLagDefaultS(DOWN_AFTER_DEFAULT_MS) * 1000 + COUNTED_LATE_MS;
+export const FENCE_MS = maxLagDefaultS(DOWN_AFTER_DEFAULT_MS) * 1000 + MAX_LAG_OVERRUN_MS;
 /** How long it takes to demote the old master after Sentinel's down-after timeout has expired, in ms. */
 const DEMOTED_MS = 700;
 /** How long a master still accepts writes while its packets to the replicas are dropped, in ms. */

@@ -28,30 +28,30 @@ const OF_GROUPS: readonly Right[] = [
 ];
 
 /**
- * @param groups the namespaces that have groups
+ * @param namespaces the namespaces that have groups
  * @param separate the namespaces that have separate handlers, each with its own account
  */
 export async function askRights(
   target: Target,
-  groups: readonly string[],
+  namespaces: readonly string[],
   separate: readonly string[] = [],
 ): Promise<RightSeen[]> {
-  const ofSeparate = groups
+  const ofSeparate = namespaces
     .filter((namespace) => separate.includes(namespace))
     .map((namespace) => ask(target, [...OF_CLUSTER, ...OF_GROUPS], namespace, handlersAccount(namespace)));
-  return (await Promise.all([askShared(target, groups), ...ofSeparate])).flat();
+  return (await Promise.all([askShared(target, namespaces), ...ofSeparate])).flat();
 }
 
 /**
  * Checks the ServiceAccount of the shared handlers. This account matters even if each namespace has its own handlers:
  * the API server calls the webhook only in namespaces where this account has rights (`CHOSEN_RULE`).
  */
-async function askShared(target: Target, groups: readonly string[]): Promise<RightSeen[]> {
+async function askShared(target: Target, namespaces: readonly string[]): Promise<RightSeen[]> {
   const { namespace } = target;
   const [ofCluster, ofGroups] = await Promise.all([ask(target, OF_CLUSTER, namespace), ask(target, OF_GROUPS, namespace)]);
   if (ofGroups.every(({ allowed }) => allowed)) return [...ofCluster, ...ofGroups, ...(await wideRights(target))];
   if (namespace !== undefined) return [...ofCluster, ...withMend(ofGroups, namespace, target.system)];
-  const each = groups.map(async (one) => withMend(await ask(target, OF_GROUPS, one), one, target.system));
+  const each = namespaces.map(async (one) => withMend(await ask(target, OF_GROUPS, one), one, target.system));
   return [...ofCluster, ...(await Promise.all(each)).flat()];
 }
 

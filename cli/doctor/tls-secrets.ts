@@ -4,7 +4,7 @@ import { podFact } from "../../handlers/watch/pod-fact.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Secret } from "../../kube/types.ts";
-import { LABEL, masterNames, masterServiceName } from "../../model/names.ts";
+import { LABEL, masterServiceName, tlsHostNames } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import type { Target } from "../target.ts";
 import { duration } from "../terminal.ts";
@@ -60,7 +60,7 @@ export const groupCertificates: Check = ({ tlsSecrets, now }) =>
     const finding = (level: Finding["level"], message: string): Finding => ({ level, check: "tls", message, mend });
     if (data === undefined)
       return [finding("broken", `${subject} does not exist. No pod can start, and redis-ha cannot connect to running pods`)];
-    const { usable, problems } = inspectGroupCertificate(data, masterNames(namespace, service), now);
+    const { usable, problems } = inspectGroupCertificate(data, tlsHostNames(namespace, service), now);
     if (problems.length > 0) return problems.map((problem) => finding("broken", `${subject} ${problem}`));
     const leftMs = (usable?.until ?? 0) - now;
     return leftMs < SOON_MS ? [finding("warning", `${subject} has a certificate that expires in ${duration(leftMs)}`)] : [];

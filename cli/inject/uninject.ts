@@ -132,10 +132,10 @@ class Work implements Uninjected {
   }
 
   /** Removes keys of a map, and the map itself if it is then empty. */
-  keys(root: JsonObject, path: readonly string[], wanted: (key: string) => boolean): void {
+  keys(root: JsonObject, path: readonly string[], shouldRemove: (key: string) => boolean): void {
     const map = asObject(at(root, ...path));
     const all = Object.keys(map ?? {});
-    const gone = all.filter(wanted);
+    const gone = all.filter(shouldRemove);
     if (gone.length === 0) return;
     if (gone.length === all.length) this.remove(path);
     else for (const key of gone) this.remove([...path, key]);
@@ -145,11 +145,11 @@ class Work implements Uninjected {
    * Removes items of a list, and the list itself if it is then empty. The last item is removed first, so that the paths
    * of the other items stay valid.
    */
-  items(root: JsonObject, path: readonly string[], wanted: (item: JsonObject) => boolean, before: Path = []): void {
+  items(root: JsonObject, path: readonly string[], shouldRemove: (item: JsonObject) => boolean, prefix: Path = []): void {
     const all = objects(at(root, ...path));
-    const gone = all.filter(({ object }) => wanted(object));
+    const gone = all.filter(({ object }) => shouldRemove(object));
     if (gone.length === 0) return;
-    if (gone.length === asArray(at(root, ...path))?.length) this.remove([...before, ...path]);
-    else for (const { index } of gone.toReversed()) this.remove([...before, ...path, index]);
+    if (gone.length === asArray(at(root, ...path))?.length) this.remove([...prefix, ...path]);
+    else for (const { index } of gone.toReversed()) this.remove([...prefix, ...path, index]);
   }
 }

@@ -6,11 +6,11 @@ const unescaped = (part: string): string => part.replaceAll("~1", "/").replaceAl
 
 /**
  * Changes the document.
- * @param before the path at which the operations' paths begin, such as ["spec", "template"]
+ * @param prefix the path at which the operations' paths begin, such as ["spec", "template"]
  */
-export function patchDocument(document: Document, operations: readonly Operation[], before: readonly string[] = []): void {
+export function patchDocument(document: Document, operations: readonly Operation[], prefix: readonly string[] = []): void {
   for (const operation of operations) {
-    const path = [...before, ...operation.path.split("/").slice(1).map(unescaped)];
+    const path = [...prefix, ...operation.path.split("/").slice(1).map(unescaped)];
     const parent = document.getIn(path.slice(0, -1), true);
     const key = path.at(-1) ?? "";
     if (isSeq(parent)) inList(document, parent, key, operation);

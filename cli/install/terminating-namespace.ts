@@ -19,7 +19,7 @@ interface Namespace {
 export async function untilNotTerminating(kube: Pick<Kube, "get">, withinMs: number): Promise<void> {
   const start = performance.now();
   const wait = async (): Promise<void> => {
-    while (await isGoing(kube)) {
+    while (await isTerminating(kube)) {
       if (performance.now() - start > withinMs)
         throw new Problem(
           `namespace ${SYSTEM_NAMESPACE} is still being deleted after ${Math.round(withinMs / 1000)} s; to see what blocks the deletion: kubectl get namespace ${SYSTEM_NAMESPACE} -o yaml`,
@@ -30,7 +30,7 @@ export async function untilNotTerminating(kube: Pick<Kube, "get">, withinMs: num
   await progress(`waiting until the old namespace ${SYSTEM_NAMESPACE} is gone`, wait());
 }
 
-async function isGoing(kube: Pick<Kube, "get">): Promise<boolean> {
+async function isTerminating(kube: Pick<Kube, "get">): Promise<boolean> {
   try {
     const { metadata } = await kube.get<Namespace>(`/api/v1/namespaces/${SYSTEM_NAMESPACE}`);
     return metadata?.deletionTimestamp !== undefined;

@@ -3,15 +3,15 @@
 # Checks the Redis user `default`, with which Sentinel, the replicas and redis-ha log in. The checks find the setting
 # that defines the user, and whether the user has the group's password and the needed rights.
 
-# default_user: finds where the user `default` is defined, and sets the variable `decides` to one of three values.
+# default_user: finds where the user `default` is defined, and sets `default_user_source` to one of three values.
 # `aclfile`: in an ACL file. `config`: in a line `user default` of the configuration. `requirepass`: in the lines that
 # redis-ha adds. The first two override requirepass (acl.c: ACLLoadUsersAtStartup).
 default_user() {
-  decides=requirepass
+  default_user_source=requirepass
   setting user:default
-  [ -z "$value" ] || decides=config
+  [ -z "$value" ] || default_user_source=config
   setting aclfile
-  [ -z "$value" ] || decides=aclfile
+  [ -z "$value" ] || default_user_source=aclfile
 }
 
 # The commands of Sentinel, the replicas and redis-ha, each with enough arguments for ACL DRYRUN.
@@ -48,7 +48,7 @@ check_default_user() {
   file=$value
   # The server resolves a relative path in its data folder.
   case $file in '' | /*) ;; *) file=$dir/$file ;; esac
-  case $decides in
+  case $default_user_source in
   requirepass) return 0 ;;
   aclfile) where="the aclfile $file" ;;
   config) where="the configuration's line 'user default'" ;;

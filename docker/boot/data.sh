@@ -124,10 +124,10 @@ aof_files() {
 }
 
 # find_newest_data: sets `newest` to `aof`, `rdb`, `none`, or `damaged` (an incomplete AOF, which the server refuses). A
-# file with data wins over a file without data. Sets `certain` to yes if the chosen file is known to contain keys. Only
-# a snapshot can prove that, because the last commands of an AOF might delete all keys.
+# file with data wins over a file without data. Sets `known_to_have_keys` to yes if the chosen file has keys for sure.
+# Only a snapshot can prove that, because the last commands of an AOF might delete all keys.
 find_newest_data() {
-  newest=none certain=no in_aof=nothing aof_changed=0
+  newest=none known_to_have_keys=no in_aof=nothing aof_changed=0
   while IFS= read -r name; do
     [ -n "$name" ] || continue
     [ -e "$name" ] || newest=damaged
@@ -155,7 +155,7 @@ END
     if [ $((aof_changed + later_ms)) -lt "$(snapshot_began "${held% *}")" ]; then newest=rdb; else newest=aof; fi
     ;;
   esac
-  [ "$newest ${held#* }" != "rdb keys" ] || certain=yes
+  [ "$newest ${held#* }" != "rdb keys" ] || known_to_have_keys=yes
 }
 
 # choose_data: makes the server load the newest data, whatever `appendonly` says. Sets `appendonly` for the start,

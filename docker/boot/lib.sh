@@ -44,11 +44,11 @@ fi
 log() { printf 'redis-ha: %s\n' "$*" >&2; }
 
 # The kubelet copies this file into the pod's status. The handlers read it there and report it as an Event.
-HA_LAST_WORDS=${REDIS_HA_TERMINATION_LOG:-/dev/termination-log}
+HA_TERMINATION_LOG=${REDIS_HA_TERMINATION_LOG:-/dev/termination-log}
 
 die() {
   log "$*"
-  if [ -f "$HA_LAST_WORDS" ] && [ -w "$HA_LAST_WORDS" ]; then printf 'redis-ha: %s\n' "$*" >"$HA_LAST_WORDS"; fi
+  if [ -f "$HA_TERMINATION_LOG" ] && [ -w "$HA_TERMINATION_LOG" ]; then printf 'redis-ha: %s\n' "$*" >"$HA_TERMINATION_LOG"; fi
   exit 1
 }
 

@@ -53,15 +53,15 @@ trust() {
 }
 
 # A checksum of the files that a server would load if it started now.
-tls_seal() { cat "$HA_TLS/tls.crt" "$HA_TLS/tls.key" "$HA_OWN/ca.crt" 2>/dev/null | sha1sum; }
+tls_checksum() { cat "$HA_TLS/tls.crt" "$HA_TLS/tls.key" "$HA_OWN/ca.crt" 2>/dev/null | sha1sum; }
 
-# begin_tls: runs before the server starts; `sealed` is the checksum of the files that the server loads
+# begin_tls: runs before the server starts; `loaded_checksum` is the checksum of the files that the server loads
 begin_tls() {
   [ -n "$HA_TLS" ] || return 0
   check_tls
   trust || die "cannot write $HA_OWN/ca.crt as user $(id -u)"
   use_tls
-  sealed=$(tls_seal)
+  loaded_checksum=$(tls_checksum)
 }
 
 # to_own SECONDS PORT COMMAND…: sends a command to the server of this pod. Retries with --insecure if no answer comes.
@@ -75,9 +75,9 @@ to_own() {
   printf '%s' "$own_reply"
 }
 
-# renewed: true if the TLS files have changed since the server loaded them. Sets `seal` to their current checksum.
+# renewed: true if the TLS files have changed since the server loaded them. Sets `current_checksum`.
 renewed() {
   [ -n "$HA_TLS" ] && trust || return 1
-  seal=$(tls_seal)
-  [ "$seal" != "$sealed" ]
+  current_checksum=$(tls_checksum)
+  [ "$current_checksum" != "$loaded_checksum" ]
 }

@@ -31,6 +31,6 @@ check_separate_users() {
   [ "$major" -ge 7 ] ||
     die "refused: the annotation redis-ha.io/users: separate needs Redis 7 or newer, or Valkey; this is version $major.$minor. Use a newer image, or remove the annotation"
   default_user
-  [ "$decides" = requirepass ] ||
+  [ "$default_user_source" = requirepass ] ||
     die "refused: the configuration has its own rules for the user 'default' (an aclfile, or a line 'user default'), and the annotation redis-ha.io/users: separate sets these rules too; remove one of the two"
 }

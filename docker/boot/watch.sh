@@ -61,7 +61,7 @@ reload_certificate() {
   renewed || return 0
   reply=$(to_own 5 "$HA_PORT" config set tls-cert-file "$HA_TLS/tls.crt")
   if [ "$reply" = OK ]; then
-    sealed=$seal
+    loaded_checksum=$current_checksum
     log "loaded the renewed certificate from $HA_TLS"
   elif [ -n "$reply" ]; then
     say "the renewed certificate is refused, the former one stays in use; the server's log says why: $reply"
@@ -69,13 +69,13 @@ reload_certificate() {
 }
 
 # hold TEXT: debounces an observation. Sets `held` to the seconds since TEXT last changed. To reset the timer, clear the
-# variable `fact`.
+# variable `observation`.
 hold() {
-  if [ "$fact" != "$1" ]; then
-    fact=$1
-    fact_since=$(now)
+  if [ "$observation" != "$1" ]; then
+    observation=$1
+    observation_since=$(now)
   fi
-  held=$(($(now) - fact_since))
+  held=$(($(now) - observation_since))
 }
 
 # ask: asks the sentinels for the master; sets named (`IP PORT`, or empty), epoch, agreeing and voters
@@ -99,7 +99,7 @@ attach() {
   log "attaching to ${named% *}:${named#* }, which $agreeing of $voters sentinels name as the master of $HA_NAME"
   # shellcheck disable=SC2086
   cli 2 "$HA_LOCAL" "$HA_PORT" replicaof $named >/dev/null
-  fact=
+  observation=
 }
 
 # failover_is_safe SENTINEL: true if a failover cannot promote an empty replica while another server has data. False if
@@ -158,7 +158,7 @@ ask_failover() {
 
 watch_server() {
   main=$1
-  placeholder='' said='' said_at=0 settled=no restored=no fact='' fact_since=0 failover_asked=0 rounds=0 early=0
+  placeholder='' said='' said_at=0 settled=no restored=no observation='' observation_since=0 failover_asked=0 rounds=0 early=0
   [ "$master_ip $master_port" != "$HA_PLACEHOLDER_HOST $HA_PLACEHOLDER_PORT" ] || start_placeholder
   # server.sh waits for this file, for up to 1 s, before it starts the server.
   : >"$HA_HOME/redis/watched"
@@ -208,7 +208,7 @@ look() {
     ask
     case $named in
     '')
-      fact=
+      observation=
       say "waiting: no sentinel names a master for $HA_NAME ($(printf '%s' "$answers" | grep -c .) answered); reads and writes are refused until there is a master"
       ;;
     "$HA_POD_IP $HA_PORT")
@@ -223,7 +223,7 @@ look() {
     ;;
   *" connected") settle "this server follows $2:$3, the master of $HA_NAME" ;;
   *" sync")
-    settled=no fact=
+    settled=no observation=
     say "copying the data of $2:$3, the master of $HA_NAME"
     ;;
   *)
@@ -231,7 +231,7 @@ look() {
     ask
     case $named in
     '' | "$2 $3" | "$HA_POD_IP $HA_PORT")
-      fact=
+      observation=
       say "waiting for the link to $2:$3, the master of $HA_NAME"
       ;;
     *)

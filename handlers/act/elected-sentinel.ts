@@ -9,7 +9,7 @@ import { flatFields } from "../observe/replies.ts";
 import { type ActContext, sentinelLink } from "./context.ts";
 
 /** How many times the sentinels are asked again, at most. */
-const COUNTS = 2;
+const MOST_RETRIES = 2;
 /**
  * The failover state of a sentinel that has started an election, but has not won it yet (sentinel.c,
  * SENTINEL_FAILOVER_STATE_WAIT_START).
@@ -21,10 +21,10 @@ const WAITS = "wait_start";
  * result `false`, a sentinel can still win, unless redis-ha had a majority of the votes before this call.
  */
 export async function sentinelWasElected(context: ActContext, sentinels: readonly MemberFact[]): Promise<boolean> {
-  for (let count = 0; ; count += 1) {
+  for (let retries = 0; ; retries += 1) {
     const states = await Promise.all(sentinels.map((member) => failoverState(context, member)));
     if (states.some((state) => state !== undefined && state !== WAITS)) return true;
-    if (!states.includes(WAITS) || count === COUNTS) return false;
+    if (!states.includes(WAITS) || retries === MOST_RETRIES) return false;
     await sleep(FAILOVER.countVotesMs);
   }
 }

@@ -13,7 +13,7 @@ export type Election =
   /** `electing`: a sentinel voted for another candidate in this epoch or a later one */
   | { readonly won: false; readonly electing: boolean; readonly granted: number; readonly epoch: number };
 
-const ROUNDS = 4;
+const MOST_ATTEMPTS = 4;
 
 /** Asks all sentinels to vote in `epoch`. Tries later epochs if the sentinels have already passed `epoch`. */
 export async function winVotes(
@@ -26,7 +26,7 @@ export async function winVotes(
   let nextEpoch = epoch;
   let ahead = false;
   let granted = 0;
-  for (let round = 0; round < ROUNDS; round += 1) {
+  for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt += 1) {
     const thisEpoch = nextEpoch;
     const votes = (ballots: readonly (Ballot | undefined)[]): number =>
       ballots.filter((ballot) => ballot?.leader === candidate && ballot.epoch === thisEpoch).length;
@@ -43,7 +43,7 @@ export async function winVotes(
     if (answered.length < needed) continue;
     // Too few votes, so retry with a higher epoch. The sentinels do not report their current epoch, and failed
     // elections may have raised it a lot. The step therefore grows exponentially.
-    nextEpoch = Math.max(thisEpoch, ...answered.map((ballot) => ballot.epoch)) + 16 ** round;
+    nextEpoch = Math.max(thisEpoch, ...answered.map((ballot) => ballot.epoch)) + 16 ** attempt;
     ahead = true;
   }
   return { won: false, electing: false, granted, epoch: nextEpoch };

@@ -6,7 +6,7 @@ import type { GroupLinks } from "../observe/group-links.ts";
  * Returns the facts with the current `pods`. Drops the cached replies of pods and outsiders to which redis-ha has no
  * link any more.
  */
-export function stillCounted(facts: GroupFacts, pods: readonly PodFact[], links: GroupLinks): GroupFacts {
+export function withCurrentPodsAndLinks(facts: GroupFacts, pods: readonly PodFact[], links: GroupLinks): GroupFacts {
   const linked = facts.members.filter(({ pod }) => (links.redisLink(pod.uid) ?? links.sentinelLink(pod.uid)) !== undefined);
   const members = new Map(linked.map((member) => [member.pod.uid, member]));
   // Add new pods even before their servers have answered, so that a password change includes them.

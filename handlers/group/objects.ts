@@ -10,7 +10,7 @@ import { exposureChanges } from "../owned/exposure.ts";
 import { handlersPeers, networkPolicyChanges } from "../owned/network-policy.ts";
 import { Reconciler } from "../owned/reconcile.ts";
 import { GroupServices } from "../owned/services.ts";
-import { withoutValidSettings } from "../watch/valid-settings.ts";
+import { invalidSettingsNotice } from "../watch/valid-settings.ts";
 import { missingRight, refusedSecret, reportingRefusedSecrets } from "./missing-rights.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { GroupPasswords } from "./passwords.ts";
@@ -99,7 +99,7 @@ export class GroupObjects {
    */
   async ensure(pods: readonly PodFact[], settings: GroupSettings, before: GroupFacts | undefined): Promise<boolean> {
     const { group, source, handlersNamespace } = this.#options;
-    const invalid = withoutValidSettings(pods);
+    const invalid = invalidSettingsNotice(pods);
     if (invalid !== undefined) this.#notifier.raise(invalid);
     else if (this.#invalid !== undefined) this.#notifier.clear(REASON.HaltedInvalidSettings);
     this.#invalid = invalid;
@@ -122,9 +122,9 @@ export class GroupObjects {
         this.#budgets.keep(budgetChanges(source.budgets(), settings, this.#masterService));
         this.#exposure.keep(exposureChanges(this.#masterService, settings));
       }
-      const released = allTerminating && (before?.outsiders.length ?? 0) > 0;
-      if (source.leading() && (released || !allTerminating)) {
-        const wanted = released ? openForOutsiders(settings) : settings;
+      const isReleasing = allTerminating && (before?.outsiders.length ?? 0) > 0;
+      if (source.leading() && (isReleasing || !allTerminating)) {
+        const wanted = isReleasing ? openForOutsiders(settings) : settings;
         const handlers = handlersPeers(handlersNamespace, group.namespace);
         this.#networkPolicy.keep(networkPolicyChanges(source.networkPolicies(), wanted, handlers, this.#masterService));
       }

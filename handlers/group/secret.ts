@@ -33,7 +33,7 @@ export class GroupSecret {
   #led = false;
   #readAgain = false;
   /** when the last read began, if it failed or is still running; otherwise 0 */
-  #failedAt = 0;
+  #unfinishedReadAt = 0;
   #halted: Notice | undefined;
 
   constructor(options: GroupOptions, notifier: GroupNotifier, passwords: GroupPasswords) {
@@ -79,10 +79,10 @@ export class GroupSecret {
     if (this.#known?.key !== key || stale || this.#readAgain) {
       // The last read failed a moment ago, but pods run with the known password. Continue with that password, so that a
       // failover does not wait for another read.
-      if (steadyNow() - this.#failedAt < SECRETS.deniedMs && this.#serves(pods)) return true;
-      this.#failedAt = steadyNow();
+      if (steadyNow() - this.#unfinishedReadAt < SECRETS.deniedMs && this.#serves(pods)) return true;
+      this.#unfinishedReadAt = steadyNow();
       if (!(await this.#read(pods, settings, key))) return false;
-      this.#failedAt = 0;
+      this.#unfinishedReadAt = 0;
       this.#readAgain = false;
       this.#checkedAt = steadyNow();
     } else if (!this.#checking.isRunning && steadyNow() - this.#checkedAt > secretPeriodMs(this.#options.schedule)) {
@@ -102,7 +102,7 @@ export class GroupSecret {
       const last = await this.#passwords.last();
       if (last !== undefined) this.#known = { key, value: last, readAt: 0 };
     }
-    if (place !== undefined && settings.auth.kind === "secret") return await this.#readOwn(pods, place, running, key);
+    if (place !== undefined && settings.auth.kind === "secret") return await this.#readProvided(pods, place, running, key);
     let value = place === undefined ? undefined : await readPassword(kube, group, place);
     if (place !== undefined && value === undefined) {
       const kept = running !== undefined && this.#known?.key === key ? this.#known.value : undefined;
@@ -124,7 +124,7 @@ export class GroupSecret {
    * Reads a user-provided Secret, which redis-ha never creates. A missing password halts the group, unless pods still
    * run with the cached password. In that case this method rejects, and the group keeps using the cached password.
    */
-  async #readOwn(pods: readonly PodFact[], place: SecretPlace, running: PodFact | undefined, key: string): Promise<boolean> {
+  async #readProvided(pods: readonly PodFact[], place: SecretPlace, running: PodFact | undefined, key: string): Promise<boolean> {
     const { kube, group } = this.#options;
     const found = await readPassword(kube, group, place).catch((error: unknown) => {
       if (error instanceof NoPassword) return error;

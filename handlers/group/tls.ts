@@ -12,7 +12,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { Secret } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { masterNames } from "../../model/names.ts";
+import { tlsHostNames } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CERTIFICATES, SECRETS } from "../../model/timing.ts";
@@ -49,7 +49,7 @@ interface Known {
   readonly former: { readonly authority: string; readonly until: number } | undefined;
 }
 
-/** What is kept about one Secret. Times are in ms, by `steadyNow`. */
+/** What is kept about one Secret. Times are in ms, by `steadyNow`; only `known.former.until` is by `Date.now`. */
 interface Entry {
   known?: Known;
   /**
@@ -173,7 +173,7 @@ export class GroupTls {
     const version = secret.metadata?.resourceVersion;
     if (version !== undefined && last?.version === version && steadyNow() - last.at < secretPeriodMs(this.#options.schedule))
       return;
-    const names = masterNames(group.namespace, source.masterServiceName());
+    const names = tlsHostNames(group.namespace, source.masterServiceName());
     const inspected = await tls?.inspect(secret.data ?? {}, names, Date.now());
     // If the TLS process gave no result, leave `entry.inspected` unchanged, so that the next read tries again.
     if (inspected === undefined || this.#entries.get(name) !== entry) return;
@@ -225,8 +225,8 @@ export class GroupTls {
   }
 }
 
-function formerOf(before: Known | undefined, now: GroupCertificate, at: number): Known["former"] {
-  if (before !== undefined && before.certificate.authority !== now.authority)
+function formerOf(before: Known | undefined, current: GroupCertificate, at: number): Known["former"] {
+  if (before !== undefined && before.certificate.authority !== current.authority)
     return { authority: before.certificate.authority, until: at + CERTIFICATES.formerMs };
   return before?.former !== undefined && before.former.until > at ? before.former : undefined;
 }

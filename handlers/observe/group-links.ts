@@ -178,7 +178,7 @@ export class GroupLinks {
         const { link } = outsider;
         const [info, config] = await link.all([["INFO"], ["CONFIG", "GET", "requirepass"]]);
         const fact = info instanceof Error ? undefined : parseCharged(this.#options.cpu, () => redisFact(info, []));
-        const redis = link.keep("redis", sizeOf(fact)) ? fact : undefined;
+        const redis = link.reserveFacts("redis", sizeOf(fact)) ? fact : undefined;
         outsider.open = flatFields(config).get("requirepass") === "";
         return { ...pod, redis: redis ?? { ...downFact(link), last: undefined }, open: outsider.open };
       }),

@@ -49,8 +49,8 @@ export class Link {
   readonly #passwords = new PasswordChoice(() => this.options.passwords?.() ?? []);
   /** the TLS connector of the newest connection; undefined: without TLS, or not known yet */
   #tls: TlsConnector | undefined;
-  /** the newest connection has exchanged certificates */
-  #handshake = false;
+  /** whether the newest connection counts toward the backoff for failed TLS handshakes */
+  #countsAsHandshake = false;
 
   constructor(options: LinkOptions) {
     this.options = { ...options, memory: options.memory ?? options.replies?.() };
@@ -107,8 +107,8 @@ export class Link {
   }
 
   /** Reserves memory for the facts about this server. Without room, closes the connection and returns false. */
-  keep(kind: ServerKind, bytes: number): boolean {
-    if (this.options.memory?.keep(kind, bytes) !== false) return true;
+  reserveFacts(kind: ServerKind, bytes: number): boolean {
+    if (this.options.memory?.reserveFacts(kind, bytes) !== false) return true;
     this.#invalidReply = NO_MEMORY;
     if (this.#redis !== undefined) this.#giveUp(this.#redis, "invalid");
     return false;
@@ -178,7 +178,7 @@ export class Link {
     const tls = this.options.tls?.();
     if (tls !== this.#tls) this.#pause.renewed();
     this.#tls = tls;
-    this.#handshake = false;
+    this.#countsAsHandshake = false;
     const lostForMs = this.#everUp && this.#state === "connecting" ? this.forMs : undefined;
     const isAllowed = mayConnect(this.options, password !== undefined, lostForMs);
     const redis = isAllowed ? newClient(this.options, CONNECT_TIMEOUT_MS, password) : undefined;
@@ -194,7 +194,7 @@ export class Link {
     const handshake = setTimeout(() => this.#giveUp(redis, "timeout"), timeLimitMs(this.options, CONNECTION.handshakeMs));
     this.#watch(redis, handshake);
     redis.on("connect", () => {
-      this.#handshake = tls !== undefined;
+      this.#countsAsHandshake = tls !== undefined;
     });
     redis.on("ready", () => {
       // ioredis reports a wrong password as an "error" event, and never emits "ready" then. The first PING detects a
@@ -220,8 +220,8 @@ export class Link {
       if (error.code === "ECONNREFUSED") wasAccepted = false;
       // Decide whether this attempt counts toward the backoff for failed handshakes (retry-pause.ts). A failure of the
       // TLS process does not count, because another namespace may have caused it. This namespace's lack of memory does.
-      if (error.code === TLS_ERROR.process) this.#handshake = false;
-      if (error.code === TLS_ERROR.memory) this.#handshake = true;
+      if (error.code === TLS_ERROR.process) this.#countsAsHandshake = false;
+      if (error.code === TLS_ERROR.memory) this.#countsAsHandshake = true;
       // Keep "invalid" as the cause. Later errors only say that the connection is closed.
       if (outcome === "invalid") return;
       outcome = faultOf(error);
@@ -275,10 +275,8 @@ export class Link {
       return;
     }
     this.#set(upForMs === undefined || outcome === "invalid" ? outcome : "connecting");
-    this.#timer = setTimeout(
-      () => this.#reconnect(),
-      this.#pause.next(outcome === "invalid", upForMs, this.#handshake || (outcome === "denied" && this.#tls !== undefined)),
-    );
+    const handshake = this.#countsAsHandshake || (outcome === "denied" && this.#tls !== undefined);
+    this.#timer = setTimeout(() => this.#reconnect(), this.#pause.next(outcome === "invalid", upForMs, handshake));
   }
 
   #set(state: LinkState): void {

@@ -40,7 +40,7 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
     const incomplete = info instanceof Error || config instanceof LinkError;
     const fact = incomplete ? undefined : parseCharged(link.options.cpu, () => redisFact(info, config));
     if (fact !== undefined && isDue) member.settings.take(all, fact.runId);
-    if (fact !== undefined && !link.keep("redis", sizeOf(fact) + member.settings.bytes)) member.settings.forget();
+    if (fact !== undefined && !link.reserveFacts("redis", sizeOf(fact) + member.settings.bytes)) member.settings.forget();
     else if (fact !== undefined) {
       member.missedAt.redis = undefined;
       member.lastRedis = { ...fact, settings: withSettings ? member.settings.of(fact.runId) : undefined };
@@ -77,7 +77,7 @@ export async function readSentinel(member: Member, name: string): Promise<Sentin
     const read = (idle ? [myId, info] : replies).every((reply) => !(reply instanceof Error));
     const parse = (): SentinelFact => sentinelFact(myId, info, master, sentinels, replicas, debug, current, name);
     const fact = read ? parseCharged(link.options.cpu, parse) : undefined;
-    if (fact !== undefined && link.keep("sentinel", sizeOf(fact))) {
+    if (fact !== undefined && link.reserveFacts("sentinel", sizeOf(fact))) {
       member.missedAt.sentinel = undefined;
       return fact;
     }

@@ -43,7 +43,7 @@ export class ReplyMemory {
   }
 
   /** Like `need`, for the facts, which can be much larger than their replies. Returns whether they fit. */
-  keep(kind: ServerKind, bytes: number): boolean {
+  reserveFacts(kind: ServerKind, bytes: number): boolean {
     return this.#reserve(bytes - USUAL_FACTS[kind]);
   }
 

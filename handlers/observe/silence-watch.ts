@@ -47,7 +47,7 @@ export class SilenceWatch {
       // Give up a connection that stays silent. The server's node may have lost power, and another server may have the
       // address now. TCP alone would report the dead connection only after minutes.
       this.#giveUp = setTimeout(this.#options.onGiveUp, CONNECTION.reopenMs);
-      this.#timer = setTimeout(() => this.#trySecond(), CONNECTION.besideMs);
+      this.#timer = setTimeout(() => this.#trySecond(), CONNECTION.trySecondAfterMs);
       this.#options.onChange();
     }
     const settle = (): void => {
@@ -75,13 +75,13 @@ export class SilenceWatch {
   #trySecond(): void {
     const { endpoint, password, onReplace } = this.#options;
     if (!mayConnect(endpoint, password !== undefined)) return;
-    const second = newClient(endpoint, CONNECTION.besideOpenMs, password);
+    const second = newClient(endpoint, CONNECTION.secondOpenMs, password);
     if (second === undefined) return;
     this.#second = second;
     const again = (): void => {
       if (this.#second !== second) return;
       this.#endSecond();
-      this.#timer = setTimeout(() => this.#trySecond(), CONNECTION.besidePauseMs);
+      this.#timer = setTimeout(() => this.#trySecond(), CONNECTION.secondPauseMs);
     };
     this.#timer = setTimeout(again, timeLimitMs(endpoint, CONNECTION.handshakeMs));
     second.on("error", () => undefined);

@@ -112,7 +112,7 @@ export class GroupServices {
       const result = await this.#obtain(name, pods, settings);
       if (result === "created") return name;
       if (result === "taken") this.#takenOver = name;
-      if (result === "taken" || result === "changed") return undefined;
+      if (result === "taken" || result === "retry") return undefined;
       this.#refused.set(name, { why: result.refused, at: steadyNow(), waits: result.waits === true });
     }
     const [wanted] = names;

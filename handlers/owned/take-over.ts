@@ -43,10 +43,10 @@ export interface TakeOverRequest {
 
 /**
  * taken: the Service now has the group's label, and will appear in the watch.
- * changed: try again in the next round. The watch is stale, the Service changed meanwhile, or a read failed.
+ * retry: try again in the next round. The watch is stale, the Service changed meanwhile, or a read failed.
  * refused: why the group may not use the Service. If `waits` is true, the group creates no other master Service.
  */
-export type TakeOverResult = "taken" | "changed" | { readonly refused: string; readonly waits?: boolean };
+export type TakeOverResult = "taken" | "retry" | { readonly refused: string; readonly waits?: boolean };
 
 /**
  * Makes an existing Service the master Service of the group, if that is allowed: adds the group's label, and stores the
@@ -59,9 +59,9 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverReque
   try {
     const plan = await readPart(kube, path, (service: Service) => planTakeOver(service, group, wanted));
     // The group has this Service already, and the watch will show it soon.
-    if (plan === undefined) return "changed";
+    if (plan === undefined) return "retry";
     const slices = plan.hasSelector ? [] : await askSlices(kube, group.namespace, name);
-    if (slices === undefined) return "changed";
+    if (slices === undefined) return "retry";
     const endpointsByHand = slices.some(({ endpoints }) => (endpoints ?? []).length > 0);
     const refused = endpointsByHand ? plan.objectionWithEndpoints : plan.objection;
     if (refused !== undefined) return { refused, waits: plan.waits };
@@ -70,7 +70,7 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverReque
   } catch (error) {
     if (byAnnotation && isNotFound(error))
       return { refused: `it does not exist; create it, or remove ${ANNOTATION.masterService}` };
-    if (isConflict(error) || isNotFound(error)) return "changed";
+    if (isConflict(error) || isNotFound(error)) return "retry";
     throw error;
   }
 }

@@ -14,7 +14,7 @@ import { listed } from "../../model/short.ts";
 import { BOOTSTRAP } from "../../model/timing.ts";
 import { CHECKS_OUTSIDERS } from "./adopt.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
-import { isLateWithKeys, missesItsFiles, missingFiles, rankForRecovery } from "./rank-for-recovery.ts";
+import { hasUnloadedFiles, isLateWithKeys, rankForRecovery, unloadedFilesMessage } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./recover.ts";
 
 /**
@@ -38,8 +38,8 @@ export const bootstrap: Policy = (context): Step => {
   const late = redisMembers(facts).find(isLateWithKeys);
   if (late !== undefined) return waiting(`${nameOf(late)} has data, and does not answer at the moment`);
   const dataSomewhere = up.some(({ redis }) => redis.keys > 0);
-  const unread = dataSomewhere ? undefined : up.find(missesItsFiles);
-  if (unread !== undefined) return waiting(missingFiles(unread.member.pod.name));
+  const unread = dataSomewhere ? undefined : up.find(hasUnloadedFiles);
+  if (unread !== undefined) return waiting(unloadedFilesMessage(unread.member.pod.name));
   if (!dataSomewhere && facts.outsidersUnread === true) return waiting(CHECKS_OUTSIDERS);
   // Choose again if the claimed pod is empty and another pod has started with data.
   const isClaimedEmpty = claimed?.redis.keys === 0 && dataSomewhere;

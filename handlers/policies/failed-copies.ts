@@ -18,19 +18,19 @@ export const failedCopies: Policy = ({ facts, found, memory }) => {
   const waiting = redisUp(facts).filter(
     ({ redis }) => redis.role === "replica" && sameAddress(redis.master, found.address) && !redis.linkUp,
   );
-  const before = memory.fullSyncCounts?.master === runId ? memory.fullSyncCounts.firstAt : undefined;
+  const before = memory.fullSyncCounts?.master === runId ? memory.fullSyncCounts.baseline : undefined;
   // Remember the master's `sync_full` counter when a replica's link goes down. Later syncs are counted from there.
-  const firstAt = new Map(waiting.map(({ member: { pod } }) => [pod.uid, before?.get(pod.uid) ?? fullSyncs]));
+  const baseline = new Map(waiting.map(({ member: { pod } }) => [pod.uid, before?.get(pod.uid) ?? fullSyncs]));
   // All replicas increase the same counter, so multiply the threshold by the number of waiting replicas.
   const enough = MIN_FAILURES * waiting.length;
   const failing = waiting.filter(
-    ({ member, redis }) => !redis.syncing && !redis.loading && fullSyncs - (firstAt.get(member.pod.uid) ?? fullSyncs) >= enough,
+    ({ member, redis }) => !redis.syncing && !redis.loading && fullSyncs - (baseline.get(member.pod.uid) ?? fullSyncs) >= enough,
   );
   const notices = failing.slice(0, 1).map(({ member, redis }) => ({
     reason: REASON.CopyFailed,
     message: `pod ${member.pod.name} copies the data of the master ${found.member.pod.name} again and again, and cannot load it. ${cause(redis, version)}`,
   }));
-  return { actions: [], notices, memory: { fullSyncCounts: waiting.length === 0 ? undefined : { master: runId, firstAt } } };
+  return { actions: [], notices, memory: { fullSyncCounts: waiting.length === 0 ? undefined : { master: runId, baseline } } };
 };
 
 function cause({ version }: RedisUp, ofMaster: string): string {

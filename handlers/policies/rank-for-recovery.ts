@@ -39,14 +39,14 @@ export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember):
  * Whether a server is empty although its data files hold keys. The group must not start empty and overwrite these files
  * (ADR 0060).
  */
-export function missesItsFiles({ redis }: RedisMember): boolean {
+export function hasUnloadedFiles({ redis }: RedisMember): boolean {
   // Ignore a master. Also ignore a replica that has synced since its start: it may have copied an empty master.
   const copied = redis.role === "master" || redis.linkDownMs !== Number.MAX_SAFE_INTEGER;
   return redis.report?.holdsKeys === true && redis.keys === 0 && !redis.loading && !copied;
 }
 
-/** Says what `missesItsFiles` found, and what a person can do. */
-export const missingFiles = (pod: string): string =>
+/** Says what `hasUnloadedFiles` found, and what a person can do. */
+export const unloadedFilesMessage = (pod: string): string =>
   `pod ${pod} has a data file with keys that its server did not load: see the log of its redis container, then restart the pod`;
 
 /**

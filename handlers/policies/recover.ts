@@ -33,15 +33,15 @@ import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import {
   fileTime,
+  hasUnloadedFiles,
   isFromBefore,
   isFurther,
   isLastMaster,
   isLateWithKeys,
   mayHoldKeys,
-  missesItsFiles,
-  missingFiles,
   rankForRecovery,
   unlessReplaced,
+  unloadedFilesMessage,
   whyChosen,
 } from "./rank-for-recovery.ts";
 import { watchAll } from "./sentinels.ts";
@@ -71,7 +71,7 @@ export const recover: Policy = (context): Step => {
   const replid = memory.master?.replid ?? record.replid ?? "";
   if (replid !== "" && fitForFailover(facts, replid, memory.lostAt).length > 0) {
     if (monitoring(facts).length > 0) return NOTHING;
-    const voters = newVoters(context);
+    const voters = configureSentinelsToVote(context);
     if (voters.length > 0) return { actions: voters, state: "masterless", stop: true };
   }
   if (up.length === 0) return waitFor("no redis of the group answers");
@@ -87,7 +87,7 @@ export const recover: Policy = (context): Step => {
  * sentinel is unreachable, because that sentinel may be running its own election. `failover` then promotes with a
  * majority of the votes, which prevents a second master.
  */
-function newVoters({ facts, found }: Context): Action[] {
+function configureSentinelsToVote({ facts, found }: Context): Action[] {
   if (silentSentinels(facts).length === 0 || found.kind !== "named" || found.member === undefined) return [];
   return watchAll(facts, found.address);
 }
@@ -203,8 +203,8 @@ interface Found {
 function lackingData({ masterService }: GroupFacts, { up, lasts, missing, record }: Found): string | undefined {
   const silent = missing.find(mayHoldKeys);
   if (silent !== undefined) return `${nameOf(silent)}, which had keys, does not answer`;
-  const unread = up.find(missesItsFiles);
-  if (unread !== undefined) return missingFiles(unread.member.pod.name);
+  const unread = up.find(hasUnloadedFiles);
+  if (unread !== undefined) return unloadedFilesMessage(unread.member.pod.name);
   if (record.volume !== undefined && lasts.length === 0) return `${lastVolume(record)} is not there`;
   if (lasts.some(({ member }) => member.pod.uid === record.uid && member.pod.volume !== undefined)) return undefined;
   if (up.every(({ redis }) => !redis.saves)) return undefined;

@@ -111,7 +111,7 @@ function hasGap(taken: ReadonlySet<number>, size: number): boolean {
  */
 export const sentinels: Policy = ({ facts, found, memory }): Step => {
   if (found.kind === "none" || !facts.leading || sentinelElecting(facts)) return NOTHING;
-  if (found.kind === "named") return { actions: newVoters(facts, found) };
+  if (found.kind === "named") return { actions: watchLostMaster(facts, found) };
   if (found.member.pod.orphan) return NOTHING;
   const wanted = wantedSettings(facts);
   const answersForMs = facts.at - (memory.confirmedSince ?? facts.at);
@@ -148,7 +148,7 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
 };
 
 /** Makes new and outdated sentinels watch the lost master, so that they can vote in its failover. */
-function newVoters(
+function watchLostMaster(
   facts: GroupFacts,
   { address: named, epoch }: { readonly address: Address; readonly epoch: number },
 ): Action[] {

@@ -12,10 +12,10 @@ interface Waiting {
    * Whether the link is reconnecting after TLS was unavailable. If the link stays queued too long, redis-ha pauses its
    * decisions for the namespace's TLS groups (`TlsSupervisor.isInterrupted`).
    */
-  readonly isAfterFailure: boolean;
+  readonly isAfterTlsOutage: boolean;
 }
 
-const isLate = ({ since, isAfterFailure }: Waiting): boolean => isAfterFailure && steadyNow() - since > CONNECTION.answerMs;
+const isLate = ({ since, isAfterTlsOutage }: Waiting): boolean => isAfterTlsOutage && steadyNow() - since > CONNECTION.answerMs;
 
 export class ConnectQueue {
   /** the waiting links of each namespace; the namespaces are served round-robin, in the order of this map */
@@ -27,9 +27,9 @@ export class ConnectQueue {
     return this.#turns.size === 0;
   }
 
-  add(namespace: string, start: () => void, isAfterFailure: boolean): void {
+  add(namespace: string, start: () => void, isAfterTlsOutage: boolean): void {
     const list = this.#turns.get(namespace) ?? [];
-    list.push({ start, since: steadyNow(), isAfterFailure });
+    list.push({ start, since: steadyNow(), isAfterTlsOutage });
     this.#turns.set(namespace, list);
   }
 

@@ -36,7 +36,7 @@ export class DeletedGroups {
    * Whether to remove the group now. Call this every few seconds: FORGET_MS counts from the first call without pods.
    * @param pods the pods of the group
    */
-  has(group: string, pods: readonly Pod[], hasService: boolean, now: number): boolean {
+  checkAndForget(group: string, pods: readonly Pod[], hasService: boolean, now: number): boolean {
     if (pods.length > 0) {
       this.#known.set(group, { replicaSets: replicaSetsOf(pods), emptySince: undefined, askedAt: 0, workloadGone: false });
       return false;

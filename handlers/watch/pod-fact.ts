@@ -63,7 +63,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     roleLabel: labels[LABEL.role],
     hasReadinessGate: pod.spec?.readinessGates?.some((one) => one.conditionType === IN_SYNC_GATE) ?? false,
     inSync: gate === undefined ? undefined : gate.status === "True",
-    volume: claimOf(pod, redis?.name),
+    volume: pvcNameOf(pod, redis?.name),
     settings: withFixedSettings(pod, settings),
     settingErrors: errors,
     ...(isInvalid ? { settingsInvalid: true } : {}),
@@ -98,7 +98,7 @@ function lacksShell({ status }: Pod): boolean {
 }
 
 /** The PersistentVolumeClaim that the Redis container mounts; the first one if there are several. */
-function claimOf(pod: Pod, container: string | undefined): string | undefined {
+function pvcNameOf(pod: Pod, container: string | undefined): string | undefined {
   const mounts = new Set(pod.spec?.containers.find(({ name }) => name === container)?.volumeMounts?.map(({ name }) => name));
   return pod.spec?.volumes?.find((volume) => volume.persistentVolumeClaim !== undefined && mounts.has(volume.name))
     ?.persistentVolumeClaim?.claimName;

@@ -20,7 +20,7 @@ export function settingsPod(pods: readonly PodFact[]): PodFact | undefined {
 }
 
 /** Returns a notice that halts the group if no Redis pod has valid settings. Otherwise returns undefined. */
-export function withoutValidSettings(pods: readonly PodFact[]): Notice | undefined {
+export function invalidSettingsNotice(pods: readonly PodFact[]): Notice | undefined {
   const pod = settingsPod(pods);
   if (!pod?.settingsInvalid) return undefined;
   return {

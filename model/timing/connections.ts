@@ -13,10 +13,10 @@ export const CONNECTION = {
    * When a server has been silent for this long, redis-ha repeatedly tries a second connection. After a network
    * failure, TCP may retransmit on the old connection only seconds later, while a new connection works at once.
    */
-  besideMs: 700,
-  /** The connect timeout of the second connection (see `besideMs`), and the delay between two attempts. */
-  besideOpenMs: 200,
-  besidePauseMs: 50,
+  trySecondAfterMs: 700,
+  /** The connect timeout of the second connection (see `trySecondAfterMs`), and the delay between two attempts. */
+  secondOpenMs: 200,
+  secondPauseMs: 50,
   /** A connection that has been silent for this long is replaced. */
   reopenMs: 10_000,
   /**

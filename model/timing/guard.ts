@@ -48,7 +48,7 @@ export const GUARD = {
    * After a connection has closed, the guard waits this long before it refreshes its list of peers. A failover may be
    * in progress, and the refresh would slow it down.
    */
-  failoverMs: 500,
+  refreshDelayMs: 500,
   /** The length of one CLIENT PAUSE. */
   pauseMs: 1000,
   /** down-after for a lost or stopped master, and for a busy master. The final digit 1 shows that the guard set it. */

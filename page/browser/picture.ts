@@ -102,19 +102,19 @@ function linksView({ height, links }: Picture): Piece {
         { class: `link ${link.state}`, key: link.to, "data-link": link.to },
         h("path", { class: "wire", d: wire(link) }),
         h("path", { class: "flow", d: wire(link) }),
-        h("path", { class: "tip", d: `M8 ${link.at - 5}L1 ${link.at}L8 ${link.at + 5}` }),
+        h("path", { class: "tip", d: `M8 ${link.toY - 5}L1 ${link.toY}L8 ${link.toY + 5}` }),
       ),
     ),
   );
 }
 
 /** The path of a replication link: out of the master's right edge, up or down, and into the replica. */
-function wire({ from, at, reach }: Link): string {
+function wire({ fromY, toY, reach }: Link): string {
   // The links leave the master at slightly different heights, so that they do not overlap.
-  const turn = at > from ? 1 : -1;
-  const start = from + turn * Math.min(18, reach / 3);
+  const turn = toY > fromY ? 1 : -1;
+  const start = fromY + turn * Math.min(18, reach / 3);
   const radius = 9;
-  return `M0 ${start}H${reach - radius}Q${reach} ${start} ${reach} ${start + turn * radius}V${at - turn * radius}Q${reach} ${at} ${reach - radius} ${at}H3`;
+  return `M0 ${start}H${reach - radius}Q${reach} ${start} ${reach} ${start + turn * radius}V${toY - turn * radius}Q${reach} ${toY} ${reach - radius} ${toY}H3`;
 }
 
 /** For each arrow: its current y coordinate, and the ID of its pending animation frame (0 if it is not moving). */

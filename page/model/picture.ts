@@ -23,9 +23,9 @@ export interface Card {
 
 export interface Link {
   readonly to: string;
-  /** the y coordinates of the middle of the master's card (`from`) and of the replica's card (`at`) */
-  readonly from: number;
-  readonly at: number;
+  /** the y coordinates of the middle of the master's card (`fromY`) and of the replica's card (`toY`) */
+  readonly fromY: number;
+  readonly toY: number;
   /** how far the line extends to the right of the pods; larger for a replica further from the master */
   readonly reach: number;
   readonly state: "live" | "syncing" | "down";
@@ -68,7 +68,7 @@ export function pictureOf(group: GroupDetail): Picture {
     if (masterAt < 0 || at === masterAt || redis?.state !== "up" || redis.role !== "replica" || redis.of !== group.master) return;
     const distance = Math.abs(at - masterAt) - 1;
     const reach = Math.min(REACH.first + REACH.each * distance, REACH.most);
-    links.push({ to: pod, from: middle(masterAt), at: middle(at), reach, state: linkState(redis) });
+    links.push({ to: pod, fromY: middle(masterAt), toY: middle(at), reach, state: linkState(redis) });
   });
   const selectedAt = shown.findIndex(({ pod }) => pod === group.service.leadsTo);
   const selected = shown[selectedAt];

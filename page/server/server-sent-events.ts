@@ -6,7 +6,7 @@
 
 import type { GroupView } from "../../handlers/group.ts";
 import { steadyNow } from "../../model/clock.ts";
-import { readAgain } from "../../model/derived.ts";
+import { memoizeByVersion } from "../../model/derived.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { withoutInvisible } from "../../model/invisible.ts";
 import { MESSAGE, type Replica, TICK_MS } from "../wire.ts";
@@ -81,7 +81,7 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
 
   const newsAfter = (seq: number): string => message(MESSAGE.news, JSON.stringify(source.news.after(seq)));
   /** The message with all notices, for new readers. It is cached until another notice arrives. */
-  const allNews = readAgain(
+  const allNews = memoizeByVersion(
     () => source.news.newest,
     () => newsAfter(0),
   );

@@ -21,7 +21,7 @@ const AT_ONCE = ["--appendfsync", "always"];
  * Runs the server once as a master: executes the commands, which must succeed, and then kills the server or shuts it
  * down.
  */
-async function live(
+async function runOnce(
   pod: Pod,
   words: readonly string[],
   commands: readonly string[],
@@ -73,55 +73,55 @@ interface Case {
 const CASES: readonly Case[] = [
   {
     title: "AOF switched on over a snapshot",
-    before: (pod) => live(pod, OFF, ["set a 1", "save"]),
+    before: (pod) => runOnce(pod, OFF, ["set a 1", "save"]),
     words: ON,
     a: "1",
   },
   {
     title: "AOF switched off over an AOF alone",
-    before: (pod) => live(pod, [...ON, ...NEVER_SAVES], ["set a 1"]),
+    before: (pod) => runOnce(pod, [...ON, ...NEVER_SAVES], ["set a 1"]),
     words: [...OFF, ...NEVER_SAVES],
     a: "1",
   },
   {
     title: "AOF newer than the snapshot, both kept",
-    before: (pod) => live(pod, ON, ["set a 1", "save", "set a 2"]),
+    before: (pod) => runOnce(pod, ON, ["set a 1", "save", "set a 2"]),
     words: ON,
     a: "2",
   },
   {
     title: "AOF newer than the snapshot, switched off",
-    before: (pod) => live(pod, ON, ["set a 1", "save", "set a 2"]),
+    before: (pod) => runOnce(pod, ON, ["set a 1", "save", "set a 2"]),
     words: OFF,
     a: "2",
   },
   {
     title: "AOF off for a while, on again",
     before: async (pod) => {
-      await live(pod, ON, ["set a 1"]);
+      await runOnce(pod, ON, ["set a 1"]);
       await untilOld(pod);
-      await live(pod, OFF, ["set a 2", "save"]);
+      await runOnce(pod, OFF, ["set a 2", "save"]);
     },
     words: ON,
     a: "2",
   },
   {
     title: "AOF switched off at run time, and an orderly end",
-    before: (pod) => live(pod, ON, ["set a 1", "config set appendonly no", "set a 2"], "stop"),
+    before: (pod) => runOnce(pod, ON, ["set a 1", "config set appendonly no", "set a 2"], "stop"),
     words: ON,
     a: "2",
   },
   {
     title: "a crash in the first rewrite of the AOF",
-    before: (pod) => live(pod, OFF, ["set a 1", "save", SLOW, "config set appendonly yes"]),
+    before: (pod) => runOnce(pod, OFF, ["set a 1", "save", SLOW, "config set appendonly yes"]),
     words: ON,
     a: "1",
   },
   {
     title: "an AOF of an empty server beside a full snapshot",
     before: async (pod) => {
-      await live(pod, OFF, ["set a 1", "save"]);
-      await live(pod, [...ON, ...NEVER_SAVES, "--dbfilename", "other.rdb"], []);
+      await runOnce(pod, OFF, ["set a 1", "save"]);
+      await runOnce(pod, [...ON, ...NEVER_SAVES, "--dbfilename", "other.rdb"], []);
     },
     words: ON,
     a: "1",
@@ -129,8 +129,8 @@ const CASES: readonly Case[] = [
   {
     title: "a snapshot of an empty server beside a full AOF",
     before: async (pod) => {
-      await live(pod, [...ON, ...NEVER_SAVES], ["set a 1"]);
-      await live(pod, [...OFF, "--appenddirname", "other"], ["save"]);
+      await runOnce(pod, [...ON, ...NEVER_SAVES], ["set a 1"]);
+      await runOnce(pod, [...OFF, "--appenddirname", "other"], ["save"]);
     },
     words: ON,
     a: "1",
@@ -138,7 +138,7 @@ const CASES: readonly Case[] = [
   {
     title: "an empty AOF folder, and files of broken copies",
     before: async (pod) => {
-      await live(pod, OFF, ["set a 1", "save"]);
+      await runOnce(pod, OFF, ["set a 1", "save"]);
       await mkdir(join(pod.data, "appendonlydir"));
       for (const name of ["temp-17.rdb", "temp-rewriteaof-18.aof", "appendonlydir/temp-appendonly.aof.incr"])
         await writeFile(join(pod.data, name), "half");
@@ -148,7 +148,7 @@ const CASES: readonly Case[] = [
   },
   {
     title: "names with spaces",
-    before: (pod) => live(pod, ["--dbfilename", "my data.rdb"], ["set a 1", "save"]),
+    before: (pod) => runOnce(pod, ["--dbfilename", "my data.rdb"], ["set a 1", "save"]),
     words: [...ON, "--dbfilename", "my data.rdb", "--appendfilename", "my file.aof", "--appenddirname", "my folder"],
     a: "1",
   },
@@ -200,7 +200,7 @@ test.concurrent.each([...SUPPORTED])("%s: a restart without writes does not chan
   const sandbox = await Sandbox.make(await serverBinary(name));
   try {
     const pod = await sandbox.pod();
-    await live(pod, ON, ["set a 1"]);
+    await runOnce(pod, ON, ["set a 1"]);
     const times: (number | undefined)[] = [];
     for (const message of ["first start", "second start"]) {
       pod.startRedis([...ON, ...AT_ONCE]);
@@ -238,8 +238,8 @@ describe("a data folder that cannot be used is refused", () => {
     const sandbox = await Sandbox.make(await serverBinary(SUPPORTED[0]));
     try {
       const pod = await sandbox.pod();
-      await live(pod, OFF, ["set a 1", "save"]);
-      await live(pod, ON, ["set a 2"]);
+      await runOnce(pod, OFF, ["set a 1", "save"]);
+      await runOnce(pod, ON, ["set a 2"]);
       const folder = join(pod.data, "appendonlydir");
       const files = await readdir(folder);
       for (const name of files.filter((one) => one.endsWith(".aof"))) await rm(join(folder, name));

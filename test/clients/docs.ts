@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { extname, join } from "node:path";
 import { circumstances, replaceBetween, splitTable, table } from "../../bench/markdown.ts";
-import { CONFIGS, type Config, known, PROGRAMS, settingsOf, versionOf } from "./programs.ts";
+import { CONFIGS, type Config, PROGRAMS, programOf, settingsOf, versionOf } from "./programs.ts";
 import { type Results, samplesOf } from "./results.ts";
 import type { Sample } from "./trial.ts";
 
@@ -39,7 +39,7 @@ function fill(file: string, parts: Readonly<Record<string, string>>): void {
 
 /** The recommended settings, copied from the source of the measured program. */
 export function settingsBlock(name: string): string {
-  const { title, source } = known(name);
+  const { title, source } = programOf(name);
   return `${title} ${versionOf(name)}:\n\n\`\`\`${FENCES[extname(source)] ?? ""}\n${settingsOf(name)}\n\`\`\``;
 }
 

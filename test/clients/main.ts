@@ -6,7 +6,7 @@ import { parseArgs } from "node:util";
 import { messageOf, say } from "../e2e/lib/wait.ts";
 import { writeDocs } from "./docs.ts";
 import type { Environment } from "./environment.ts";
-import { build, CONFIGS, type Config, known, PROGRAMS } from "./programs.ts";
+import { build, CONFIGS, type Config, PROGRAMS, programOf } from "./programs.ts";
 import { about, continued, readResults, writeResults } from "./results.ts";
 import { trial } from "./trial.ts";
 
@@ -31,7 +31,7 @@ const { values } = parseArgs({
 });
 
 const clients = values.only.split(",");
-for (const name of clients) known(name);
+for (const name of clients) programOf(name);
 const configs = values.configs.split(",").map((name): Config => {
   const found = CONFIGS.find((config) => config === name);
   if (found === undefined) throw new Error(`--configs ${name}: there are ${CONFIGS.join(", ")}`);
@@ -56,8 +56,8 @@ const results =
 const options = { configs, writers: Number(values.writers), pauseMs: Number(values.pause) };
 // A benchmark at full speed would slow the other clients down, so it runs alone.
 const batches = [
-  clients.filter((name) => known(name).benchmark !== true),
-  ...clients.filter((name) => known(name).benchmark === true).map((name) => [name]),
+  clients.filter((name) => programOf(name).benchmark !== true),
+  ...clients.filter((name) => programOf(name).benchmark === true).map((name) => [name]),
 ].filter((batch) => batch.length > 0);
 let failed = 0;
 try {

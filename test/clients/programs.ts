@@ -141,7 +141,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
 
 /** The pinned version. */
 export function versionOf(name: string): string {
-  const [file, pattern] = known(name).pin;
+  const [file, pattern] = programOf(name).pin;
   const version = pattern.exec(readFileSync(at(name, file), "utf8"))?.[1];
   if (version === undefined) throw new Error(`${file} of ${name} pins no version`);
   return version;
@@ -149,7 +149,7 @@ export function versionOf(name: string): string {
 
 /** The recommended settings from the program's source, without their indentation. */
 export function settingsOf(name: string): string {
-  const text = readFileSync(at(name, known(name).source), "utf8");
+  const text = readFileSync(at(name, programOf(name).source), "utf8");
   const found = /^.*docs:begin\n([\s\S]*?)\n.*docs:end/m.exec(text)?.[1];
   if (found === undefined) throw new Error(`${name} has no settings between docs:begin and docs:end`);
   const lines = found.split("\n");
@@ -157,7 +157,7 @@ export function settingsOf(name: string): string {
   return lines.map((line) => line.slice(indent)).join("\n");
 }
 
-export function known(name: string): Program {
+export function programOf(name: string): Program {
   const program = PROGRAMS[name];
   if (program === undefined) throw new Error(`no client is called ${name}; there are ${Object.keys(PROGRAMS).join(", ")}`);
   return program;
@@ -165,7 +165,7 @@ export function known(name: string): Program {
 
 /** Builds a program. The error says what the machine must have. The first build of redis-rs takes minutes. */
 export async function build(name: string): Promise<void> {
-  const { build: commands, needs } = known(name);
+  const { build: commands, needs } = programOf(name);
   for (const [program = "", ...args] of commands) {
     try {
       await run(program, args, { cwd: at(name), timeout: BUILD_MS, env: { ...process.env, CGO_ENABLED: "0" } });

@@ -57,10 +57,10 @@ export class Running {
     const running = new Running(name, config, spawn(program, args, { env, stdio: ["pipe", "pipe", "pipe"] }));
     const limit = Date.now() + START_MS;
     while (!running.lines.some((line) => "ready" in line)) {
-      if (running.#ended !== undefined) throw new Error(`${running.title} ${running.#ended}: ${running.words}`);
+      if (running.#ended !== undefined) throw new Error(`${running.title} ${running.#ended}: ${running.outputTail}`);
       if (Date.now() > limit) {
         running.#child.kill("SIGKILL");
-        throw new Error(`${running.title} did not begin in ${START_MS} ms: ${running.words}`);
+        throw new Error(`${running.title} did not begin in ${START_MS} ms: ${running.outputTail}`);
       }
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
@@ -72,7 +72,7 @@ export class Running {
   }
 
   /** The last 500 characters of the program's output, without the JSON lines that contract.ts defines. */
-  get words(): string {
+  get outputTail(): string {
     return this.#other.join("").slice(-500);
   }
 

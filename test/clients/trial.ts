@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf, say } from "../e2e/lib/wait.ts";
 import type { Environment } from "./environment.ts";
 import { type Measured, measure } from "./measure.ts";
-import { CONFIGS, type Config, known } from "./programs.ts";
+import { CONFIGS, type Config, programOf } from "./programs.ts";
 import { Running, type RunOptions } from "./running.ts";
 
 export interface Sample extends Measured {
@@ -47,13 +47,13 @@ export async function trial(environment: Environment, fault: string, options: Tr
   const stall = watchStall();
   try {
     for (const { client, config } of wanted) {
-      const command = environment.place(await known(client).start());
+      const command = environment.place(await programOf(client).start());
       const { writers, pauseMs } = options;
       running.push(await begin(client, command, { target: environment.target, config, writers, pauseMs }));
     }
     await sleep(WARM_MS);
     for (const one of running)
-      if (one.lastAckAt === 0) throw new Error(`${one.title} wrote nothing before the fault: ${one.words}`);
+      if (one.lastAckAt === 0) throw new Error(`${one.title} wrote nothing before the fault: ${one.outputTail}`);
     stall.reset();
     const faultAtMs = Date.now();
     await environment.fault(fault);
@@ -64,9 +64,9 @@ export async function trial(environment: Environment, fault: string, options: Tr
     await Promise.all(running.map(async (one) => await one.stop()));
     const samples: Sample[] = [];
     for (const one of running) {
-      const writers = known(one.name).benchmark === true ? 1 : options.writers;
+      const writers = programOf(one.name).benchmark === true ? 1 : options.writers;
       const measured = measure(one.lines, one.stamps, { faultAtMs, endMs, writers, stuckAfterMs: STUCK_AFTER_MS });
-      const lost = known(one.name).benchmark === true ? undefined : (await environment.missing(one.keys)).length;
+      const lost = programOf(one.name).benchmark === true ? undefined : (await environment.missing(one.keys)).length;
       samples.push({ client: one.name, config: one.config, fault, ...measured, lost });
     }
     return { fault, samples, strays, stallMs: stall.worst() };

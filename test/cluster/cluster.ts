@@ -10,7 +10,7 @@ export { buildProjectImages, type ProjectImage, projectImageName } from "./image
 export { DEFAULT_NAME, down, type UpOptions, up } from "./lifecycle.ts";
 export {
   auditLogPaths,
-  type Choice,
+  type ClusterOption,
   certificateFiles,
   heal,
   kubeconfigPath,

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { connectApi } from "./api.ts";
 import { type Layout, nodeOf } from "./layout.ts";
 import { DEFAULT_NAME } from "./lifecycle.ts";
-import type { Choice } from "./operate.ts";
+import type { ClusterOption } from "./operate.ts";
 import { commandOf } from "./process.ts";
 import { runningLayout } from "./state.ts";
 
@@ -14,7 +14,12 @@ type Pod = {
 };
 
 /** Returns the process ID, on the host, of a running container's first process. The container may be a sidecar. */
-export async function containerPid(namespace: string, pod: string, container: string, choice: Choice = {}): Promise<number> {
+export async function containerPid(
+  namespace: string,
+  pod: string,
+  container: string,
+  choice: ClusterOption = {},
+): Promise<number> {
   const layout = runningLayout(choice.name ?? DEFAULT_NAME);
   const { node, id } = await findContainer(layout, namespace, pod, container);
   const file = join(nodeOf(layout, node).dir, "run/containerd/io.containerd.runtime.v2.task/k8s.io", id, "init.pid");
@@ -27,7 +32,7 @@ export async function containerProcesses(
   namespace: string,
   pod: string,
   container: string,
-  choice: Choice = {},
+  choice: ClusterOption = {},
 ): Promise<{ pid: number; command: string[] }[]> {
   const first = await containerPid(namespace, pod, container, choice);
   const groups = readFileSync(`/proc/${first}/cgroup`, "utf8")
@@ -75,7 +80,7 @@ export async function limitMemory(
   pod: string,
   container: string,
   bytes: number,
-  choice: Choice = {},
+  choice: ClusterOption = {},
 ): Promise<void> {
   const { folder, isV1 } = cgroupOf(await containerPid(namespace, pod, container, choice), "memory");
   writeFileSync(join(folder, isV1 ? "memory.limit_in_bytes" : "memory.max"), String(bytes));

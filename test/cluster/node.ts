@@ -61,12 +61,12 @@ export async function importImages(binaries: Binaries, node: NodeMachine, archiv
 }
 
 /** Starts the kubelet and kube-proxy of a node, in the mount namespace of the node's containerd. */
-export async function startKubelet(layout: Layout, binaries: Binaries, node: NodeMachine, containerdPid: number): Promise<void> {
+export async function startKubelet(layout: Layout, binaries: Binaries, node: NodeMachine, restartLoopPid: number): Promise<void> {
   const kubeconfig = join(node.dir, "kubelet.kubeconfig");
   writeKubeconfig(layout, node.name, innerServer(layout), kubeconfig);
   const config = join(node.dir, "kubelet.json");
   writeFileSync(config, JSON.stringify(kubeletConfig(layout, node, readRecord(layout.name)?.restartBackoffMaxS), null, 2));
-  const inside = { mountsOf: containerdPid };
+  const inside = { mountsOf: restartLoopPid };
   await startInside(
     layout,
     node,

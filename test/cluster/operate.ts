@@ -18,43 +18,43 @@ import { readRecord, runningLayout } from "./state.ts";
 const QUICK_START = { GOMAXPROCS: "1", GOGC: "off", GOMEMLIMIT: "256MiB" };
 
 /** The cluster that a function works on, by its name. Without a name: DEFAULT_NAME. */
-export type Choice = { name?: string };
+export type ClusterOption = { name?: string };
 
-function layoutFor(choice: Choice): ReturnType<typeof runningLayout> {
+function layoutFor(choice: ClusterOption): ReturnType<typeof runningLayout> {
   return runningLayout(choice.name ?? DEFAULT_NAME);
 }
 
-async function binariesFor(choice: Choice): ReturnType<typeof buildBinaries> {
+async function binariesFor(choice: ClusterOption): ReturnType<typeof buildBinaries> {
   const record = readRecord(layoutFor(choice).name);
   if (record === undefined) throw new Error(`the cluster ${choice.name ?? DEFAULT_NAME} no longer exists`);
   return record.binaries ?? (await buildBinaries(record.kubernetes));
 }
 
 /** Returns the kubeconfig of a cluster's administrator, for programs on this machine. */
-export function kubeconfigPath(choice: Choice = {}): string {
+export function kubeconfigPath(choice: ClusterOption = {}): string {
   return layoutFor(choice).kubeconfig;
 }
 
 /** Returns the files of the API server's audit log, the oldest first. Needs a cluster started with `auditLog`. */
-export function auditLogPaths(choice: Choice = {}): string[] {
+export function auditLogPaths(choice: ClusterOption = {}): string[] {
   return auditLogFiles(layoutFor(choice));
 }
 
 /** Returns the paths of a component's client certificate and key. certs.ts lists the components, such as "admin". */
-export function certificateFiles(part: string, choice: Choice = {}): { cert: string; key: string } {
+export function certificateFiles(part: string, choice: ClusterOption = {}): { cert: string; key: string } {
   const { certs } = layoutFor(choice);
   return { cert: join(certs, `${part}.crt`), key: join(certs, `${part}.key`) };
 }
 
 /** Returns the names of a cluster's nodes. */
-export function nodeNames(choice: Choice = {}): string[] {
+export function nodeNames(choice: ClusterOption = {}): string[] {
   return layoutFor(choice).nodes.map((node) => node.name);
 }
 
 /** Returns the program, the arguments and the environment to run kubectl with the cluster. */
 export async function kubectlCommand(
   args: readonly string[],
-  choice: Choice = {},
+  choice: ClusterOption = {},
 ): Promise<{ command: string; args: string[]; env: NodeJS.ProcessEnv }> {
   const binaries = await binariesFor(choice);
   const layout = layoutFor(choice);
@@ -64,13 +64,13 @@ export async function kubectlCommand(
 }
 
 /** Runs kubectl until it ends, for example `kubectl(["apply", "-f", "-"], { input: yaml })`. */
-export async function kubectl(args: readonly string[], options: Choice & RunOptions = {}): Promise<RunResult> {
+export async function kubectl(args: readonly string[], options: ClusterOption & RunOptions = {}): Promise<RunResult> {
   const wanted = await kubectlCommand(args, options);
   return await run(wanted.command, wanted.args, { timeoutMs: 120_000, ...options, env: wanted.env });
 }
 
 /** Loads images onto every node: names of images that the tool can make ("redis:8") or tar files (docker-archives). */
-export async function load(images: readonly string[], choice: Choice = {}): Promise<void> {
+export async function load(images: readonly string[], choice: ClusterOption = {}): Promise<void> {
   const layout = layoutFor(choice);
   const binaries = await binariesFor(choice);
   const archives = await archivesOf(images);
@@ -78,19 +78,19 @@ export async function load(images: readonly string[], choice: Choice = {}): Prom
 }
 
 /** Disconnects a machine (a node or "control-plane") from all others. No connection is closed. */
-export async function partition(machine: string, choice: Choice = {}): Promise<void> {
+export async function partition(machine: string, choice: ClusterOption = {}): Promise<void> {
   const layout = layoutFor(choice);
   await setConnected(layout, machineOf(layout, machine), false);
 }
 
 /** Ends a partition. */
-export async function heal(machine: string, choice: Choice = {}): Promise<void> {
+export async function heal(machine: string, choice: ClusterOption = {}): Promise<void> {
   const layout = layoutFor(choice);
   await setConnected(layout, machineOf(layout, machine), true);
 }
 
 /** The command line that runs a program in the network of a machine (a node or "control-plane"). */
-export function nodeCommand(machine: string, command: readonly string[], choice: Choice = {}): string[] {
+export function nodeCommand(machine: string, command: readonly string[], choice: ClusterOption = {}): string[] {
   return insideMachine(machineOf(layoutFor(choice), machine), command);
 }
 
@@ -98,14 +98,14 @@ export function nodeCommand(machine: string, command: readonly string[], choice:
 export async function nodeExec(
   machine: string,
   command: readonly string[],
-  options: Choice & RunOptions = {},
+  options: ClusterOption & RunOptions = {},
 ): Promise<RunResult> {
   const [program = "", ...args] = nodeCommand(machine, command, options);
   return await run(program, args, options);
 }
 
 /** Kills everything on a node at once and disconnects it, like a power failure. Its disk stays. */
-export async function poweroff(name: string, choice: Choice = {}): Promise<void> {
+export async function poweroff(name: string, choice: ClusterOption = {}): Promise<void> {
   const layout = layoutFor(choice);
   const node = nodeOf(layout, name);
   await setConnected(layout, node, false);
@@ -113,7 +113,7 @@ export async function poweroff(name: string, choice: Choice = {}): Promise<void>
 }
 
 /** Starts a node again after `poweroff`. */
-export async function poweron(name: string, choice: Choice = {}): Promise<void> {
+export async function poweron(name: string, choice: ClusterOption = {}): Promise<void> {
   const layout = layoutFor(choice);
   const node = nodeOf(layout, name);
   const binaries = await binariesFor(choice);
@@ -123,7 +123,7 @@ export async function poweron(name: string, choice: Choice = {}): Promise<void> 
 }
 
 /** Sends a signal to a daemon of a machine, for example SIGSTOP to the "kube-apiserver" of "control-plane". */
-export function signalDaemon(machine: string, daemon: string, signal: NodeJS.Signals, choice: Choice = {}): void {
+export function signalDaemon(machine: string, daemon: string, signal: NodeJS.Signals, choice: ClusterOption = {}): void {
   const pid = daemonPid(machineOf(layoutFor(choice), machine), daemon);
   if (pid === undefined) throw new Error(`no ${daemon} runs on ${machine}`);
   process.kill(pid, signal);

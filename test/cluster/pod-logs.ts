@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { DEFAULT_NAME } from "./lifecycle.ts";
-import type { Choice } from "./operate.ts";
+import type { ClusterOption } from "./operate.ts";
 import { runningLayout } from "./state.ts";
 
 /**
@@ -11,7 +11,7 @@ import { runningLayout } from "./state.ts";
 export type PodLog = { namespace: string; pod: string; container: string; path: string };
 
 /** Returns the container logs of all existing pods, including logs from before a container's restart. */
-export function podLogs(choice: Choice = {}): PodLog[] {
+export function podLogs(choice: ClusterOption = {}): PodLog[] {
   return runningLayout(choice.name ?? DEFAULT_NAME).nodes.flatMap(({ dir }) => logsBelow(join(dir, "log", "pods")));
 }
 

@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import { REDIS_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { eventsSoFar } from "./lib/events.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
@@ -86,5 +86,5 @@ test("a user's redis.conf, args and CONFIG SET apply on every pod, also after a 
   await waitUntil("the restarted server to have the settings", WHOLE_MS, async () => {
     await eachHas(group, { ...IN_FORCE, ...CHANGED });
   });
-  expect((await verdict(group)).missing).toBeLessThanOrEqual(8);
+  expect((await verdict(group)).missing).toBeLessThanOrEqual(KILL_LOST);
 });

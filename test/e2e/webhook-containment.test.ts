@@ -73,12 +73,15 @@ test("with both replicas dead: un-annotated objects are untouched, annotated pod
  * Returns the node of each pod in a namespace, and the lowest restart count of the pod's containers. Includes the pod's
  * UID, so that the test can tell a restarted pod from a replaced pod.
  */
-async function startsOf(k8s: K8s, namespace: string): Promise<{ uid: string; at: string; starts: number; running: boolean }[]> {
+async function restartsOf(
+  k8s: K8s,
+  namespace: string,
+): Promise<{ uid: string; at: string; restarts: number; running: boolean }[]> {
   const { items } = await k8s.kube.list<Pod>(PATH.pods(namespace));
   return items.map(({ metadata, spec, status }) => ({
     uid: metadata?.uid ?? "",
     at: `${metadata?.name} on ${spec?.nodeName}`,
-    starts: Math.min(...(status?.containerStatuses ?? []).map(({ restartCount }) => restartCount ?? 0)),
+    restarts: Math.min(...(status?.containerStatuses ?? []).map(({ restartCount }) => restartCount ?? 0)),
     running: (status?.containerStatuses ?? []).every(({ state }) => state?.running !== undefined),
   }));
 }
@@ -102,17 +105,17 @@ test("with both replicas dead all nodes are restarted: every pod comes back, inj
     await k8s.kube.create(PATH.deployments(namespace), deployment("plain", 2));
     await k8s.kube.create(PATH.deployments(namespace), deployment("group", 2, ANNOTATED));
     await Promise.all(["plain", "group"].map(async (name) => await untilReady(k8s, namespace, name, 2, 90_000)));
-    const before = await startsOf(k8s, namespace);
+    const before = await restartsOf(k8s, namespace);
     await scaleRedisHa(k8s, 0);
     try {
       await Promise.all(nodes.map(async (node) => await poweroff(node, where)));
       await Promise.all(nodes.map(async (node) => await poweron(node, where)));
       // A node restart needs no admission: the same pods run again, with the injected parts.
       await waitUntil("all pods started anew", 150_000, async () => {
-        const now = await startsOf(k8s, namespace);
+        const now = await restartsOf(k8s, namespace);
         expect(now.map(({ uid }) => uid).toSorted()).toEqual(before.map(({ uid }) => uid).toSorted());
         const late = now.filter(
-          ({ uid, starts, running }) => !running || starts <= (before.find((one) => one.uid === uid)?.starts ?? 0),
+          ({ uid, restarts, running }) => !running || restarts <= (before.find((one) => one.uid === uid)?.restarts ?? 0),
         );
         if (late.length > 0) throw new Error(`not yet: ${late.map(({ at }) => at).join(", ")}; ${await nodesOf(k8s)}`);
       });

@@ -36,7 +36,7 @@ async function underLoad(k8s: K8s, what: string, act: () => Promise<void>): Prom
   });
 }
 
-async function untilWhole(k8s: K8s): Promise<void> {
+async function untilRolledOut(k8s: K8s): Promise<void> {
   await waitUntil("two ready replicas and no other", 90_000, async () => {
     const { status, spec } = await k8s.kube.get<Deployment>(PATH.deployments(SYSTEM, "redis-ha"));
     const items = await webhookPods(k8s);
@@ -46,27 +46,27 @@ async function untilWhole(k8s: K8s): Promise<void> {
 }
 
 test("a rolling update of redis-ha", async ({ k8s }) => {
-  await untilWhole(k8s);
+  await untilRolledOut(k8s);
   await underLoad(k8s, "rolling update", async () => {
     await k8s.kubectl(["-n", SYSTEM, "rollout", "restart", "deployment/redis-ha"]);
     await k8s.kubectl(["-n", SYSTEM, "rollout", "status", "deployment/redis-ha", "--timeout=120s"], { timeoutMs: 130_000 });
-    await untilWhole(k8s);
+    await untilRolledOut(k8s);
   });
 });
 
 test("kubectl delete pod of each replica", async ({ k8s }) => {
-  await untilWhole(k8s);
+  await untilRolledOut(k8s);
   await underLoad(k8s, "delete of either replica", async () => {
     const items = await webhookPods(k8s);
     for (const { metadata } of items) {
       await k8s.kubectl(["-n", SYSTEM, "delete", "pod", metadata?.name ?? ""]);
-      await untilWhole(k8s);
+      await untilRolledOut(k8s);
     }
   });
 });
 
 test("the Secret with the certificates deleted, then spoiled", async ({ k8s }) => {
-  await untilWhole(k8s);
+  await untilRolledOut(k8s);
   const secret = PATH.secrets(SYSTEM, "redis-ha-webhook-tls");
   const state = async (): Promise<string> => {
     const { metadata, data } = await k8s.kube.get<{ metadata: { uid: string }; data: Record<string, string> }>(secret);
@@ -133,13 +133,13 @@ async function longestWithoutLeader(k8s: K8s, work: () => Promise<void>): Promis
 }
 
 test("back to the version with one Deployment, and the upgrade to two", async ({ k8s }) => {
-  await untilWhole(k8s);
+  await untilRolledOut(k8s);
   try {
     await underLoad(k8s, "one Deployment, then two", async () => {
       for (const [what, change] of Object.entries({ "to one": asOneDeployment, "to two": install })) {
         const without = await longestWithoutLeader(k8s, async () => {
           await change(k8s);
-          await untilWhole(k8s);
+          await untilRolledOut(k8s);
         });
         say(`${what}: no leader for ${without.toFixed(0)} ms`);
         // Allow twice the duration of the Lease, because pods start slowly on a busy machine.

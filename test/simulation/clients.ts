@@ -52,7 +52,7 @@ export class Writer {
   }
 
   /** Runs `late` after MAX_WAIT_MS, unless the current write or attempt to connect has ended before. */
-  #timeLimitMs(late: () => void): void {
+  #onTimeout(late: () => void): void {
     const turn = this.#turn;
     this.proc.after(MAX_WAIT_MS, () => {
       if (turn === this.#turn) late();
@@ -66,7 +66,7 @@ export class Writer {
       return;
     }
     const turn = ++this.#turn;
-    this.#timeLimitMs(() => this.#retry(`no connection to ${ip}`));
+    this.#onTimeout(() => this.#retry(`no connection to ${ip}`));
     this.#network.dial(this.proc, ip, REDIS_PORT, (end) => {
       if (turn !== this.#turn) {
         if (end instanceof End) end.close();
@@ -85,7 +85,7 @@ export class Writer {
     const turn = ++this.#turn;
     this.#count += 1;
     const write = `${this.#name}-${this.#count}`;
-    this.#timeLimitMs(() => this.#retry("no answer"));
+    this.#onTimeout(() => this.#retry("no answer"));
     end.onMessage = (message) => {
       const [reply] = (message as Answers).replies ?? [];
       if (turn !== this.#turn || reply === undefined) return;

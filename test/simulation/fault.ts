@@ -4,7 +4,7 @@
 export type Target = "master" | "replica" | "other replica" | "0" | "1" | "2";
 export type Who = "leader" | "follower";
 /** What the fault "split" can isolate together with the chosen pods: a handler, the API server or a client. */
-export type Apart = Who | "api" | "client";
+export type HostRole = Who | "api" | "client";
 
 export type Fault = { readonly at: number } & (
   | { readonly kind: "kill redis"; readonly target: Target }
@@ -57,7 +57,7 @@ export type Fault = { readonly at: number } & (
       readonly kind: "split";
       /** the pods on one side of the partition; `with` adds handlers, the API server or a client to that side */
       readonly side: readonly Target[];
-      readonly with: readonly Apart[];
+      readonly with: readonly HostRole[];
       readonly ms: number;
     }
   | { readonly kind: "power off all"; readonly ms: number }

@@ -18,10 +18,10 @@ import { Workload } from "./cluster/workload.ts";
 import { type Fault, isPlanned } from "./fault.ts";
 import { HandlerReplica } from "./handlers.ts";
 import { layout, podSettings, SENTINELS } from "./layout.ts";
+import { Ledger } from "./ledger.ts";
 import type { Plan } from "./plan.ts";
 import type { RedisServer } from "./servers/redis.ts";
 import type { Shape } from "./shape.ts";
-import { Ledger } from "./verdict.ts";
 import { Network } from "./world/network.ts";
 import type { Host, World } from "./world/world.ts";
 
@@ -191,11 +191,11 @@ export class SimGroup {
   }
 
   /**
-   * Tells the check for lost writes (verdict.ts) that this server's pod was force-deleted. The server still runs for a
+   * Tells the check for lost writes (ledger.ts) that this server's pod was force-deleted. The server still runs for a
    * moment, but the handlers may overlook its newest data when they choose a master.
    */
   markDeletedByForce(server: RedisServer, { part }: PodState): void {
-    // Mark a plain Redis as "frozen", so that verdict.ts accepts the loss of its writes. Without the pod object,
+    // Mark a plain Redis as "frozen", so that ledger.ts accepts the loss of its writes. Without the pod object,
     // redis-ha cannot find that server to take over its data.
     this.ledger.troubles.mark(server, part.plain === true ? "frozen" : "slow");
   }

@@ -76,8 +76,8 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
       // Count only long silences, so that a slow network alone does not trigger this mutant.
       change(
         "handlers/observe/silence-watch.ts",
-        "() => this.#trySecond(), CONNECTION.besideMs",
-        "() => { const to = this.#options.endpoint; to.silences = (to.silences ?? 0) + 1; this.#trySecond(); }, CONNECTION.besideMs",
+        "() => this.#trySecond(), CONNECTION.trySecondAfterMs",
+        "() => { const to = this.#options.endpoint; to.silences = (to.silences ?? 0) + 1; this.#trySecond(); }, CONNECTION.trySecondAfterMs",
       ),
       change(
         "handlers/policies/proof.ts",

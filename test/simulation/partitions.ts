@@ -1,6 +1,6 @@
 /** The faults of the network: hosts that cannot reach each other, delays and lost packets. */
 import type { SimPod } from "./cluster/pod.ts";
-import type { Apart } from "./fault.ts";
+import type { HostRole } from "./fault.ts";
 import type { SimGroup } from "./group.ts";
 import type { RedisServer } from "./servers/redis.ts";
 import type { Trouble } from "./troubles.ts";
@@ -31,17 +31,17 @@ export class Partitions {
   }
 
   /**
-   * Marks Redis processes as faulty for the check of lost writes (verdict.ts). Returns a function that ends the mark.
+   * Marks Redis processes as faulty for the check of lost writes (ledger.ts). Returns a function that ends the mark.
    */
-  troubles(servers: readonly RedisServer[], kind: Trouble["kind"]): () => void {
+  markServers(servers: readonly RedisServer[], kind: Trouble["kind"]): () => void {
     const begun = servers.map((server) => this.#group.ledger.troubles.mark(server, kind));
     return () => {
       for (const trouble of begun) trouble.to = this.#group.world.now;
     };
   }
 
-  /** Like `troubles`, for all redis processes on these hosts, also for those that start there before the mark ends. */
-  troublesOn(hosts: readonly Host[], kind: Trouble["kind"]): () => void {
+  /** Like `markServers`, for all redis processes on these hosts, also those that start there before the mark ends. */
+  markHosts(hosts: readonly Host[], kind: Trouble["kind"]): () => void {
     return this.#group.ledger.troubles.markHosts(new Set(hosts), kind);
   }
 
@@ -50,20 +50,20 @@ export class Partitions {
    * "parted" if a master there still has enough replicas to take writes, otherwise "cut off". Even a "parted" master
    * can be replaced if the sentinels run in separate pods (ADR 0069).
    */
-  severed(hosts: readonly Host[], reached = hosts): () => void {
+  markPartitioned(hosts: readonly Host[], reached = hosts): () => void {
     // Duplicate the min-replicas-to-write formula (ADR 0069), so that a bug in the product's version is detected.
     const minReplicas = Math.floor((this.#group.shape.replicas - 1) / 2);
     // Count only the current pods. Pods created during the partition do not count as replicas (ADR 0099).
     const writesOn = this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
-    return this.troublesOn(hosts, writesOn ? "parted" : "cut off");
+    return this.markHosts(hosts, writesOn ? "parted" : "cut off");
   }
 
   /**
    * Marks `host` as partitioned if it loses contact with most sentinels. `others` are the hosts that it cannot reach.
    */
-  #partlySevered(host: Host, others: readonly Host[]): () => void {
+  #markIfMajorityLost(host: Host, others: readonly Host[]): () => void {
     const reached = this.#group.nodes.filter((node) => node === host || !others.includes(node));
-    return this.#losesMajority(host, others) ? this.severed([host], reached) : () => undefined;
+    return this.#losesMajority(host, others) ? this.markPartitioned([host], reached) : () => undefined;
   }
 
   #losesMajority(host: Host, others: readonly Host[]): boolean {
@@ -76,23 +76,23 @@ export class Partitions {
    * (`pairs`) from a second. Marks the nodes that lose most sentinels only through this overlap. Returns the functions
    * that end the marks.
    */
-  #severedByBoth(pairs: readonly Pair[]): (() => void)[] {
+  #markOverlaps(pairs: readonly Pair[]): (() => void)[] {
     const { network, nodes } = this.#group;
     return nodes.flatMap((node) => {
       const before = nodes.filter((other) => network.blocked(node, other) || network.blocked(other, node));
       const added = pairs.filter((pair) => pair.includes(node)).flat();
       const isMarked = this.#losesMajority(node, before) || this.#losesMajority(node, added);
-      return isMarked || before.length === 0 ? [] : [this.#partlySevered(node, [...before, ...added])];
+      return isMarked || before.length === 0 ? [] : [this.#markIfMajorityLost(node, [...before, ...added])];
     });
   }
 
   cutOff(host: Host, others: readonly Host[], way: Way, ms: number, from: Others): void {
-    const end = from === "handlers" || from === "api" ? this.#partlySevered(host, others) : this.severed([host]);
+    const end = from === "handlers" || from === "api" ? this.#markIfMajorityLost(host, others) : this.markPartitioned([host]);
     // Also check each of the other hosts: if most sentinels run on `host`, the cut separates them from the majority.
-    const ends = [end, ...others.map((other) => this.#partlySevered(other, [host]))];
+    const ends = [end, ...others.map((other) => this.#markIfMajorityLost(other, [host]))];
     // Mark `host` as "slow", which allows a promotion to overlook its data. A failover does not wait for a replica that
     // was already unreachable for the handlers (ADR 0052).
-    if (from === "handlers" && host !== this.#group.leader?.host) ends.push(this.troublesOn([host], "slow"));
+    if (from === "handlers" && host !== this.#group.leader?.host) ends.push(this.markHosts([host], "slow"));
     const pairs = others
       .filter((other) => other !== host)
       .flatMap((other): Pair[] => [
@@ -106,14 +106,14 @@ export class Partitions {
    * Cuts the network into two parts. A part without a majority of the sentinels may lose writes, because the other part
    * may elect a master.
    */
-  split(pods: readonly SimPod[], apart: readonly Apart[], ms: number): void {
+  split(pods: readonly SimPod[], apart: readonly HostRole[], ms: number): void {
     const { handlers, leader, control, proxies } = this.#group;
     const host = {
       leader: (leader ?? handlers[0])?.host,
       follower: handlers.find((one) => one !== leader)?.host,
       api: control,
       client: proxies.at(-1)?.host,
-    } satisfies Record<Apart, Host | undefined>;
+    } satisfies Record<HostRole, Host | undefined>;
     const here = new Set([...pods.map((pod) => pod.host), ...apart.flatMap((one) => host[one] ?? [])]);
     const there = this.hosts("all").filter((one) => !here.has(one));
     const { sentinelPods } = this.#group;
@@ -122,8 +122,8 @@ export class Partitions {
       const voters = sentinelPods.filter((pod) => here.has(pod.host) === inside).length;
       // Mark the part with most sentinels as "slow": its writes must survive, but a promotion may overlook its servers.
       // A handler in the other part cannot reach them.
-      if (voters * 2 > sentinelPods.length) return this.troublesOn(hosts, "slow");
-      return this.severed(hosts);
+      if (voters * 2 > sentinelPods.length) return this.markHosts(hosts, "slow");
+      return this.markPartitioned(hosts);
     });
     const pairs = [...here].flatMap((one) => there.flatMap((other): Pair[] => [[one, other] as const, [other, one] as const]));
     this.#cut(pairs, ms, ends);
@@ -131,7 +131,7 @@ export class Partitions {
 
   #cut(pairs: readonly Pair[], ms: number, ends: readonly (() => void)[]): void {
     const { network } = this.#group;
-    const moreEnds = this.#severedByBoth(pairs);
+    const moreEnds = this.#markOverlaps(pairs);
     for (const [from, to] of pairs) network.cut(from, to);
     this.#untilOver(ms, () => {
       for (const [from, to] of pairs) network.mend(from, to);
@@ -143,7 +143,7 @@ export class Partitions {
   slow(host: Host, delayMs: number, ms: number): void {
     // If a handler runs on the slow host, mark all hosts: every server's answers reach that handler late.
     const seemSlow = this.hosts("handlers").includes(host) ? this.hosts("all") : [host];
-    const end = this.troublesOn(seemSlow, "slow");
+    const end = this.markHosts(seemSlow, "slow");
     const pairs = this.hosts("all").flatMap((other): Pair[] => [[host, other] as const, [other, host] as const]);
     this.#late(pairs, delayMs, ms, end);
   }
@@ -153,7 +153,7 @@ export class Partitions {
     const from = this.#group.master?.host;
     if (from === undefined || from === to.host) return;
     // Mark the master's host too: a handler on the replica's host gets late answers from every server there.
-    const end = this.troublesOn([from, to.host], "slow");
+    const end = this.markHosts([from, to.host], "slow");
     this.#late([[from, to.host]], delayMs, ms, end);
   }
 

@@ -23,7 +23,7 @@ export class PodFaults {
   freezeRedis(pod: SimPod | undefined, ms: number): void {
     const redis = pod?.redis;
     if (redis === undefined) return;
-    const end = this.#network.troubles([redis], "frozen");
+    const end = this.#network.markServers([redis], "frozen");
     redis.proc.freeze();
     this.#whenOver(ms, () => {
       redis.proc.thaw();
@@ -35,7 +35,7 @@ export class PodFaults {
   occupy(pod: SimPod | undefined, { busyMs, freeMs, ms }: Extract<Fault, { kind: "busy redis" }>): void {
     const redis = pod?.redis;
     if (redis === undefined) return;
-    const end = this.#network.troubles([redis], "frozen");
+    const end = this.#network.markServers([redis], "frozen");
     let over = false;
     const block = (): void => {
       if (over) return;

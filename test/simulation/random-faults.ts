@@ -1,5 +1,5 @@
 /** Draws arbitrary faults for a plan (plan.ts). */
-import type { Apart, Fault, Target } from "./fault.ts";
+import type { Fault, HostRole, Target } from "./fault.ts";
 import type { Random } from "./world/random.ts";
 
 /** Some faults, such as "kill handler at", begin when a handler sends a certain command. Plans pick one of these. */
@@ -83,7 +83,7 @@ const drawLargeFault = (random: Random, at: number): Fault => {
   const side: readonly Target[] = ["master", "replica", "other replica"];
   return random.pick<Fault>([
     { at, kind: "power off all", ms },
-    { at, kind: "split", side, with: random.pick<readonly Apart[]>([["client"], ["client"], ["client", "follower"]]), ms },
+    { at, kind: "split", side, with: random.pick<readonly HostRole[]>([["client"], ["client"], ["client", "follower"]]), ms },
   ]);
 };
 

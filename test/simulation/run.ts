@@ -32,7 +32,7 @@ const BOOTSTRAP_MS = 60_000;
  * Extra time in ms after the last timed fault of `plan.early`, for faults that still wait for a triggering command.
  * After this time, the waiting faults are cancelled.
  */
-const ARMED_MS = 10_000;
+const TRIGGER_WAIT_MS = 10_000;
 const CONVERGE_MS = 60_000;
 /** A run ends when the group has been healthy for this time after the faults, in ms. */
 const CALM_MS = 2500;
@@ -146,7 +146,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   };
 
   const { early = [] } = plan;
-  const settled = early.length === 0 ? 0 : schedule(early) + ARMED_MS;
+  const settled = early.length === 0 ? 0 : schedule(early) + TRIGGER_WAIT_MS;
   if (settled > 0) world.schedule(settled, () => faults.undoAll());
   await world.run(settled + BOOTSTRAP_MS, () => bad() || (world.now > settled && watch.wellMs >= 1000));
   const atStart = urgent();

@@ -2,7 +2,7 @@
  * A situation is a combination of faults that would rarely coincide by chance. Each tests one safety rule of the
  * handlers (a "law" in docs/simulation.md).
  */
-import type { Apart, Fault, Target } from "./fault.ts";
+import type { Fault, HostRole, Target } from "./fault.ts";
 import type { Random } from "./world/random.ts";
 
 type Situation = (random: Random) => Fault[];
@@ -119,7 +119,7 @@ const split: Situation = (random) => {
     ["replica", "other replica"],
     ["master", "other replica"],
   ]);
-  const apart = (["leader", "follower", "api", "client"] as const satisfies readonly Apart[]).filter(() => random.chance(0.3));
+  const apart = (["leader", "follower", "api", "client"] as const satisfies readonly HostRole[]).filter(() => random.chance(0.3));
   const about = Math.max(0, at + round(random.pick([random.between(-200, 200), random.between(0, ms)])));
   const work = random.pick<Fault[]>([
     [],

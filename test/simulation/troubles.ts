@@ -1,5 +1,5 @@
 /**
- * Records when each Redis process had a fault, and when the handlers had no leader. verdict.ts uses these times to
+ * Records when each Redis process had a fault, and when the handlers had no leader. ledger.ts uses these times to
  * decide whether the loss of a write is acceptable.
  */
 import type { RedisServer } from "./servers/redis.ts";

@@ -12,7 +12,7 @@ const PASSWORD = /^(REDIS|VALKEY)(_PASSWORD(_FILE)?|CLI_AUTH)$/;
 const OPTION = /--requirepass\s(?:["']?\$[({]?(\w+))?/;
 
 /** Returns warnings that name the annotation or the Secret to use. `server` is the Redis container of `pod`. */
-export function knownPassword(pod: JsonObject, server: JsonObject, { auth, role, cluster }: GroupSettings): string[] {
+export function passwordWarnings(pod: JsonObject, server: JsonObject, { auth, role, cluster }: GroupSettings): string[] {
   if (auth.kind === "none" || role === "sentinel") return [];
   const secret = auth.kind === "secret" ? `${auth.name}/${auth.key}` : `${secretName(cluster)}/${SECRET_KEY}`;
   const isChosen = at(pod, "metadata", "annotations", ANNOTATION.auth) !== undefined;

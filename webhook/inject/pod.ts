@@ -7,7 +7,7 @@ import { parseSettings } from "../../model/settings.ts";
 import { asObject, asString, at, field, stringMap } from "../json.ts";
 import { checkPod } from "./check.ts";
 import { injectInitContainers } from "./init-containers.ts";
-import { knownPassword } from "./known-password.ts";
+import { passwordWarnings } from "./known-password.ts";
 import { injectAnnotations, injectLabels } from "./labels.ts";
 import { type Operation, Patch } from "./patch.ts";
 import { injectPreStop, injectProbes, injectReadinessGate } from "./probes.ts";
@@ -49,7 +49,7 @@ export function injectPod(value: unknown, context: InjectContext): InjectResult 
   const target = chooseContainer(pod, settings);
   if ("error" in target) errors.push(target.error);
   errors.push(...checkPod(pod, settings, "error" in target ? undefined : asString(field(target.object, "name"))));
-  if (!("error" in target)) warnings.push(...knownPassword(pod, target.object, settings));
+  if (!("error" in target)) warnings.push(...passwordWarnings(pod, target.object, settings));
   const auditAnnotations = { cluster: settings.cluster, role: settings.role };
   if ("error" in target || errors.length > 0) return { operations: [], warnings, errors, auditAnnotations };
 

@@ -3,7 +3,7 @@ import { ENV, INJECTED } from "../../model/names.ts";
 import { asString, covers, field, type JsonObject, named, strings } from "../json.ts";
 import { groupEnv, injectEnv } from "./env.ts";
 import type { Patch } from "./patch.ts";
-import { type PodView, startsWithOurs } from "./view.ts";
+import { containsScript, type PodView } from "./view.ts";
 import { injectMounts, redisMounts } from "./volumes.ts";
 
 /** With this terminationMessagePolicy the kubelet uses the end of the log if a failed container wrote no message. */
@@ -18,7 +18,7 @@ export function injectRedis(view: PodView, patch: Patch, warnings: string[]): vo
   injectEnv(view, patch, object, path, groupEnv(view));
   if (strings(field(object, "command")) === undefined && !KNOWN_IMAGE.test(asString(field(object, "image")) ?? ""))
     warnings.push("redis-ha cannot read ENTRYPOINT and CMD of this image. If the image has its own, copy them into `command`");
-  if (!startsWithOurs(object, INJECTED.redisCommand)) wrapCommand(patch, object, path);
+  if (!containsScript(object, INJECTED.redisCommand)) wrapCommand(patch, object, path);
   injectMounts(patch, object, path, redisMounts(view));
   // A server that refuses its files or settings only logs the reason. With this policy the last log lines get into the
   // pod's status, and the handlers report them in an Event.

@@ -7,7 +7,7 @@ import { aliveProbe } from "./probes.ts";
 import { END_OF_LOG } from "./redis-container.ts";
 import { injectedResources } from "./resources.ts";
 import { sentinelSecurity } from "./security.ts";
-import { type PodView, startsWithOurs } from "./view.ts";
+import { containsScript, type PodView } from "./view.ts";
 import { injectMounts, sentinelMounts } from "./volumes.ts";
 
 /** The timing of the readiness probe of a pod with the role sentinel. */
@@ -44,7 +44,7 @@ export function sentinelSidecar(view: PodView): JsonObject {
 export function injectSentinelRole(view: PodView, patch: Patch, warnings: string[]): void {
   const { object, index } = view.target;
   const path = ["spec", "containers", index];
-  if (!startsWithOurs(object, INJECTED.sentinelCommand)) {
+  if (!containsScript(object, INJECTED.sentinelCommand)) {
     const [command, args] = [strings(field(object, "command")), strings(field(object, "args"))];
     if (command !== undefined || args !== undefined) {
       warnings.push(`container "${shortName(object)}": its command is replaced, since the role is sentinel`);

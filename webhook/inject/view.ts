@@ -61,7 +61,7 @@ function statusTime(status: string | undefined): number | undefined {
  * Whether the container's `command` or `args` already contain this script. This check keeps a second call of the
  * webhook from wrapping the command again. The script is in `args` if another webhook has added its own wrapper.
  */
-export function startsWithOurs(container: JsonObject, script: string): boolean {
+export function containsScript(container: JsonObject, script: string): boolean {
   const words = [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])];
   return words.includes(script);
 }

@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { cached } from "../build/artifact.ts";
-import { type Choice, nodeCommand, nodeExec } from "../operate.ts";
+import { type ClusterOption, nodeCommand, nodeExec } from "../operate.ts";
 import { run } from "../process.ts";
 
 const SOURCE = join(import.meta.dirname, "delay.c");
@@ -16,7 +16,7 @@ const TABLE = "77";
 const READY_MS = 5000;
 
 /** Delays the packets to and from an address by `ms` each. Returns a function that ends the delay. */
-export async function delay(node: string, address: string, ms: number, choice: Choice = {}): Promise<() => Promise<void>> {
+export async function delay(node: string, address: string, ms: number, choice: ClusterOption = {}): Promise<() => Promise<void>> {
   const child = spawn(...(await commandLine(node, ms, choice)));
   const ended = new Promise<void>((resolve) => child.once("close", () => resolve()));
   const ready = new Promise<void>((resolve, reject) => {
@@ -64,7 +64,7 @@ const RULES = (address: string): string[] => [
   `pref 102 from ${address} lookup ${TABLE}`,
 ];
 
-async function ip(node: string, commands: readonly string[], choice: Choice, allowFailure: boolean): Promise<void> {
+async function ip(node: string, commands: readonly string[], choice: ClusterOption, allowFailure: boolean): Promise<void> {
   const force = allowFailure ? ["-force"] : [];
   const input = `${commands.join("\n")}\n`;
   await nodeExec(node, ["ip", ...force, "-batch", "-"], { ...choice, input, allowFailure, timeoutMs: 10_000 });
@@ -73,7 +73,7 @@ async function ip(node: string, commands: readonly string[], choice: Choice, all
 async function commandLine(
   node: string,
   ms: number,
-  choice: Choice,
+  choice: ClusterOption,
 ): Promise<[string, string[], { stdio: ["pipe", "pipe", "inherit"] }]> {
   const [program = "", ...args] = nodeCommand(node, [await build(), DEVICE, String(ms)], choice);
   return [program, args, { stdio: ["pipe", "pipe", "inherit"] }];

@@ -7,7 +7,7 @@ import { withoutHandlers } from "../lib/handlers.ts";
 import { type Space, test } from "../lib/scenario.ts";
 import { waitUntil } from "../lib/wait.ts";
 import { info, monitored, parameter, SENTINEL, SENTINEL_FILE } from "./lib/ask.ts";
-import { crash, drop, handlerAddresses, release, restart, shell, signalAll } from "./lib/faults.ts";
+import { crash, drop, handlerAddresses, letStart, restart, shell, signalAll } from "./lib/faults.ts";
 import { expectKept, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, request, type Store, startStore, untilWhole } from "./lib/store.ts";
 
@@ -81,7 +81,7 @@ test("restarted pods keep the new password if only a silent pod accepts the form
     const changed = await changePassword(former, space);
     await signalAll(changed, [C], ["redis", SENTINEL], "SIGSTOP");
     await crash(changed, [B, A], ["redis", SENTINEL]);
-    await release(changed, [A, B]);
+    await letStart(changed, [A, B]);
     for (const pod of [A, B]) {
       expect(await info(changed, pod, "role")).toBe("slave");
       expect(await startedWith(changed, pod, SENTINEL)).toBe(NEW);
@@ -100,7 +100,7 @@ test("restarted pods keep the new password if only a silent pod accepts the form
 test("a password that changed during an outage is used as soon as the group has a master", async ({ space }) => {
   const former = await startWithPassword(space, { files: "aof", annotations: { [ANNOTATION.recovery]: "manual" } });
   await crash(former, [B, C, A]);
-  await release(former, [A, B, C]);
+  await letStart(former, [A, B, C]);
   for (const pod of [A, B, C]) expect(await info(former, pod, "role")).toBe("slave");
   await untilWaiting(former, "recovery is manual");
   const group = await changePassword(former, space);

@@ -8,7 +8,7 @@ import { masters } from "../lib/outage.ts";
 import { test } from "../lib/scenario.ts";
 import { waitUntil } from "../lib/wait.ts";
 import { info, ipOf, keysOf, monitored, redis, SENTINEL } from "./lib/ask.ts";
-import { crash, release, shell, signalAll, untilConfigured } from "./lib/faults.ts";
+import { crash, letStart, shell, signalAll, untilConfigured } from "./lib/faults.ts";
 import { expectChosenBy, expectKept, expectStale, KEYS, save, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, startStore, untilWhole } from "./lib/store.ts";
 
@@ -33,7 +33,7 @@ test("the recorded master's append-only file loses if Sentinel replaced that mas
       for (const pod of [B, C]) expect(await keysOf(group, pod)).toBeGreaterThan(2 * KEYS);
     });
     await crash(group, [B, C], ["redis", SENTINEL]);
-    await release(group, [A, B, C]);
+    await letStart(group, [A, B, C]);
     await expectStale(group, A);
     for (const pod of [A, B, C]) expect(await info(group, pod, "role")).toBe("slave");
     expect((await group.master()).name, "the recorded master").toBe(A);
@@ -49,7 +49,7 @@ test("an empty last master waits for a pod that has files but no volume", async 
   await save(group, [C]);
   await crash(group, [B, C, A], ["redis", SENTINEL]);
   for (const pod of [A, B]) await shell(group, pod, "redis", "rm -f /data/dump.rdb");
-  await release(group, [A, B]);
+  await letStart(group, [A, B]);
   for (const pod of [A, B]) expect(await keysOf(group, pod)).toBe(0);
   await untilWaiting(group, `not up yet: ${C}`);
   await waitUntil("the end of the short wait for missing pods", 30_000, async () => {
@@ -57,7 +57,7 @@ test("an empty last master waits for a pod that has files but no volume", async 
   });
   expect(await masters(group)).toEqual([]);
 
-  await release(group, [C]);
+  await letStart(group, [C]);
   expect(await untilWhole(group)).toBe(C);
   await expectKept(group, "old");
 });
@@ -69,7 +69,7 @@ test("the group halts while the only server with keys is silent", async ({ space
   await untilConfigured(group, C);
   await signalAll(group, [C], ["redis"], "SIGSTOP");
   await crash(group, [B, A]);
-  await release(group, [A, B]);
+  await letStart(group, [A, B]);
   for (const pod of [A, B]) expect(await keysOf(group, pod)).toBe(0);
   await untilWaiting(group, "which had keys, does not answer. Bring the data back");
   await waitUntil("the halt", 10_000, async () => {

@@ -6,7 +6,7 @@ import type { Group } from "../lib/group.ts";
 import { test } from "../lib/scenario.ts";
 import { waitUntil } from "../lib/wait.ts";
 import { info, ipOf, podNamed } from "./lib/ask.ts";
-import { crash, drop, release } from "./lib/faults.ts";
+import { crash, drop, letStart } from "./lib/faults.ts";
 import { expectChosenBy, expectKept, expectStale, save, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, handOver, startStore, untilWhole } from "./lib/store.ts";
 
@@ -19,7 +19,7 @@ const historyOf = async (group: Group, pod: string): Promise<string> => await in
 async function restartLastMaster(group: Group, history: string, killed = [A, C, B]): Promise<void> {
   expect(await historyOf(group, B)).not.toBe(history);
   await crash(group, killed);
-  await release(group, [B]);
+  await letStart(group, [B]);
   await expectStale(group, B);
   expect(await historyOf(group, B)).toBe(history);
 }
@@ -34,7 +34,7 @@ test("a replica's snapshot from after the promotion wins over the last master's 
   await save(group, [C]);
 
   await restartLastMaster(group, first);
-  await release(group, [A, C]);
+  await letStart(group, [A, C]);
   expect(await untilWhole(group)).toBe(C);
   await expectKept(group, "late");
 });
@@ -51,7 +51,7 @@ test("the newest snapshot wins if no server has saved since the last promotion",
   await handOver(group, B);
 
   await restartLastMaster(group, first);
-  await release(group, [A, C]);
+  await letStart(group, [A, C]);
   expect(await untilWhole(group)).toBe(C);
   await expectKept(group, "late");
 });
@@ -66,14 +66,14 @@ test("the group waits for the former master's volume, also while its pod is crea
   await handOver(group, B);
 
   await restartLastMaster(group, first);
-  await release(group, [C]);
+  await letStart(group, [C]);
   await expectStale(group, C);
   await untilWaiting(group, `for volume data-${A} of pod ${A}, which`);
   const deleted = (await podNamed(group, A)).metadata?.uid;
   await k8s.kubectl(["-n", space.namespace, "delete", "pod", A, "--grace-period=1", "--wait=false"]);
   await untilWaiting(group, `no pod has the volume data-${A} yet`);
   await waitUntil("the next pod", 30_000, async () => expect((await podNamed(group, A)).metadata?.uid).not.toBe(deleted));
-  await release(group, [A]);
+  await letStart(group, [A]);
   expect(await untilWhole(group)).toBe(A);
   await expectKept(group, "late");
 });
@@ -91,7 +91,7 @@ test("a replica that never stopped wins over an older snapshot of the same histo
 
   await restartLastMaster(group, first, [A, B]);
   expect(await historyOf(group, C)).toBe(first);
-  await release(group, [A]);
+  await letStart(group, [A]);
   await drop(group, C, []);
   expect(await untilWhole(group)).toBe(C);
   await expectKept(group, "late");

@@ -13,7 +13,7 @@ import { test } from "../lib/scenario.ts";
 import { type Breakpoint, type Moment, stopAt } from "../lib/stop-at.ts";
 import { waitUntil } from "../lib/wait.ts";
 import { info, ipOf, monitored, podNamed, SENTINEL, votedEpoch } from "./lib/ask.ts";
-import { hold, release, signalAll } from "./lib/faults.ts";
+import { hold, letStart, signalAll } from "./lib/faults.ts";
 import { expectKept, write } from "./lib/recovery.ts";
 import { A, B, C, request, SERVICE, startStore, untilReplaced, untilWhole } from "./lib/store.ts";
 
@@ -87,7 +87,7 @@ test("a leader that lost the Lease and got it back asks for new votes", async ({
     expect(stdout, "the leader had the Lease again when it gave up").toMatch(/holding the lease.*"promote".*no longer leads/s);
   });
   await signalAll(group, [C], ["redis"], "SIGCONT");
-  await release(group, [A]);
+  await letStart(group, [A]);
   await untilWhole(group);
   await expectKept(group, "old");
 });

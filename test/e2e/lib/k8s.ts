@@ -26,10 +26,10 @@ export const EXAMPLES = join(PROJECT, "manifests", "examples");
 const OVERLAY = join(PROJECT, "manifests", "overlays", "default");
 
 /** Identifies a cluster: by name if test/cluster created it, otherwise by its kubeconfig context. */
-export type Where = { readonly cluster: string } | { readonly context: string };
+export type ClusterRef = { readonly cluster: string } | { readonly context: string };
 
 export interface K8s {
-  readonly where: Where;
+  readonly where: ClusterRef;
   readonly kube: Kube;
   kubectl(args: readonly string[], options?: RunOptions): Promise<RunResult>;
   /** The kubectl command line for this cluster, for users. */
@@ -38,14 +38,14 @@ export interface K8s {
 }
 
 /** Returns the API server's address and credentials, for tests that need their own HTTP client. */
-export function accessOf(where: Where): Access {
+export function accessOf(where: ClusterRef): Access {
   return "cluster" in where
     ? kubeconfigAccess([kubeconfigPath({ name: where.cluster })])
     : kubeconfigAccess(kubeconfigFiles(), where.context);
 }
 
 /** Connects to a running cluster. */
-export function connectK8s(where: Where): K8s {
+export function connectK8s(where: ClusterRef): K8s {
   const access = "cluster" in where ? { kubeconfig: kubeconfigPath({ name: where.cluster }) } : { context: where.context };
   const kube = connectKube({ ...access, userAgent: "redis-ha-test", timeoutMs: 15_000 });
   return {

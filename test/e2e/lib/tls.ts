@@ -4,7 +4,7 @@
  */
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
 import { PATH } from "../../../kube/paths.ts";
-import { masterNames, masterServiceName, TLS_FILES } from "../../../model/names.ts";
+import { masterServiceName, TLS_FILES, tlsHostNames } from "../../../model/names.ts";
 import type { K8s } from "./k8s.ts";
 
 const DAY_MS = 86_400_000;
@@ -17,7 +17,7 @@ export const TLS_SERVICE = masterServiceName("cache");
 export const makeDayAuthority = async (): Promise<PemPair> => await makeAuthority(DAY_MS, Date.now());
 
 async function filesOf(namespace: string, authority: PemPair): Promise<Record<string, string>> {
-  const leaf = await issueLeaf(authority, [TLS_SERVICE, ...masterNames(namespace, TLS_SERVICE)], DAY_MS, Date.now());
+  const leaf = await issueLeaf(authority, [TLS_SERVICE, ...tlsHostNames(namespace, TLS_SERVICE)], DAY_MS, Date.now());
   return { [TLS_FILES.certificate]: leaf.cert, [TLS_FILES.key]: leaf.key, [TLS_FILES.authority]: authority.cert };
 }
 

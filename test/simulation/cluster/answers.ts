@@ -38,7 +38,7 @@ const ANSWER_MS = 1000;
 
 /** ask_sentinels: asks the sentinels at these addresses at once */
 export async function askSentinels(asker: Asker, addresses: readonly string[]): Promise<SentinelAnswer[]> {
-  const words = await Promise.all(
+  const answers = await Promise.all(
     addresses.map(async (from): Promise<SentinelAnswer | undefined> => {
       const replies = await call(asker, from, SENTINEL_PORT, [["SENTINEL", "MASTER", asker.group]]);
       const fields = flatFields(replies?.[0]);
@@ -54,7 +54,7 @@ export async function askSentinels(asker: Asker, addresses: readonly string[]): 
       };
     }),
   );
-  return words.filter((word) => word !== undefined);
+  return answers.filter((answer) => answer !== undefined);
 }
 
 /**
@@ -68,9 +68,9 @@ async function promoted(asker: Asker, from: string, fields: ReadonlyMap<string, 
 }
 
 /** best_answer: the answer with the highest config-epoch; in a tie, the most frequent answer */
-export function bestAnswer(words: readonly SentinelAnswer[]): Best | undefined {
-  const epoch = Math.max(-1, ...words.map((word) => word.epoch));
-  const top = words.filter((word) => word.epoch === epoch);
+export function bestAnswer(answers: readonly SentinelAnswer[]): Best | undefined {
+  const epoch = Math.max(-1, ...answers.map((answer) => answer.epoch));
+  const top = answers.filter((answer) => answer.epoch === epoch);
   const counts = new Map<string, number>();
   for (const { ip } of top) counts.set(ip, (counts.get(ip) ?? 0) + 1);
   const [best] = [...counts].sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1));
@@ -79,10 +79,10 @@ export function bestAnswer(words: readonly SentinelAnswer[]): Best | undefined {
 }
 
 /** is_reached: whether at least half of the sentinels in `others` monitor `master` and get PING replies from it */
-export function isReached(words: readonly SentinelAnswer[], master: string, others: readonly string[]): boolean {
+export function isReached(answers: readonly SentinelAnswer[], master: string, others: readonly string[]): boolean {
   const pingAge = ({ ip, fields }: SentinelAnswer): number =>
     ip === fields.get("ip") ? Number(fields.get("last-ping-sent")) : 0;
-  const reaching = words.filter((word) => word.ip === master && pingAge(word) < SENTINELS.unansweredMs);
+  const reaching = answers.filter((answer) => answer.ip === master && pingAge(answer) < SENTINELS.unansweredMs);
   return reaching.filter(({ from }) => others.includes(from)).length * 2 >= others.length;
 }
 

@@ -44,10 +44,10 @@ const isPlaceholder = (ip: string): boolean => ip === PLACEHOLDER.host;
  * docs/principles.md). If no master confirms its role, the result is a placeholder address, at which nothing answers.
  */
 export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number }> {
-  const words = await askSentinels(pod, pod.sentinels());
-  const best = bestAnswer(words);
+  const answers = await askSentinels(pod, pod.sentinels());
+  const best = bestAnswer(answers);
   const isMaster = best !== undefined && best.ip !== pod.ip && (await roleOf(pod, best.ip))[0] === "master";
-  if (isMaster && isReached(words, best.ip, otherSentinels(pod))) return { ip: best.ip, port: REDIS_PORT };
+  if (isMaster && isReached(answers, best.ip, otherSentinels(pod))) return { ip: best.ip, port: REDIS_PORT };
   return { ip: PLACEHOLDER.host, port: PLACEHOLDER.port };
 }
 
@@ -63,7 +63,7 @@ export class Watcher {
   #fact = "";
   #factSince = 0;
   #askedAt = Number.NEGATIVE_INFINITY;
-  #words: readonly SentinelAnswer[] = [];
+  #answers: readonly SentinelAnswer[] = [];
   #best: Best | undefined;
 
   constructor(pod: Pod) {
@@ -87,8 +87,8 @@ export class Watcher {
   }
 
   async #ask(): Promise<void> {
-    this.#words = await askSentinels(this.#pod, this.#pod.sentinels());
-    this.#best = bestAnswer(this.#words);
+    this.#answers = await askSentinels(this.#pod, this.#pod.sentinels());
+    this.#best = bestAnswer(this.#answers);
   }
 
   get #majority(): boolean {
@@ -131,7 +131,7 @@ export class Watcher {
   async #attach(named: string): Promise<void> {
     const pod = this.#pod;
     if (this.#hold(`named ${named}`) < 3000 || !this.#majority) return;
-    if ((await roleOf(pod, named))[0] !== "master" || !isReached(this.#words, named, otherSentinels(pod))) return;
+    if ((await roleOf(pod, named))[0] !== "master" || !isReached(this.#answers, named, otherSentinels(pod))) return;
     pod.log(`attaching to ${named}`);
     await call(pod, pod.ip, REDIS_PORT, [["REPLICAOF", named, String(REDIS_PORT)]], 2000);
     this.#fact = "";
@@ -152,8 +152,8 @@ export class Watcher {
   /** failover_is_on: whether any sentinel reports a failover in progress. Asks one sentinel after the other. */
   async #failoverIsOn(): Promise<boolean> {
     for (const address of this.#pod.sentinels()) {
-      const [word] = await askSentinels(this.#pod, [address]);
-      if (word?.fields.get("flags")?.includes("failover_in_progress") === true) return true;
+      const [answer] = await askSentinels(this.#pod, [address]);
+      if (answer?.fields.get("flags")?.includes("failover_in_progress") === true) return true;
     }
     return false;
   }
@@ -165,14 +165,14 @@ export class Watcher {
     await this.#ask();
     if (this.#best?.ip !== pod.ip || !this.#majority) return;
     this.#askedAt = Date.now();
-    const top = this.#words.filter(({ epoch }) => epoch === this.#best?.epoch);
+    const top = this.#answers.filter(({ epoch }) => epoch === this.#best?.epoch);
     const sentinel = (top.find(({ from }) => from !== pod.ip) ?? top[0])?.from;
     if (sentinel === undefined || !(await this.#failoverIsSafe(sentinel))) return;
     // Check again, because Sentinel may have started or finished its own failover meanwhile. A second failover would
     // replace the new master.
     if (await this.#failoverIsOn()) return;
-    const [word] = await askSentinels(pod, [sentinel]);
-    if (word === undefined || word.epoch !== this.#best.epoch || word.ip !== pod.ip) return;
+    const [answer] = await askSentinels(pod, [sentinel]);
+    if (answer === undefined || answer.epoch !== this.#best.epoch || answer.ip !== pod.ip) return;
     if ((await roleOf(pod, pod.ip))[0] !== "slave") return;
     const reply = await call(pod, sentinel, SENTINEL_PORT, [["SENTINEL", "FAILOVER", pod.group]], 2000);
     pod.log(`asked the sentinel ${sentinel} for a failover: ${String(reply?.[0] ?? "no answer")}`);
@@ -195,14 +195,14 @@ export async function makeSentinelFile(
   const from = Date.now();
   while (slot() === undefined && Date.now() - from < SLOT_WAIT_MS) await sleep(100);
   const myId = identity(slot() ?? uid);
-  const words = await askSentinels(pod, otherSentinels(pod));
-  const best = bestAnswer(words);
-  const peer = words.find(({ epoch, ip }) => epoch === best?.epoch && ip === best.ip);
+  const answers = await askSentinels(pod, otherSentinels(pod));
+  const best = bestAnswer(answers);
+  const peer = answers.find(({ epoch, ip }) => epoch === best?.epoch && ip === best.ip);
   if (best === undefined || peer === undefined) return { myId, currentEpoch: 0, master: undefined };
   // Prevent a double vote: this sentinel reuses the ID of the sentinel that it replaces, which may have voted already.
   // Ask the peers for the latest election, and start as if this sentinel had voted in it.
   let voted = best.epoch;
-  for (const { from: address, ip, port } of words) {
+  for (const { from: address, ip, port } of answers) {
     const reply = await call(pod, address, SENTINEL_PORT, [["SENTINEL", "IS-MASTER-DOWN-BY-ADDR", ip, String(port), "0", myId]]);
     const ballot = reply?.[0];
     if (Array.isArray(ballot)) voted = Math.max(voted, Number(ballot[2]));

@@ -187,11 +187,11 @@ export class Containers {
     return true;
   }
 
-  /** Kills all processes, and keeps the sentinel's file. `silent`: the node has lost power. */
-  killAll(silent: boolean): void {
+  /** Kills all processes, and keeps the sentinel's file. `lostPower`: the node has lost power. */
+  killAll(lostPower: boolean): void {
     if (this.sentinel?.proc.alive === true) this.#sentinelFile = this.sentinel.file;
-    for (const proc of this.#procs.splice(0)) proc.kill(silent);
-    this.redis?.proc.kill(silent);
-    this.sentinel?.proc.kill(silent);
+    for (const proc of this.#procs.splice(0)) proc.kill(lostPower);
+    this.redis?.proc.kill(lostPower);
+    this.sentinel?.proc.kill(lostPower);
   }
 }

@@ -49,11 +49,11 @@ export async function pause(pod: Pod, server: RedisServer): Promise<void> {
  * default down-after that is simulated here.
  */
 export async function report(pod: Pod, states: ReadonlyMap<string, State>): Promise<boolean> {
-  const [word] = await askSentinels(pod, [pod.ip]);
-  if (word === undefined) return false;
+  const [answer] = await askSentinels(pod, [pod.ip]);
+  if (answer === undefined) return false;
   const { lost, busy } = GUARD.downAfterMs;
-  const state = states.get(word.ip);
-  const present = Number(word.fields.get("down-after-milliseconds"));
+  const state = states.get(answer.ip);
+  const present = Number(answer.fields.get("down-after-milliseconds"));
   const usual = usualDownAfter(pod, present);
   const wanted = state === undefined ? usual : { lost, stopped: lost, busy, late: usual }[state];
   if (wanted === present && state !== "late") return true;

@@ -84,7 +84,7 @@ export class Guard {
   }
 
   #refreshPeers(): void {
-    if (this.#now - this.#closedAt < GUARD.failoverMs) return;
+    if (this.#now - this.#closedAt < GUARD.refreshDelayMs) return;
     const calmMs = this.#now - this.#changedAt;
     const intervalMs = this.#heartbeat.isArmed && calmMs > GUARD.closeMs ? REFRESH_MS.most : REFRESH_MS.least + calmMs / 8;
     if (this.#now - this.#refreshedAt < Math.min(REFRESH_MS.most, intervalMs)) return;
@@ -106,7 +106,7 @@ export class Guard {
     const to = connection?.to ?? (site && guards.get(site));
     if (to === undefined) return;
     const other = to.#server.proc;
-    const hears = !other.silent && !network.blocked(other.host, proc.host);
+    const hears = !other.lostPower && !network.blocked(other.host, proc.host);
     const isOpen = hears && !network.blocked(proc.host, other.host);
     const accepts = other.alive && to.#peers.ips.includes(this.#pod.ip);
     if (connection === undefined) {

@@ -36,7 +36,7 @@ export interface PodWorld {
   password(): string;
   newAddress(): string;
   leaveAddress(ip: string): void;
-  /** called for every Redis process that starts, so that verdict.ts can record its writes */
+  /** called for every Redis process that starts, so that ledger.ts can record its writes */
   started(server: RedisServer, pod: PodState): void;
   /** called when a sentinel votes for a candidate */
   voted(sentinel: string, candidate: string): void;

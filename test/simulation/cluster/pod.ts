@@ -149,9 +149,9 @@ export class SimPod implements PodState {
     world.schedule(500 + world.random.next() * 3000, () => this.#start());
   }
 
-  #stop(silent: boolean): void {
+  #stop(lostPower: boolean): void {
     const { network } = this.#shared;
-    this.#containers.killAll(silent);
+    this.#containers.killAll(lostPower);
     if (this.site !== undefined) {
       network.sites.delete(this.site.ip);
       this.#shared.leaveAddress(this.site.ip);

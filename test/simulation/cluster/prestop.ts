@@ -94,9 +94,9 @@ interface Named {
 }
 
 async function named(pod: Pod): Promise<Named> {
-  const words = await askSentinels(pod, pod.sentinels());
-  const best = bestAnswer(words);
-  const top = words.filter(({ epoch }) => epoch === best?.epoch);
+  const answers = await askSentinels(pod, pod.sentinels());
+  const best = bestAnswer(answers);
+  const top = answers.filter(({ epoch }) => epoch === best?.epoch);
   const byMajority = best !== undefined && best.agreeing * 2 > best.voters;
   return { ip: best?.ip, sentinel: (top.find(({ from }) => from !== pod.ip) ?? top[0])?.from, byMajority };
 }

@@ -50,7 +50,7 @@ export abstract class RedisProcess extends Server {
   pausedUntil = 0;
   readonly following: Following;
   readonly followers: Followers;
-  /** called when a client's write is accepted, so that verdict.ts can record the write */
+  /** called when a client's write is accepted, so that ledger.ts can record the write */
   onWrite: (write: string, entry: Entry) => void = () => undefined;
   /**
    * Called when this replica is promoted. `by` is the name of the client that sent the command. `linkDownMs` is how
@@ -167,9 +167,9 @@ export abstract class RedisProcess extends Server {
   }
 
   #died(): void {
-    // If only the process crashes, the writes since the last fsync still reach the disk. A power failure (`silent`)
+    // If only the process crashes, the writes since the last fsync still reach the disk. A power failure (`lostPower`)
     // loses these writes.
-    if (!this.proc.silent) this.#append();
+    if (!this.proc.lostPower) this.#append();
   }
 
   protected override receive(connection: Connection, message: unknown): void {

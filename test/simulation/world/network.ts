@@ -26,7 +26,7 @@ export class End {
   constructor(network: Network, proc: Proc) {
     this.network = network;
     this.proc = proc;
-    proc.onKill(() => (proc.silent ? this.vanish() : this.die()));
+    proc.onKill(() => (proc.lostPower ? this.vanish() : this.die()));
   }
 
   /**

@@ -45,7 +45,7 @@ export class Proc {
   /** true: the process uses promises, so the microtask queue is drained after each of its events */
   readonly promises: boolean;
   alive = true;
-  silent = false;
+  lostPower = false;
   #state: "stopped" | "working" | undefined;
   readonly #held: (() => void)[] = [];
   readonly #onKill: (() => void)[] = [];
@@ -103,11 +103,11 @@ export class Proc {
     this.#onKill.push(run);
   }
 
-  /** @param silent its machine lost power: the other sides of its connections are not notified */
-  kill(silent = false): void {
+  /** @param lostPower its machine lost power: the other sides of its connections are not notified */
+  kill(lostPower = false): void {
     if (!this.alive) return;
     this.alive = false;
-    this.silent = silent;
+    this.lostPower = lostPower;
     this.#state = undefined;
     this.#held.length = 0;
     for (const run of this.#onKill.splice(0)) run();

@@ -7,13 +7,13 @@ import { whyCostly } from "../../../certs/costs.ts";
 import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
 import { blocksOf, parseCertificate } from "../../../certs/inspect.ts";
 import { readPrivateKey } from "../../../certs/keys.ts";
-import { masterNames } from "../../../model/names.ts";
+import { tlsHostNames } from "../../../model/names.ts";
 import { createAuthority } from "../webhook/certificate.ts";
 import { bareCertificate, crlPoints, ecPair, element, sequence, toPem } from "./bare-certificate.ts";
 
 const NOW = Date.parse("2026-11-22T12:00:00Z");
 const DAY_MS = 86_400_000;
-const NAMES = masterNames("shop", "cache-master");
+const NAMES = tlsHostNames("shop", "cache-master");
 
 let authority: PemPair;
 let leaf: PemPair;

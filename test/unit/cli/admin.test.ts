@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect } from "node:net";
 import type { FastifyInstance } from "fastify";
 import { expect, test } from "vitest";
-import { createAdmin, keepAnswer, mayBeRebound } from "../../../cli/admin.ts";
+import { cacheAnswer, createAdmin, mayBeRebound } from "../../../cli/admin.ts";
 import { createNews } from "../../../page/server/news.ts";
 import type { PageSource } from "../../../page/server/server-sent-events.ts";
 import { createMetrics } from "../../../report/metrics.ts";
@@ -56,7 +56,7 @@ test("a client that sends more than ten requests at once is disconnected", async
 
 test("an answer that takes long is used again for a while, and made anew after that", async () => {
   let made = 0;
-  const answer = keepAnswer(async () => {
+  const answer = cacheAnswer(async () => {
     const end = performance.now() + 20;
     while (performance.now() < end);
     made += 1;

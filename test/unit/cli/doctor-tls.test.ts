@@ -6,7 +6,7 @@ import { groupCertificates, readTlsSecrets, tlsSecretsOf } from "../../../cli/do
 import type { Kube } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Pod } from "../../../kube/types.ts";
-import { ANNOTATION, ENV, INJECTED, LABEL, masterNames } from "../../../model/names.ts";
+import { ANNOTATION, ENV, INJECTED, LABEL, tlsHostNames } from "../../../model/names.ts";
 
 const NOW = Date.parse("2026-11-22T12:00:00Z");
 const DAY_MS = 86_400_000;
@@ -21,7 +21,7 @@ function pod(name: string, secret?: string, annotations: Readonly<Record<string,
 
 async function seen(lifeMs: number, name?: string): Promise<TlsSecretSeen> {
   const authority = await makeAuthority(100 * DAY_MS, NOW);
-  const leaf = await issueLeaf(authority, [name ?? masterNames("shop", "cache-master")[0]], lifeMs, NOW);
+  const leaf = await issueLeaf(authority, [name ?? tlsHostNames("shop", "cache-master")[0]], lifeMs, NOW);
   const texts = { "tls.crt": leaf.cert, "tls.key": leaf.key, "ca.crt": authority.cert };
   const data = Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString("base64")]));
   return { namespace: "shop", cluster: "cache", secret: "cache-tls", service: "cache-master", data };

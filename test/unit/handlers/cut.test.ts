@@ -21,13 +21,13 @@ const sliceOf = (...addresses: string[]): EndpointSlice => ({
 
 /**
  * Fakes a Redis that records its commands, and the EndpointSlices of the master Service. The watch returns `watched`. A
- * direct request to the API server returns `asked`.
+ * direct request to the API server returns `listed`.
  */
 class Setup {
   role = "slave";
   readonly commands: string[] = [];
   watched: EndpointSlice[] = [sliceOf(OLD)];
-  asked: EndpointSlice[] = [sliceOf(OLD)];
+  listed: EndpointSlice[] = [sliceOf(OLD)];
   readonly view = new EndpointsView(() => this.watched);
   readonly startedAt = performance.now();
 
@@ -45,7 +45,7 @@ class Setup {
   } as unknown as Link;
 
   readonly context: ActContext = {
-    kube: { list: () => Promise.resolve({ items: this.asked }) } as unknown as Kube,
+    kube: { list: () => Promise.resolve({ items: this.listed }) } as unknown as Kube,
     group: { namespace: "n", cluster: "cache" },
     links: undefined as never,
     log: () => undefined,
@@ -65,7 +65,7 @@ class Setup {
   /** Points the Service to the new master, and reports the change through the watch. */
   move(): void {
     this.watched = [sliceOf(NEW)];
-    this.asked = this.watched;
+    this.listed = this.watched;
     this.view.changed();
   }
 
@@ -122,7 +122,7 @@ test("a pod that is being deleted does not count as an endpoint beside a ready o
     { addresses: [OLD], conditions: { ready: false, serving: true, terminating: true } },
     { addresses: [NEW], conditions: { ready: true, serving: true, terminating: false } },
   ];
-  setup.asked = [{ addressType: "IPv4", metadata: { name: "s" }, endpoints }];
+  setup.listed = [{ addressType: "IPv4", metadata: { name: "s" }, endpoints }];
   const routed = untilRouted(setup.context, NEW, OLD, { withinMs: 500, askMs: 50 });
   await vi.advanceTimersByTimeAsync(1000);
   expect(await routed).toBe(true);
@@ -154,7 +154,7 @@ test("the Service counts as moved 30 ms after the watch has reported it: the pro
 test("if the watch reports nothing, asks the API server", async () => {
   const setup = new Setup();
   const moved = untilRouted(setup.context, NEW, OLD);
-  setup.asked = [sliceOf(NEW)];
+  setup.listed = [sliceOf(NEW)];
   await vi.advanceTimersByTimeAsync(1030);
   expect(await moved).toBe(true);
 });

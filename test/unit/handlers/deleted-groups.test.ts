@@ -17,9 +17,9 @@ const answered = async (): Promise<void> => await new Promise(setImmediate);
 
 /** Removes the group's last pod. Returns the ms until the group counts as deleted, checking every 5 s. */
 async function forgottenAfter(groups: DeletedGroups, kind: string, hasService: boolean): Promise<number | undefined> {
-  expect(groups.has(CACHE, [podOf(kind)], hasService, 1_000_000)).toBe(false);
+  expect(groups.checkAndForget(CACHE, [podOf(kind)], hasService, 1_000_000)).toBe(false);
   for (let after = 5000; after <= 900_000; after += 5000) {
-    if (groups.has(CACHE, [], hasService, 1_000_000 + after)) return after;
+    if (groups.checkAndForget(CACHE, [], hasService, 1_000_000 + after)) return after;
     await answered();
   }
   return undefined;
@@ -58,8 +58,8 @@ test.each([
 ])("%s", (_, name, isStopped, requests) => {
   const get = vi.fn().mockResolvedValue({});
   const groups = new DeletedGroups({ get });
-  groups.has(CACHE, [podOf("ReplicaSet", name)], true, 1_000_000);
+  groups.checkAndForget(CACHE, [podOf("ReplicaSet", name)], true, 1_000_000);
   if (isStopped) groups.forget(CACHE);
-  groups.has(CACHE, [], true, 1_005_000);
+  groups.checkAndForget(CACHE, [], true, 1_005_000);
   expect(get).toHaveBeenCalledTimes(requests);
 });

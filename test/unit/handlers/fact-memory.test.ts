@@ -77,12 +77,12 @@ test("only the flags that Sentinel has are kept", () => {
 test("the facts about an outsider count too", async () => {
   const replicas = Array.from({ length: 128 }, (_, at) => `slave${at}:ip=${"a".repeat(64)}`);
   vi.spyOn(Link.prototype, "all").mockResolvedValue([["role:master", ...replicas].join("\r\n"), []]);
-  const keep = vi.spyOn(Link.prototype, "keep").mockReturnValue(false);
+  const reserveFacts = vi.spyOn(Link.prototype, "reserveFacts").mockReturnValue(false);
   onTestFinished(() => void vi.restoreAllMocks());
   const links = new GroupLinks({ masterName: "m", wake: vi.fn(), onEvent: vi.fn() });
   onTestFinished(() => links.close());
   const address = { ip: "127.0.0.1", port: 1 };
   const [outsider] = await links.readOutsiders([{ pod: "a", uid: "a", address, createdAt: 0, terminating: false }]);
-  expect(keep.mock.lastCall?.[1]).toBeGreaterThan(128 * 64);
+  expect(reserveFacts.mock.lastCall?.[1]).toBeGreaterThan(128 * 64);
   expect(outsider?.redis).not.toHaveProperty("replicas");
 });

@@ -11,7 +11,7 @@ import { PATH } from "../../../kube/paths.ts";
 import type { Secret } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { MemoryRoom } from "../../../model/memory-room.ts";
-import { masterNames } from "../../../model/names.ts";
+import { tlsHostNames } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { silentLog } from "../../../report/log.ts";
 import type { Reporter } from "../../../report/report.ts";
@@ -22,7 +22,7 @@ import { namespaceTls } from "./tls-process.ts";
 const HOUR_MS = 3_600_000;
 const GROUP = { namespace: "shop", cluster: "cache" };
 const PLACE = PATH.secrets("shop", "cache-tls");
-const NAMES = masterNames("shop", "cache-master");
+const NAMES = tlsHostNames("shop", "cache-master");
 /** The pods have no address, so the handlers do not connect to them to check which certificates they present. */
 const PODS: PodFact[] = expand({ redis: { a: "master 1000" }, sentinels: { a: "a 7" } }).members.map(({ pod }) => ({
   ...pod,

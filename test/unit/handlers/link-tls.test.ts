@@ -10,13 +10,13 @@ import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import { Link, type LinkState } from "../../../handlers/observe/link.ts";
 import { tlsOptions } from "../../../handlers/tls/child/tls-options.ts";
 import type { TlsClient } from "../../../handlers/tls/namespace-tls.ts";
-import { masterNames } from "../../../model/names.ts";
+import { tlsHostNames } from "../../../model/names.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { freePort, redisServer, startServer, type TestServer } from "./server.ts";
 import { namespaceTls } from "./tls-process.ts";
 
 const HOUR_MS = 3_600_000;
-const NAMES = masterNames("shop", "cache-master");
+const NAMES = tlsHostNames("shop", "cache-master");
 
 const shop = await namespaceTls();
 
@@ -91,7 +91,7 @@ test("another CA, or a certificate for other names: denied", async () => {
     "denied",
   );
   await become(
-    open(port, () => options({ names: masterNames("shop", "db-master") })),
+    open(port, () => options({ names: tlsHostNames("shop", "db-master") })),
     "denied",
   );
 });

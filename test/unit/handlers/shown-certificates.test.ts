@@ -7,13 +7,13 @@ import { type GroupCertificate, inspectGroupCertificate } from "../../../certs/g
 import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import { ShownCertificates } from "../../../handlers/group/shown-certificates.ts";
 import type { PodFact } from "../../../model/facts.ts";
-import { masterNames } from "../../../model/names.ts";
+import { tlsHostNames } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { silentLog } from "../../../report/log.ts";
 import { namespaceTls } from "./tls-process.ts";
 
 const HOUR_MS = 3_600_000;
-const NAMES = masterNames("shop", "cache-master");
+const NAMES = tlsHostNames("shop", "cache-master");
 
 const shop = await namespaceTls();
 const servers: Server[] = [];

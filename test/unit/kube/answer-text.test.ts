@@ -37,8 +37,8 @@ test("without a depth, nothing is dropped", () => {
 });
 
 test("fields that are too large only together are emptied from the first that does not fit", () => {
-  const third = "a".repeat(MOST_BYTES.fields / 2 - 100);
-  const data = { a: third, b: third, c: third, password: "p" };
+  const almostHalf = "a".repeat(MOST_BYTES.fields / 2 - 100);
+  const data = { a: almostHalf, b: almostHalf, c: almostHalf, password: "p" };
   expect(collected({ data }, 1)).toEqual({ data: { ...data, c: "" } });
 });
 

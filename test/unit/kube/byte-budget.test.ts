@@ -16,7 +16,7 @@ const SOON = { timeout: 30_000 };
  */
 const large = (namespace: string, name: string): Pod => ({
   metadata: { name, namespace, uid: name, resourceVersion: "0" },
-  spec: { containers: [{ name: "a", args: ["a".repeat(READ_BYTES.atOnce / 4)] }] },
+  spec: { containers: [{ name: "a", args: ["a".repeat(READ_BYTES.burst / 4)] }] },
 });
 
 let api: FakeApi;
@@ -36,7 +36,7 @@ afterEach(async () => {
 
 test("the budget refills at a fixed rate", () => {
   const budget = new ByteBudget();
-  budget.take("evil", READ_BYTES.atOnce + READ_BYTES.perSecond);
+  budget.take("evil", READ_BYTES.burst + READ_BYTES.perSecond);
   budget.take("shop", 1);
   expect([budget.waitMs("evil"), budget.waitMs("shop")]).toEqual([1000, 0]);
   vi.advanceTimersByTime(1000);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readAgain, readOnce } from "../../../model/derived.ts";
+import { memoizeByVersion, readOnce } from "../../../model/derived.ts";
 
 test("the result is computed once for each object, and again for an object that replaces it", () => {
   const reads: string[] = [];
@@ -26,7 +26,7 @@ test("an undefined result is also kept", () => {
 
 test("a result that depends on a version is read again when the version has changed, and after an exception", () => {
   let [version, reads] = [1, 0];
-  const read = readAgain(
+  const read = memoizeByVersion(
     () => version,
     () => {
       reads += 1;

@@ -101,8 +101,8 @@ describe("FAILOVER", () => {
   const { silentReplicaMs, reportMs, hintMs, nextTryMs } = FAILOVER;
 
   test("a silent replica gets a second connection before the failover goes on without it", () => {
-    expect(CONNECTION.answerMs).toBeLessThan(CONNECTION.besideMs);
-    expect(CONNECTION.besideMs + CONNECTION.besideOpenMs).toBeLessThan(silentReplicaMs);
+    expect(CONNECTION.answerMs).toBeLessThan(CONNECTION.trySecondAfterMs);
+    expect(CONNECTION.trySecondAfterMs + CONNECTION.secondOpenMs).toBeLessThan(silentReplicaMs);
   });
 
   test("a sentinel may take its full time to answer a hello before the wait for a majority ends", () => {
@@ -199,13 +199,13 @@ describe("the boot scripts", () => {
 
     test("a replica answers until every proxy has applied a change that had to wait for a sync", () => {
       // Subtract 1 s: the script counts whole seconds, so its wait can end almost a second early.
-      const wholeS = read("prestop", /^replica_wait_s=(\d+)/) - 1;
-      expect(wholeS * 1000).toBeGreaterThan(LONGEST_SYNC_MS + Math.max(...PROXIES.syncMs) + PROXIES.lagMs);
+      const shortestWaitS = read("prestop", /^replica_wait_s=(\d+)/) - 1;
+      expect(shortestWaitS * 1000).toBeGreaterThan(LONGEST_SYNC_MS + Math.max(...PROXIES.syncMs) + PROXIES.lagMs);
     });
 
     test("gives the handlers enough time to wait for kube-proxy and to promote", () => {
-      const share = read("prestop", /handlers_wait_s=\$\(\(handlers_wait_s \* (\d+)\)\)/);
-      const handlersS = Math.min(read("prestop", /REDIS_HA_PRESTOP_HANDLERS_S:-(\d+)/) * share, (graceS - reserveS) / 2);
+      const factor = read("prestop", /handlers_wait_s=\$\(\(handlers_wait_s \* (\d+)\)\)/);
+      const handlersS = Math.min(read("prestop", /REDIS_HA_PRESTOP_HANDLERS_S:-(\d+)/) * factor, (graceS - reserveS) / 2);
       expect(handlersS * 1000).toBeGreaterThan(PROXIES.waitMs + TRANSFER.promoteWithinMs);
     });
 
@@ -220,10 +220,10 @@ describe("the boot scripts", () => {
     });
   });
 
-  test.each(["late", "isolated", "lost", "close", "stopped", "working", "busy", "repeat", "failover"] as const)(
+  test.each(["late", "isolated", "lost", "close", "stopped", "working", "busy", "repeat", "refreshDelay"] as const)(
     "guard.c has the limit %s",
     (name) => {
-      const ticks = read("../guard.c", new RegExp(` ${name.toUpperCase()} = (\\d+)`));
+      const ticks = read("../guard.c", new RegExp(` ${name.replace(/[A-Z]/g, "_$&").toUpperCase()} = (\\d+)`));
       expect(ticks * read("../guard.c", /TICK_MS = (\d+)/)).toBe(GUARD[`${name}Ms`]);
     },
   );

@@ -50,7 +50,7 @@ describe("the Service's arrow", () => {
 describe("links", () => {
   test("run from the master to each replica, the farther one outside", () => {
     const { links } = picture(healthy);
-    expect(links.map(({ to, from, at, state }) => [to, from, at, state])).toEqual([
+    expect(links.map(({ to, fromY, toY, state }) => [to, fromY, toY, state])).toEqual([
       ["b", middle(0), middle(1), "live"],
       ["c", middle(0), middle(2), "live"],
     ]);

@@ -47,18 +47,18 @@ export async function restart(group: Group, pods: readonly string[], containers:
   });
 }
 
-/** Keeps Redis in these pods from starting again until `release` is called. A running server is not affected. */
+/** Keeps Redis in these pods from starting again until `letStart` is called. A running server is not affected. */
 export async function hold(group: Group, pods: readonly string[]): Promise<void> {
   await Promise.all(pods.map((pod) => shell(group, pod, "redis", `touch ${HOLD}`)));
 }
 
-/** Kills the servers at the same moment. They stay down until `release`. */
+/** Kills the servers at the same moment. They stay down until `letStart`. */
 export async function crash(group: Group, pods: readonly string[], containers: readonly string[] = ["redis"]): Promise<void> {
   await hold(group, pods);
   await restart(group, pods, containers);
 }
 
-export async function release(group: Group, pods: readonly string[]): Promise<void> {
+export async function letStart(group: Group, pods: readonly string[]): Promise<void> {
   for (const pod of pods)
     await waitUntil(`the container of ${pod}`, RESTART_MS, async () => await shell(group, pod, "redis", `rm -f ${HOLD}`));
 }
@@ -81,8 +81,8 @@ export async function drop(group: Group, pod: string, matches: readonly string[]
  */
 export async function allExcept(group: Group, pods: readonly string[]): Promise<string> {
   const ips = (await Promise.all(pods.map((pod) => podNamed(group, pod)))).flatMap(({ status }) => status?.podIP ?? []);
-  const bridges = ips.map((ip) => ip.replace(/\d+$/, "1"));
-  return `ip saddr != { ${[...new Set(["127.0.0.1", ...ips, ...bridges])].join(", ")} }`;
+  const kubeletIps = ips.map((ip) => ip.replace(/\d+$/, "1"));
+  return `ip saddr != { ${[...new Set(["127.0.0.1", ...ips, ...kubeletIps])].join(", ")} }`;
 }
 
 /** Waits until redis-ha has reconciled this server: sets a parameter to a wrong value, and waits for the repair. */

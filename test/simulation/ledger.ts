@@ -3,7 +3,7 @@
  * Even after a fault, redis-ha must not promote a server that lacks the write if a healthy server has the write. The
  * functions below describe the exceptions.
  */
-import { COUNTED_LATE_MS } from "../../model/settings.ts";
+import { MAX_LAG_OVERRUN_MS } from "../../model/settings.ts";
 import { type Entry, writesOf } from "./servers/data.ts";
 import type { RedisServer } from "./servers/redis.ts";
 import { type Trouble, Troubles } from "./troubles.ts";
@@ -11,7 +11,7 @@ import { type Trouble, Troubles } from "./troubles.ts";
 /** A promotion, and the data of the other running servers at that moment. */
 interface RecordedPromotion {
   readonly at: number;
-  readonly by: RedisServer;
+  readonly server: RedisServer;
   /**
    * true: Sentinel chose the server. Sentinel uses INFO replies that can be seconds old, so it may overlook a replica
    * with more data.
@@ -33,7 +33,7 @@ interface AcceptedWrite {
  * How long a cut-off master may still take writes after min-replicas-max-lag has passed, in ms. The margin covers a
  * one-way cut, in which one more ACK from a replica still reaches the master (world/network.ts).
  */
-const STOPS_LATE_MS = COUNTED_LATE_MS + 1500;
+const STOPS_LATE_MS = MAX_LAG_OVERRUN_MS + 1500;
 /**
  * How long a new master may take writes without replicas, in ms. The handlers raise min-replicas-to-write only after
  * the replicas have synced (ADR 0069). If the master is cut off earlier, it takes writes throughout the partition.
@@ -95,7 +95,7 @@ export class Ledger {
       const others = this.servers.filter((one) => one !== server && one.proc.alive);
       this.#promotions.push({
         at: world.now,
-        by: server,
+        server,
         bySentinel: by === "sentinel",
         entry,
         others: others.map((one) => ({ server: one, head: one.head, healthy: this.#isHealthy(one, world.now) })),
@@ -111,8 +111,9 @@ export class Ledger {
   #lastMastersDisk(promotion: RecordedPromotion, at: number): boolean {
     const earlier = this.#promotions.slice(0, this.#promotions.indexOf(promotion));
     // Find the previous master. Skip other pods that were promoted but never took a write.
-    const last = earlier.findLast((one) => one.by.disk === promotion.by.disk || this.#firstWrite(one) !== undefined)?.by;
-    return promotion.by.disk === last?.disk && promotion.by.disk.kind === "aof" && (this.#startedAt.get(promotion.by) ?? 0) > at;
+    const { server } = promotion;
+    const last = earlier.findLast((one) => one.server.disk === server.disk || this.#firstWrite(one) !== undefined)?.server;
+    return server.disk === last?.disk && server.disk.kind === "aof" && (this.#startedAt.get(server) ?? 0) > at;
   }
 
   /**
@@ -175,8 +176,8 @@ export class Ledger {
     if (from > Math.max(until, at) + 1000 || kind === "slow" || kind === "ended") return false;
     if (kind === "died") return from >= at;
     const stopsAfterMs = (this.#maxLagMs ?? Number.POSITIVE_INFINITY) + STOPS_LATE_MS;
-    const cutAt = this.troubles.lastReportAt(accepted.server, at, from);
-    if (kind === "cut off" && at > cutAt + stopsAfterMs && at < to && !this.#isFirstCopy(accepted, from)) return false;
+    const reportAt = this.troubles.lastReportAt(accepted.server, at, from);
+    if (kind === "cut off" && at > reportAt + stopsAfterMs && at < to && !this.#isFirstCopy(accepted, from)) return false;
     return to + this.troubles.fenceMs(to) >= at;
   }
 
@@ -214,12 +215,12 @@ export class Ledger {
     if (firstWriteAt === undefined) return promotion.at;
     const later = this.#promotions.filter(({ at }) => at > promotion.at);
     // Two signs of an abandoned promotion: `server` was promoted later, or the replica needed a second promotion.
-    const isGivenUp = later.some(({ by, at }) => by === server || (by === promotion.by && at <= firstWriteAt));
+    const isGivenUp = later.some((one) => one.server === server || (one.server === promotion.server && one.at <= firstWriteAt));
     return isGivenUp ? firstWriteAt : promotion.at;
   }
 
-  #firstWrite({ by, at }: RecordedPromotion): AcceptedWrite | undefined {
-    return [...this.#accepted.values()].find((write) => write.server === by && write.at >= at);
+  #firstWrite({ server, at }: RecordedPromotion): AcceptedWrite | undefined {
+    return [...this.#accepted.values()].find((write) => write.server === server && write.at >= at);
   }
 
   #whyWrong(accepted: AcceptedWrite, line: ReadonlySet<Entry>): string | undefined {
@@ -238,15 +239,17 @@ export class Ledger {
       const by =
         promotion === undefined
           ? "no server was promoted"
-          : `${promotion.by.name} was promoted at ${(promotion.at / 1000).toFixed(3)} s`;
+          : `${promotion.server.name} was promoted at ${(promotion.at / 1000).toFixed(3)} s`;
       return `no fault of its server explains the loss (${by})`;
     }
     const holder =
       promotion !== undefined && promotion.at > at && !promotion.bySentinel && !this.#lastMastersDisk(promotion, at)
-        ? promotion.others.find((one) => one.healthy && this.#comparable(one.server, promotion.by, at) && has(one.head, entry))
+        ? promotion.others.find(
+            (one) => one.healthy && this.#comparable(one.server, promotion.server, at) && has(one.head, entry),
+          )
         : undefined;
     if (holder !== undefined && promotion !== undefined)
-      return `${promotion.by.name} was promoted at ${(promotion.at / 1000).toFixed(3)} s without it, while ${holder.server.name} had it and was well`;
+      return `${promotion.server.name} was promoted at ${(promotion.at / 1000).toFixed(3)} s without it, while ${holder.server.name} had it and was well`;
     return undefined;
   }
 }
