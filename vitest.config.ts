@@ -4,7 +4,7 @@ import { AloneLast } from "./test/e2e/lib/file-order.ts";
 /** Tests that simulate thousands of groups. They use all CPUs, so they run as a separate project. */
 const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 
-/** Tests that start the real server or the guard as a process, and take minutes. */
+/** Tests that start the redis-ha server or the guard as a separate process. They take minutes. */
 const PROCESSES = "test/unit/**/*process.test.ts";
 
 /** Tests that reproduce the bugs of docs/simulation-findings.md on the real cluster. */

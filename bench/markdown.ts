@@ -1,4 +1,4 @@
-/** Helpers for all benchmarks: Markdown tables, written between two markers. */
+/** Formats benchmark results as Markdown tables, and writes them between two markers in a file. */
 import { readFileSync, writeFileSync } from "node:fs";
 
 /** The formatter's minimum width of a column. */
@@ -27,7 +27,7 @@ export function splitTable(
   return parts.join("\n\n");
 }
 
-/** Replaces the text between two markers of a file; throws unless it has both, in this order. */
+/** Replaces the text between two markers in a file. Throws if a marker is missing, or if `end` precedes `begin`. */
 export function replaceBetween(file: string, [begin, end]: readonly [string, string], content: string): void {
   const text = readFileSync(file, "utf8");
   const from = text.indexOf(begin);

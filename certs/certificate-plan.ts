@@ -27,7 +27,7 @@ export const DEFAULT_CERT_CONFIG: CertConfig = {
 export interface Published {
   authorities: Authority[];
   /**
-   * How long this process has seen the CA in the caBundle, in ms. 0 means that the CA is not published.
+   * Returns how long this pod has seen the CA in the caBundle, in ms. 0 means that the CA is not published.
    * Infinity means that there is no need to wait for the API servers. This applies if the CA was there at the first
    * read, if there is no webhook configuration, or if a user maintains the caBundle.
    */
@@ -44,13 +44,13 @@ export type SecretPlan =
   | { kind: "write"; authority: "new" | "keep"; leaf: "new" | "keep"; trusted: Authority[]; reason: Reason; why: string };
 
 /**
- * The grace period before a long-lived former CA, such as cert-manager's, is removed, in ms. It gives a roll-out 10
- * minutes to replace the webhook pods that still use that CA. The other 5 minutes are needed because the period starts
- * at the serving certificate's `notBefore`, which is backdated (authority.ts).
+ * A long-lived former CA, such as cert-manager's, is removed this many ms after the serving certificate's `notBefore`.
+ * `notBefore` is backdated by up to 5 minutes (authority.ts). So a rollout has at least 10 minutes to replace the
+ * webhook pods that still use the former CA.
  */
 const SWITCH_MS = 15 * 60_000;
 
-/** When to renew a certificate: after two thirds of its validity. */
+/** Returns the time at which a certificate is due for renewal: after two thirds of its validity period. */
 export const dueAt = ({ from, to }: Life): number => from + ((to - from) * 2) / 3;
 
 /**

@@ -36,7 +36,10 @@ export async function makeMaterial(
   return { caCert: [...bundle].join(""), caKey: authority.key, cert: leaf.cert, key: leaf.key };
 }
 
-/** Creates the Secret, or updates the version that was read. Fails with a conflict if another process was faster. */
+/**
+ * Creates the Secret, or updates it if `present` is set. Fails with a conflict if another process has created or
+ * changed the Secret since it was read.
+ */
 export async function writeSecret(
   kube: Kube,
   namespace: string,

@@ -29,8 +29,9 @@ export const MOST_BASE64 = Math.floor((MOST_KIB * 1024 * 4) / 3);
  */
 const MEMORY = { perByte: 4, perValue: 200, perCharacter: 30 } as const;
 
-/** The tag of the extensions, and the OIDs of two extensions in hex (RFC 5280, 4.1, 4.2.1.10 and 4.2.1.13). */
+/** The ASN.1 tag of a certificate's `extensions` field (RFC 5280, 4.1). */
 const EXTENSIONS_TAG = 0xa3;
+/** The OIDs of two extensions, in hex (RFC 5280, 4.2.1.10 and 4.2.1.13). */
 const OID = { nameConstraints: "551d1e", crlPoints: "551d1f" } as const;
 /** The tag of `fullName` in a CRL distribution point. */
 const FULL_NAME_TAG = 0xa0;
@@ -72,7 +73,7 @@ export function whyCostly(all: readonly Buffer[]): string | undefined {
 export const memoryOf = (all: readonly Buffer[]): number =>
   Math.ceil(all.reduce((sum, der) => sum + MEMORY.perByte * der.length + MEMORY.perValue * countValues(der, MOST.values), 0));
 
-/** A rougher estimate than `memoryOf`, for PEM of which only the length is known. */
+/** Estimates OpenSSL's memory in bytes from the length of a PEM text. This is less accurate than `memoryOf`. */
 export const memoryOfPem = (characters: number): number => MEMORY.perCharacter * characters;
 
 /**
@@ -85,7 +86,7 @@ function hasOnlyFullNames(extension: Buffer): boolean {
   return points?.every((point) => inside(inside(point)?.[0])?.[0]?.tag === FULL_NAME_TAG) === true;
 }
 
-/** Splits the signed part of a certificate (TBSCertificate). undefined: a part is not DER. */
+/** Splits the signed data (TBSCertificate) into fields and extensions. Returns undefined if the data is not DER. */
 function partsOf(der: Buffer): Parts | undefined {
   const insideFirst = (values: readonly Value[] | undefined): Value[] | undefined => values?.[0] && valuesOf(values[0].content);
   const all = insideFirst(insideFirst(valuesOf(der)));

@@ -1,4 +1,4 @@
-/** Reads the structure of DER (X.690) without OpenSSL, for the limits in costs.ts. Pure. */
+/** Parses DER (X.690) without OpenSSL, so that costs.ts can limit the complexity of a certificate. Pure. */
 
 export interface Value {
   readonly tag: number;

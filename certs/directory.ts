@@ -70,7 +70,7 @@ export function watchCertificates(options: DirectoryOptions): CertificateKeeper 
     // Watch the directory instead of the files, because an update replaces the files with new ones.
     watch(directory, { signal: stopping.signal, persistent: false }, () => wake.resolve()).on("error", () => undefined);
   } catch {
-    // The directory does not exist yet, or this file system has no events: the regular checks are enough.
+    // The directory does not exist yet, or this file system has no events. Polling still finds changes.
   }
   const running = run();
 

@@ -3,7 +3,7 @@
  * certificate holds, so V8 would collect too late.
  */
 
-/** How many bytes of unused certificates may wait for the garbage collector. */
+/** A garbage collection is forced each time the parsed certificates add up to this many bytes. */
 const MOST_GARBAGE = 8 * 1024 * 1024;
 
 let garbage = 0;

@@ -19,7 +19,7 @@ export interface GroupCertificate {
   readonly authority: string;
   /** SHA-256 of the certificate that a server presents */
   readonly fingerprint: string;
-  /** when it expires, in ms since 1970 */
+  /** when the server's certificate expires, in ms since 1970 */
   readonly until: number;
 }
 
@@ -32,15 +32,18 @@ export interface InspectedCertificate {
    * undefined: there is no certificate to trust, or the CAs were not checked.
    */
   readonly authority: string | undefined;
-  /** what is wrong, such as `has no key tls.key`; callers put the Secret's name before each text; empty: no problem */
+  /** One text for each problem, such as "has no key tls.key". Callers put the Secret's name before each text. */
   readonly problems: readonly string[];
 }
 
 /** Error messages truncate a certificate's subjectAltName to this many characters. */
 const LONGEST_NAMES = 768;
-/** The most certificates in one file. A file of MOST_KIB has room for about 50 usual certificates. */
+/** The maximum number of certificates in one file. About 50 typical certificates fit into the size limit MOST_KIB. */
 const MOST_BLOCKS = 64;
-/** The most signature checks for one Secret: enough for the longest chain, and for several CAs with the same name. */
+/**
+ * The maximum number of signature checks for one Secret. It is enough for the longest allowed chain, and for several
+ * CAs with the same name.
+ */
 const MOST_SIGNATURES = 2 * MOST_CERTIFICATES;
 
 /**
@@ -126,7 +129,7 @@ function leadsTo(
   return false;
 }
 
-/** Why reading the certificates of this file would take too long; undefined: they can be read. */
+/** Returns why the certificates of this file would take too long to parse, or undefined if they can be parsed. */
 function problemOfBlocks(file: string, blocks: readonly Buffer[]): string | undefined {
   if (blocks.length > MOST_BLOCKS) return `has more than ${MOST_BLOCKS} certificates in ${file}`;
   const why = whyCostly(blocks);
@@ -144,8 +147,8 @@ const SKEW_MS = 60_000;
 type Material = Pick<GroupCertificate, "certificate" | "key" | "authority">;
 
 /**
- * Why this certificate with its key is not usable, for messages; undefined: it is usable.
- * @param chain the certificates of the Secret, in their order
+ * Returns why the certificate and its key are not usable, or undefined if they are usable.
+ * @param chain the certificates of tls.crt, in the order of the file
  */
 function problemOfPair(material: Material, chain: readonly X509Certificate[], nowMs: number): string | undefined {
   const { certificate, key, authority } = material;

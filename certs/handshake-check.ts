@@ -28,13 +28,13 @@ const MOST = {
    * chain, which has at most 24 KiB as DER (see MOST_KIB in costs.ts).
    */
   bytes: 32 * 1024,
-  /** The size of any other handshake message. */
+  /** The maximum size of any other handshake message. */
   otherBytes: 4096,
-  /** A usual handshake has 5 to 7 records. */
+  /** The maximum number of records in a handshake. A typical handshake has 5 to 7 records. */
   records: 128,
 } as const;
 
-/** The most memory that OpenSSL needs for each byte of a CertificateRequest, in bytes. */
+/** OpenSSL needs at most this many bytes of memory for each byte of a CertificateRequest. */
 const MEMORY_PER_REQUEST_BYTE = 50;
 
 export class HandshakeCheck {

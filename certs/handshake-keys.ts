@@ -4,7 +4,7 @@
  */
 import { createDecipheriv, createHmac, type DecipherGCM } from "node:crypto";
 
-/** The cipher suites that Node offers for TLS 1.3, by their number (B.4). */
+/** The cipher suites that Node offers for TLS 1.3, by their ID (RFC 8446, appendix B.4). */
 const SUITES = new Map([
   [0x1301, { cipher: "aes-128-gcm", keyBytes: 16, hash: "sha256" }],
   [0x1302, { cipher: "aes-256-gcm", keyBytes: 32, hash: "sha384" }],

@@ -3,7 +3,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { isDerCertificate, whyCostly } from "./costs.ts";
 
-/** The texts in the Secret. Any of them may be missing or invalid. */
+/** The PEM values in the certificate Secret. Any of them may be missing or invalid. */
 export interface Material {
   /** A PEM bundle. The first CA is the newest and signs new certificates. The older CAs after it are still trusted. */
   caCert?: string | undefined;
@@ -39,7 +39,10 @@ export interface Inspection {
   authorities: Authority[];
 }
 
-/** The most certificates in a chain: the server's own and its CAs. Each signature check takes some milliseconds. */
+/**
+ * The maximum number of certificates in a chain, including the server's certificate. The chain is limited because each
+ * signature check takes some milliseconds.
+ */
 export const MOST_CERTIFICATES = 8;
 
 const PEM_BLOCK = /-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----/g;
@@ -61,10 +64,10 @@ export function parseCertificate(der: Buffer): X509Certificate | undefined {
   }
 }
 
-/** The certificates in a text. Anything else is left out. */
+/** Parses the certificates in a PEM text. Skips those that `parseCertificate` rejects. */
 export const certificatesIn = (text: string): X509Certificate[] => blocksOf(text).flatMap((der) => parseCertificate(der) ?? []);
 
-/** The certificates in a text, each as PEM with a final line break. Anything else is left out. */
+/** Like `certificatesIn`, but returns each certificate as PEM with a final line break. */
 export const splitBundle = (text: string): string[] => certificatesIn(text).map(String);
 
 /** The CA certificates of a bundle that have not expired, without duplicates. */
@@ -86,7 +89,7 @@ export function isSignedBy(certificate: X509Certificate, issuer: X509Certificate
   }
 }
 
-/** Checks `material` for a server with these names. */
+/** Checks which parts of `material` are usable. The serving certificate must be valid for all `dnsNames`. */
 export function inspect(material: Material, dnsNames: readonly string[], nowMs: number): Inspection {
   const authorities = authoritiesOf(material.caCert ?? "", nowMs);
   return { authorities, signer: signerOf(material, authorities), leaf: leafOf(material, authorities, dnsNames, nowMs) };

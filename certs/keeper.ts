@@ -42,12 +42,14 @@ export interface KeeperOptions {
    * the usual lifetime, and a deleted or damaged Secret is restored from memory.
    */
   publish?: boolean;
-  /** Receives each new pair. If it throws, the old pair stays in use and the new one is tried again. */
+  /**
+   * Receives each new certificate and key. If the callback throws, the old pair stays in use until a retry succeeds.
+   */
   onPair: (pair: ServingPair) => void;
   reporter: Reporter;
   metrics: Metrics;
   log: Logger;
-  /** How often to check without an event. Default 60 s. */
+  /** The maximum time between two checks of the certificates, if no watch event arrives. Default 60 s. */
   pollMs?: number;
 }
 
@@ -69,8 +71,8 @@ export const dnsNames = (service: string, namespace: string): string[] => [
 
 const RETRY_MS = { first: 100, most: 5000 } as const;
 /**
- * Back off after this many writes in a row. A normal renewal stays below this limit. The limit is reached if another
- * program keeps changing the objects, or if a clock is wrong.
+ * The keeper backs off after this many writes in a row. A normal renewal needs fewer writes. The limit is reached if
+ * another program keeps changing the objects, or if a clock is wrong.
  */
 const MANY_WRITES = 4;
 const MANY_CONFLICTS = 10;

@@ -4,7 +4,7 @@
  */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 
-/** The limits of an RSA key: modulus, exponent, and size as DER. The sizes also fit all other allowed key types. */
+/** The maximum modulus length and exponent of an RSA key, and the maximum DER size of a key of any type. */
 const MOST = { bits: 4096, exponent: 2n ** 32n, publicBytes: 640, privateBytes: 2500 } as const;
 
 /** The allowed keys, for messages. */
@@ -62,8 +62,8 @@ function isSequence(der: Buffer): boolean {
 }
 
 /**
- * Whether a signature with this private key, or with this certificate's key, could take long to make or check. Also
- * returns true if the key is unreadable, or if its type or curve is not allowed.
+ * Whether this private key, or this certificate's key, could be slow at signing or verifying. Also returns true if the
+ * key is unreadable, or if its type or curve is not allowed.
  */
 export function isKeyRefused(source: KeyObject | X509Certificate): boolean {
   try {

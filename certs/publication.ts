@@ -39,7 +39,7 @@ export function createPublication(monotonicMs: () => number = () => performance.
   };
 }
 
-/** Writes `bundle` to every webhook of the configuration. Fails with a conflict if it was changed since it was read. */
+/** Writes `bundle` to every webhook. Fails with a conflict if the configuration has changed since it was read. */
 export async function publish(kube: Kube, configuration: MutatingWebhookConfiguration, bundle: string): Promise<void> {
   const caBundle = Buffer.from(bundle).toString("base64");
   const operations: PatchOperation[] = [

@@ -16,13 +16,13 @@ import { VERSION } from "./version.ts";
 
 export interface AdminOptions {
   metrics: Metrics;
-  /** Why this pod is not ready; undefined if it is ready. */
+  /** Returns the reason why this pod is not ready, or undefined if it is ready. */
   notReady: () => string | undefined;
   /** The data of /groups, /timelines and the page. */
   page: PageSource;
   /**
-   * Closes a connection without traffic after this time in ms; default 10 s. Otherwise the answer for a client that
-   * never reads would stay in memory.
+   * The server closes a connection that is idle for this many ms; default 10 s. Without this timeout, a response would
+   * stay in memory if the client never reads it.
    */
   idleMs?: number;
 }
@@ -94,9 +94,9 @@ export function mayBeRebound(hostname: string, headers: IncomingHttpHeaders): bo
   return !isProxied && !PRIVATE_HOST.test(hostname);
 }
 
-/** The most connections at a time. Probes, Prometheus and readers of the page need few. */
+/** The maximum number of open connections. Probes, Prometheus and the status page need only a few. */
 const MOST_CONNECTIONS = 100;
-/** The most requests on one connection. This limits the memory for answers that a client does not read. */
+/** The maximum number of requests per connection. This limits the memory for responses that a client does not read. */
 const MOST_REQUESTS = 10;
 /** The limit for all unsent responses together, in bytes. Each slow client can keep a different response in memory. */
 const MOST_UNSENT = 24 * 1024 * 1024;

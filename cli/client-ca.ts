@@ -5,7 +5,7 @@ import { blocksOf } from "../certs/inspect.ts";
 import type { ClientCa } from "../webhook/client-check.ts";
 
 /**
- * Reads the text of the file in `--client-ca`.
+ * Parses `pem`, the content of the file that `--client-ca` names.
  * @throws if a certificate is damaged
  */
 export function clientCaOf(pem: string): ClientCa {

@@ -1,7 +1,6 @@
 /**
- * `redis-ha completion SHELL`: a script for bash, zsh or fish, made from the commands. Group names come from the
- * cluster. For kubectl the command prints the program `kubectl_complete-redis_ha`, which kubectl's own completion runs
- * from PATH.
+ * `redis-ha completion SHELL` prints a completion script for bash, zsh or fish. The script gets group names from the
+ * cluster. If SHELL is `kubectl`, the output is the program `kubectl_complete-redis_ha`, which kubectl runs from PATH.
  */
 import { Argument, Command } from "commander";
 import { EXIT, runCommand } from "./exit.ts";
@@ -46,7 +45,7 @@ function entries(program: Command): Entry[] {
   }));
 }
 
-/** The script as text; pure. */
+/** Generates the completion script from the commands and options of `program`. Has no side effects. */
 export function completionScript(shell: Shell, program: Command): string {
   const name = program.name();
   const all = entries(program);

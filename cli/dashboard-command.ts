@@ -1,4 +1,4 @@
-/** `redis-ha dashboard`: opens the handlers' page in the browser, through a small server on this machine. */
+/** `redis-ha dashboard` opens the handlers' status page in the browser, through a proxy server on this machine. */
 import { spawn } from "node:child_process";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { createPodProxy } from "./dashboard-proxy.ts";

@@ -1,4 +1,4 @@
-/** Reaches the page in a redis-ha pod through the API server's pod proxy, with the user's own credentials. */
+/** Fetches the status page from a handlers pod through the API server's pod proxy, with the user's credentials. */
 import type { IncomingMessage } from "node:http";
 import { managedNamespaceOf } from "../handlers/other-handlers.ts";
 import { isNotFound, KubeError } from "../kube/error.ts";
@@ -43,8 +43,8 @@ async function handlerNames(target: Target): Promise<string[]> {
 }
 
 /**
- * The pod that holds the Lease. undefined if there is none or the user may not read the Lease. That is no error,
- * because any handlers pod can show the page.
+ * Returns the pod that holds the Lease, or undefined if the Lease has no holder or cannot be read. An unknown leader is
+ * not an error, because any handlers pod can serve the status page.
  */
 async function leaderOf(target: Target, name: string): Promise<string | undefined> {
   const lease = await target.kube.get<Lease>(PATH.leases(target.system, name)).catch(() => undefined);

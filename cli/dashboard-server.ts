@@ -1,6 +1,6 @@
 /**
- * A small server on the loopback address for the status page. It serves the page's files itself, and forwards only the
- * stream of data. So a compromised pod of the handlers cannot run scripts in the user's browser.
+ * Serves the status page on the loopback address. The page's files come from this program. Only the event stream comes
+ * from a pod of the handlers. So a compromised pod cannot run scripts in the user's browser.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
@@ -59,7 +59,7 @@ async function answer(
   const begin = (type: string): ServerResponse =>
     response.writeHead(200, { "content-type": type, "cache-control": "no-store", ...SECURITY_HEADERS });
   if (file !== undefined) {
-    // Check the access to the pod first, so that the user sees the reason instead of an empty page.
+    // Check first that the pod can be reached. If not, the user sees an error message instead of an empty page.
     if (path === PAGE_PATH.html) (await proxy.open(path, gone.signal)).destroy();
     begin(file.type).end(file.text);
     return;

@@ -1,9 +1,12 @@
-/** How commands end: exit codes and error messages. */
+/** Defines the exit codes of the commands, and prints their errors. */
 import { visible } from "./terminal.ts";
 
 /**
- * The exit codes of all commands. `doctor` returns `findings` for warnings, and `broken` if something does not work.
- * `failed` means an error. `refused` means that redis-ha or the user refused the action, or that a change timed out.
+ * The exit codes of all commands.
+ * - `findings`: `doctor` has warnings.
+ * - `broken`: `doctor` found something that does not work.
+ * - `failed`: an error occurred.
+ * - `refused`: redis-ha or the user refused the action, or a change timed out.
  */
 export const EXIT = { ok: 0, findings: 1, broken: 2, failed: 3, refused: 4 } as const;
 

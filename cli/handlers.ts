@@ -21,8 +21,9 @@ import { VERSION } from "./version.ts";
 export const POD_ANSWER = { most: 32 * 1024 * 1024 } as const;
 
 /**
- * The status of the groups, or the reason why the request failed. `mayLackGroups` means that the list may be
- * incomplete. Either an invalid entry was dropped, or each namespace has its own handlers and some may be down.
+ * The status of the groups, or the reason why the request failed. `mayLackGroups` means that `groups` may be
+ * incomplete. It is true if an invalid entry was dropped. It is also true for a request across all namespaces if
+ * separate handlers run, because the handlers of some namespace may be down.
  */
 export type Answer =
   | { readonly ok: true; readonly groups: readonly GroupStatus[]; readonly mayLackGroups?: boolean }
@@ -45,8 +46,8 @@ export const noHandlers = ({ system, namespace }: Partial<Target>): string =>
   `no pod of redis-ha-handlers runs in namespace ${system}${namespace === undefined ? "" : ` for the groups of namespace ${namespace}`}`;
 
 /**
- * Asks each pod of `handlerPods`. For each group, uses the status from the pod that holds the Lease, or else the newest
- * status. The changes of master that the pods recorded are merged.
+ * Requests the status of the groups from each pod that `handlerPods` returns. For each group, prefers the status from
+ * the Lease holder, and then the newest status. Merges the changes of master that the pods recorded.
  */
 export async function askHandlers(target: Target): Promise<Answer> {
   try {

@@ -1,4 +1,4 @@
-/** The identity of a handlers process in the Lease: the pod's name and a random part that is new for each process. */
+/** A process of the handlers holds the Lease under an identity: its pod's name and a new random suffix. */
 import { randomBytes } from "node:crypto";
 
 export const newIdentity = (pod: string): string => `${pod}_${randomBytes(4).toString("hex")}`;

@@ -7,8 +7,8 @@ interface Listener {
 }
 
 /**
- * How many connections may wait to be accepted: the most that Linux allows by default (somaxconn). Linux drops further
- * connections, and their clients retry only after 1, 3 and 7 s.
+ * The maximum number of connections that wait to be accepted. The value is the default limit of Linux (somaxconn).
+ * Linux drops further connections, and their clients retry only after 1, 3 and 7 s.
  */
 const BACKLOG = 4096;
 

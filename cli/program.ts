@@ -1,4 +1,4 @@
-/** The program and its commands. */
+/** Builds the `redis-ha` command line from its subcommands. */
 import { Command } from "commander";
 import { serveCommand } from "./serve-command.ts";
 import { VERSION } from "./version.ts";

@@ -1,7 +1,4 @@
-/**
- * Starts one process of redis-ha: first the admin port, then the webhook with its certificates and the handlers in
- * parallel.
- */
+/** Starts one process of redis-ha. The admin port opens first. The webhook and the handlers then start in parallel. */
 
 import { readFile } from "node:fs/promises";
 import { hostname } from "node:os";
@@ -31,7 +28,7 @@ import type { ServeFlags } from "./serve-flags.ts";
 import { VERSION } from "./version.ts";
 
 export interface Running {
-  /** The actual ports; with port 0 the system chooses a free one. */
+  /** The ports on which the process listens. If a flag asks for port 0, the operating system chooses a free port. */
   readonly adminPort: number;
   readonly webhookPort: number | undefined;
   /** Stops accepting work, finishes what has begun, and releases the Lease. */
@@ -41,7 +38,7 @@ export interface Running {
 export interface ServeContext {
   log: Logger;
   metrics: Metrics;
-  /** For tests; default: from the flags. */
+  /** Tests can pass their own client. By default, `serve` creates a client from the flags. */
   kube?: Kube;
 }
 

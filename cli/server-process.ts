@@ -1,4 +1,4 @@
-/** Runs the server as a process: signals, unhandled errors and the exit code. */
+/** Runs `redis-ha serve`. Handles signals and uncaught errors, and sets the exit code. */
 
 import { setFlagsFromString } from "node:v8";
 import { isClientFault } from "../handlers/observe/client-fault.ts";
@@ -17,9 +17,7 @@ const STOP_MS = 20_000;
  */
 const LESS_MEMORY_FLAG = "--no-maglev-destroy-on-background";
 
-/**
- * Runs the server until a signal or a bug ends the process. After an error in the Redis client the server continues.
- */
+/** Runs redis-ha until a signal or a bug ends the process. An uncaught error of the Redis client does not end it. */
 export async function runServer(flags: ServeFlags): Promise<void> {
   setFlagsFromString(LESS_MEMORY_FLAG);
   const { log, flush } = createLog({ level: flags.logLevel });
@@ -31,8 +29,8 @@ export async function runServer(flags: ServeFlags): Promise<void> {
     process.exit(code);
   };
 
-  // The state after a bug is unknown, so exit. That is safe: another replica takes over, Kubernetes restarts this
-  // container, and every action can be repeated.
+  // The state after a bug is unknown, so exit. That is safe: another pod of redis-ha takes over, Kubernetes restarts
+  // this container, and every action can be repeated.
   const crash =
     (kind: string) =>
     (error: unknown): void => {

@@ -1,6 +1,6 @@
 /**
- * The cluster and the namespace that a command works on. All options except `--system-namespace` are those of kubectl,
- * with the same meaning.
+ * Selects the cluster and the namespace that a command works on. All options except `--system-namespace` have the same
+ * name and meaning as in kubectl.
  */
 import { type Command, Option } from "commander";
 import { connectKube, type Kube } from "../kube/client.ts";
@@ -42,7 +42,7 @@ export interface GroupName {
   readonly cluster: string;
 }
 
-/** The options of commands that work on the whole cluster. */
+/** Adds the options for commands that work on the whole cluster. */
 export function withCluster(command: Command): Command {
   return command
     .addOption(new Option("--context <name>", "context of the kubeconfig"))
@@ -51,8 +51,8 @@ export function withCluster(command: Command): Command {
 }
 
 /**
- * The options of commands that work on groups.
- * @param all also -A, for the groups of all namespaces
+ * Adds the options for commands that work on groups.
+ * @param all whether to add -A, which selects the groups of all namespaces
  */
 export function withTarget(command: Command, all = false): Command {
   command.addOption(new Option("-n, --namespace <name>", "namespace of the group (default: that of the kubeconfig's context)"));
@@ -60,7 +60,7 @@ export function withTarget(command: Command, all = false): Command {
   return withCluster(command);
 }
 
-/** Long enough for a slow connection to a distant cluster. */
+/** The time limit for an API request. It allows for a slow connection to a distant cluster. */
 const TIMEOUT_MS = 15_000;
 
 /** Connects to the cluster. The caller must close the connection. */

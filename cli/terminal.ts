@@ -1,4 +1,4 @@
-/** Text output: colours (on a terminal only), tables, times and sizes. Also questions and the progress of a wait. */
+/** Formats colours, tables, times and sizes for a terminal. Also asks for confirmation and shows progress. */
 import { env, stderr, stdin, stdout } from "node:process";
 import { createInterface } from "node:readline/promises";
 import { INVISIBLE, withoutInvisible } from "../model/invisible.ts";
@@ -29,7 +29,7 @@ export const colorsFor = (stream: { isTTY?: boolean } = stdout): Colors =>
 const ESCAPES = /\u001b\[\d+m/g;
 const width = (text: string): number => text.replaceAll(ESCAPES, "").length;
 
-/** Columns as wide as their widest cell, two spaces apart; no space at the end of a line. */
+/** Formats rows as lines without trailing spaces. Columns are as wide as their widest cell, and two spaces apart. */
 export function table(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = [];
   for (const row of rows) for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, width(cell));
@@ -50,11 +50,11 @@ export function duration(ms: number): string {
   return `${Math.round(seconds / 86_400)} d`;
 }
 
-/** `12.3 ms`, `1.25 s` */
+/** Formats a short duration, such as `12.3 ms` or `1.25 s`. */
 export const milliseconds = (ms: number): string =>
   ms < 1000 ? `${Math.round(ms * 10) / 10} ms` : `${(ms / 1000).toFixed(2)} s`;
 
-/** `0 B`, `1.5 MiB` */
+/** Formats a size, such as `0 B` or `1.5 MiB`. */
 export function bytes(count: number): string {
   let value = count;
   for (const unit of ["B", "KiB", "MiB", "GiB"]) {
@@ -117,7 +117,7 @@ export function print(lines: readonly string[] | string): void {
   if (text !== "") stdout.write(`${text}\n`);
 }
 
-/** Asks on the terminal. Without a terminal the answer is no, and the caller should tell the user about `--yes`. */
+/** Asks a yes/no question. Returns false without a terminal. The caller should then tell the user about `--yes`. */
 export async function confirm(question: string): Promise<boolean> {
   if (stdin.isTTY !== true) return false;
   const asking = createInterface({ input: stdin, output: stderr });

@@ -31,7 +31,7 @@ interface Options {
 const NAMESPACE = "redis-ha-demo";
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const WRITERS = 8;
-/** Includes the time in which a node pulls the image of Redis. */
+/** The timeout for the group to become ready. It includes the time that a node needs to pull the Redis image. */
 const READY_MS = 180_000;
 const WAYS = waysFor({ name: "" })
   .map(({ name }) => name)

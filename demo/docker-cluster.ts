@@ -31,7 +31,10 @@ async function commandsOf(
   return { context: `kind-${name}`, start, load: ["load", "docker-image", named], remove: ["delete", "cluster", named] };
 }
 
-/** The cluster's name gets the prefix "redis-ha-", so that the demo does not remove a cluster of the user. */
+/**
+ * Returns the `Way` (ways.ts) that gets a cluster from `tool`. The cluster's name gets the prefix "redis-ha-", so that
+ * the demo does not remove a cluster of the user.
+ */
 export function dockerCluster(tool: Tool, name: string): Way {
   return {
     name: tool,

@@ -31,7 +31,7 @@ export interface Moment {
   readonly strong?: boolean;
 }
 
-/** Prints the moments in order, each with its time. */
+/** Prints the entries of a timeline in chronological order, each with its time since the fault. */
 export function timeline(moments: readonly Moment[]): void {
   for (const { ms, text, strong } of [...moments].sort((one, other) => one.ms - other.ms)) {
     for (const [index, part] of (text.match(WRAPPED) ?? []).entries()) {

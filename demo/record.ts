@@ -1,6 +1,6 @@
 /**
- * `npm run demo:record` runs the demo, and writes its standard output as the README's picture. The cluster keeps
- * running.
+ * `npm run demo:record` runs the demo, and saves its standard output as an SVG image for the README. The demo's cluster
+ * keeps running afterwards.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";

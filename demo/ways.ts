@@ -12,7 +12,7 @@ export interface DemoCluster {
   readonly kubeconfig?: string;
 }
 
-/** The result of `Way.check`. `start` is set only if the `Way` is usable. `why` gives the reason in both cases. */
+/** The result of `Way.check`. `start` is set only if the `Way` is usable. `why` explains why it is usable or not. */
 export interface Offer {
   readonly why: string;
   readonly start?: () => Promise<DemoCluster>;

@@ -8,7 +8,7 @@
 /* The size of each buffer for text, in bytes. */
 enum { TEXT = 1024 };
 
-/* A subcommand of the script. Each task has at most one process at a time. */
+/* A subcommand of boot/guard-task. Each task has at most one process at a time. */
 struct task {
   char *name;
   pid_t pid;

@@ -1,6 +1,7 @@
 /*
  * The guard runs beside each Redis server, and tells a lost server from a busy server (docs/guard.md, ADR 0093).
- * Usage: guard SERVER_PID POD_IP PORT SCRIPT. SCRIPT (boot/guard-task) sends all commands to Redis and Sentinel.
+ * Usage: guard SERVER_PID POD_IP PORT SCRIPT. SCRIPT is boot/guard-task. Its subcommands are called tasks. The guard
+ * sends all commands to Redis and Sentinel through these tasks.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -28,8 +29,8 @@ enum { REFRESH_LEAST = 10, REFRESH_MOST = 300, REFRESH_DELAY = 5 };
  */
 enum { TRIES = 3 };
 /*
- * The bits of a heartbeat. IS_ARMED: the sender pauses the writes of its Redis server if its pod is cut off. IS_STOPPED
- * and IS_BUSY: the state of that server (check_server). PORT_BITS: the result of port_bits.
+ * A heartbeat is one byte. IS_ARMED means that the sender pauses its Redis server's writes if its pod is cut off.
+ * IS_STOPPED and IS_BUSY give the state of that server (check_server). PORT_BITS masks the hash from port_bits.
  */
 enum { IS_ARMED = 1, IS_STOPPED = 2, IS_BUSY = 4, PORT_BITS = 0xf8 };
 enum { MOST_PEERS = 16 };
@@ -96,8 +97,8 @@ static struct peer *find_peer(const char *ip) {
 }
 
 /*
- * Updates `needed` and `peers` from the output `NEEDED IP…` of the task `peers`. Runs the task often after a change,
- * and seldom once the guard is armed.
+ * Updates `needed` and `peers` from the output `NEEDED IP…` of the task `peers`. Runs the task often after the peers or
+ * their connections have changed, and seldom once the guard is armed.
  */
 static void refresh_peers(int own_state, bool is_armed) {
   struct task *task = &tasks[PEERS];
@@ -242,14 +243,14 @@ static const char *state_of(const struct peer *peer) {
   return pauses && silent >= LATE ? "late" : NULL;
 }
 
-/* Passes `IP=STATE…` to the task `report`. Repeats after a change, after a failure, and while any state is listed. */
+/* Runs the task `report` with `IP=STATE…`. Repeats it after a state change or failure, and while a state is listed. */
 static void report_states(int own_state) {
   struct task *task = &tasks[REPORT];
   static char reported[TEXT];
   static bool has_succeeded;
   static long reported_since;
   char text[TEXT] = "";
-  /* Report this pod's own server too if it is busy. Otherwise the sentinel would end a long script with SCRIPT KILL. */
+  /* Report this pod's server too if it is busy. Otherwise the sentinel would end a long Lua script (SCRIPT KILL). */
   int length = own_state == IS_BUSY ? snprintf(text, TEXT, "%s=busy ", own_ip) : 0;
   for (int i = 0; i < peer_count; i++) {
     const char *state = state_of(&peers[i]);
@@ -260,8 +261,8 @@ static void report_states(int own_state) {
   if (is_empty && has_succeeded && !has_changed) return;
   if (has_changed) reported_since = tick;
   /*
-   * Repeat the task often after a change, to restore the usual down-after soon after a failover. Until then, the short
-   * down-after that was set for the lost master also applies to the new master.
+   * Repeat the task often after a state has changed. The task shortens Sentinel's down-after for a lost master. After a
+   * failover, the short value also applies to the new master until the task runs again.
    */
   long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_LEAST;
   if (!start(task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;

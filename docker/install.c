@@ -1,7 +1,7 @@
 /*
- * The init container redis-ha-boot: copies the boot scripts into the volume that the pod's containers share.
- * One static program, so that the image holds nothing else: no shell, no libraries.
- * `install [TO [FROM]]` copies FROM (default /boot) to TO/bin (default TO: /redis-ha).
+ * This program is the init container redis-ha-boot. It copies the boot scripts into the pod's shared volume.
+ * It is linked statically, so the image needs no shell and no libraries.
+ * `install [TO [FROM]]` copies FROM to TO/bin. TO defaults to /redis-ha, and FROM defaults to /boot.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -25,7 +25,7 @@ static void join(char out[PATH_MAX], const char *folder, const char *name) {
   }
 }
 
-/* Makes a folder with exactly this mode. If the folder exists and its mode cannot be changed, that is no error. */
+/* Creates the folder if it is missing, and sets its mode. Keeps the old mode if chmod is not permitted. */
 static void make_folder(const char *path, mode_t mode) {
   if (mkdir(path, mode) != 0 && errno != EEXIST) fail("cannot make", path);
   if (chmod(path, mode) != 0 && errno != EPERM) fail("cannot set the mode of", path);

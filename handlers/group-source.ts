@@ -1,4 +1,4 @@
-/** What the loop of one group reads from the watches of all groups. */
+/** Gives each group's loop its own data from the Kubernetes watches that all groups share. */
 import type { Kube } from "../kube/client.ts";
 import type { MemoryBudget } from "../kube/memory-budget.ts";
 import { areCostly, selects } from "../kube/selector.ts";
@@ -33,7 +33,7 @@ import { rivalsOf } from "./watch/rivals.ts";
 import { settingsPod, withLastValid } from "./watch/valid-settings.ts";
 import { podRef, type WorkloadRefs } from "./watch/workloads.ts";
 
-/** The watches of all groups. */
+/** The watches and caches that all groups share. */
 export interface Watches {
   readonly kube: Kube;
   readonly log: Logger;
@@ -49,7 +49,7 @@ export interface Watches {
   readonly policies: ObjectWatch<NetworkPolicy>;
   /** Reports whether all PodDisruptionBudgets and NetworkPolicies of a namespace fit within the memory limit. */
   readonly secondaryMemory: MemoryBudget;
-  /** undefined: only one namespace is watched */
+  /** undefined if the handlers watch only one namespace */
   readonly nodes: ObjectWatch<Node> | undefined;
   readonly workloads: WorkloadRefs;
   readonly indexes: Indexes;

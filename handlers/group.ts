@@ -65,7 +65,7 @@ export class Group {
       replies: options.replies,
       addressState: (pod) => options.source.addressState(pod),
       wake: () => this.wake(),
-      onRelease: () => this.#dropUncounted(),
+      onRelease: () => this.#dropStaleFacts(),
       onEvent: (event) => {
         this.#hints.add(event, this.#links.masterName);
         this.wake();
@@ -103,8 +103,8 @@ export class Group {
   }
 
   /**
-   * Like `wake`, for an event that concerns all groups. Healthy, idle groups wait in a queue, so that not all start at
-   * once.
+   * Like `wake`, for an event that concerns all groups. Healthy, idle groups wait in a queue, so that their rounds do
+   * not all start at once.
    */
   wakeInTurn(): void {
     this.#rounds.wakeInTurn();
@@ -132,8 +132,8 @@ export class Group {
   }
 
   /**
-   * Whether clients may be waiting for a master. Such a round starts before the rounds of other groups. The round after
-   * a failover is not urgent, because it only writes labels.
+   * Whether clients may be waiting for a master. If so, this group's round starts before the rounds of other groups.
+   * The round after a failover is not urgent, because it only writes labels.
    */
   #needsMaster(): boolean {
     const state = this.#plan?.state;
@@ -166,7 +166,7 @@ export class Group {
     this.#waitsForTls = false;
     const pods = source.pods();
     const settings = source.settings();
-    if (!(await this.#prepared(pods, settings)) || this.#rounds.isStopped) {
+    if (!(await this.#prepare(pods, settings)) || this.#rounds.isStopped) {
       // A halted group must not keep its connections to pods that are gone.
       this.#links.closeUnused(pods);
       return this.#endWithoutFacts();
@@ -209,7 +209,7 @@ export class Group {
     metrics.loopSeconds.observe({ phase: "act" }, (performance.now() - acting) / 1000);
   }
 
-  #dropUncounted(): void {
+  #dropStaleFacts(): void {
     this.#facts &&= withCurrentPodsAndLinks(this.#facts, this.#options.source.pods(), this.#links);
   }
 
@@ -221,13 +221,13 @@ export class Group {
     const { source } = this.#options;
     const masterService = source.masterService(source.masterServiceName());
     this.#facts &&= { ...this.#facts, settings: source.settings(), masterService, endpoints: source.endpoints.pods() };
-    this.#dropUncounted();
+    this.#dropStaleFacts();
   }
 
-  /** Prepares Secret, Services and password. Returns whether the round can go on. */
-  async #prepared(pods: readonly PodFact[], settings: GroupSettings): Promise<boolean> {
+  /** Prepares the group's Secret, Services and password. Returns whether the round can continue. */
+  async #prepare(pods: readonly PodFact[], settings: GroupSettings): Promise<boolean> {
     if (pods.length > 0) return this.#objects.ensure(pods, settings, this.#facts);
-    this.#emptied();
+    this.#handleNoPods();
     return this.#objects.passwordKnown;
   }
 
@@ -235,7 +235,7 @@ export class Group {
    * Handles a group without pods. Creates nothing, because the namespace may be about to be deleted. Keeps the
    * password, because the servers of force-deleted pods can still run for a while.
    */
-  #emptied(): void {
+  #handleNoPods(): void {
     const { source } = this.#options;
     this.#objects.onEmpty();
     this.#memory = { ...this.#memory, deadSince: new Map() };

@@ -73,10 +73,10 @@ interface Entry {
 }
 
 /**
- * Starts the watches. Resolves when the first lists of pods, Services, EndpointSlices and nodes have arrived, and no
- * other handlers can manage the same groups (other-handlers.ts).
- * @param fairLimit the memory limit of each namespace, in bytes. This function calls itself again with this limit if
- *   the first lists did not fit in memory
+ * Starts the handlers. Resolves when the watches have loaded the existing pods, Services, EndpointSlices and nodes, and
+ * no other handlers can manage the same groups (other-handlers.ts).
+ * @param fairLimit the memory limit of each namespace during the initial load, in bytes. If the existing objects do not
+ *   fit in memory, this function calls itself again with this limit
  */
 export async function startHandlers(options: HandlersOptions, fairLimit?: number): Promise<Handlers> {
   const { kube, log, metrics, reporter, handlersFor } = options;

@@ -1,4 +1,4 @@
-/** The CPU time, memory and output that each namespace may cost, and the reports about a namespace that needs more. */
+/** Limits the CPU time, memory and output that the handlers spend on each namespace. Reports exceeded limits. */
 import { getHeapStatistics } from "node:v8";
 import { paceEvents } from "../kube/event-pace.ts";
 import { type Cost, MemoryBudget } from "../kube/memory-budget.ts";
@@ -17,7 +17,7 @@ import { NamespaceTls } from "./tls/namespace-tls.ts";
 import { TlsSupervisor } from "./tls/supervisor.ts";
 import { podRef } from "./watch/workloads.ts";
 
-/** How often to repeat a report, in ms. */
+/** The minimum time between two NamespaceOverBudget notices about the same namespace, in ms. */
 const AGAIN_MS = 60_000;
 
 /** Fractions of the heap: for watched objects that a failover does not need, for Secrets, and for large replies. */
@@ -28,15 +28,17 @@ const OF_HEAP = { secondary: 0.08, secrets: 0.04, replies: 0.08 } as const;
  */
 const OWN_BYTES = 70 * 1024 * 1024;
 /**
- * `factor` multiplies the size of an object, to cover derived facts and garbage. `pod` is the additional bytes for the
- * connections and facts of each pod. `group` is the smallest reservation of a group with pods, enough for three pods.
+ * Values for estimating the memory that a group needs:
+ * - `factor` multiplies the size of an object, to cover derived facts and garbage.
+ * - `pod` is the number of extra bytes for the connections and facts of each pod.
+ * - `group` is the minimum number of bytes reserved for a group with pods. It is enough for three pods.
  */
 const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
 
 /**
- * Work is charged by elapsed time, capped at this multiple of its CPU time. For watch events (`changes`), CPU time
- * alone is not enough. On a busy node the handlers may get only a quarter of a core, and one namespace could use that
- * whole quarter without exceeding its budget.
+ * A CPU budget counts the elapsed time of work, up to this factor times the work's CPU time. Watch events (`changes`)
+ * need a factor above 1, because the handlers may get only a quarter of a core on a busy node. If only CPU time
+ * counted, one namespace could use that whole quarter and stay within its budget.
  */
 const MOST_SLOWDOWN = { servers: 1, changes: 4 } as const;
 
@@ -70,8 +72,8 @@ export interface BudgetOptions {
   readonly pods: () => Iterable<Pod>;
   readonly isRunning: (namespace: string, group: string) => boolean;
   /**
-   * Called when an object of a group does not fit in memory. It must stop the group at once. Otherwise the group would
-   * treat the missing pod as deleted.
+   * Called when an object of a group does not fit in memory. The callback must stop the group's loop at once. Otherwise
+   * the loop would treat a pod that did not fit as deleted.
    */
   readonly onRefused: (namespace: string, group: string) => void;
   /** called when memory was found for objects that did not fit before */
@@ -85,7 +87,7 @@ export class NamespaceBudgets {
   readonly memory: MemoryBudget;
   /** for the watched objects that a failover does not need */
   readonly secondaryMemory: MemoryBudget;
-  /** for the names of Secrets, with `--watch-secrets`. A cluster can have far more of them than of other objects. */
+  /** for the names of Secrets, with `--watch-secrets`. A cluster can have far more Secrets than other objects. */
   readonly secrets: MemoryBudget;
   /** delays the watch events of a namespace that has used up its CPU budget `changes` */
   readonly pace = paceEvents((namespace) => this.#budgetOf(namespace, "changes"));
@@ -97,7 +99,7 @@ export class NamespaceBudgets {
   readonly #output = new Map<string, OutputBudget>();
   readonly #exceeded = new Map<string, keyof typeof MESSAGE>();
   readonly #reportedAt = new Map<string, number>();
-  /** for each namespace: an estimate of the bytes that it needs; undefined after the first lists have arrived */
+  /** the estimated number of bytes that each namespace needs; undefined after `finishFirstLists` */
   #demands: Map<string, number> | undefined = new Map();
 
   constructor(options: BudgetOptions) {
@@ -152,7 +154,7 @@ export class NamespaceBudgets {
     };
   }
 
-  /** The budget that all groups of the namespace share. */
+  /** Returns the CPU budget `servers`, which all groups of the namespace share. */
   cpuOf(namespace: string): CpuBudget {
     return this.#budgetOf(namespace, "servers");
   }

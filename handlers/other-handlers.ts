@@ -16,9 +16,7 @@ const HOW_TO_CONTINUE =
   "this replica cannot lead while other handlers can manage the same groups. " +
   "If their pods do not end, delete their Deployment or scale it to 0";
 
-/**
- * The only namespace that this pod or Deployment of the handlers manages; undefined: it is shared by all namespaces.
- */
+/** Returns the namespace that a pod or Deployment of separate handlers manages, or undefined for shared handlers. */
 export const managedNamespaceOf = ({ metadata }: KubeObject): string | undefined => metadata?.labels?.[HANDLERS_FOR];
 
 /**

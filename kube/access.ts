@@ -1,4 +1,4 @@
-/** The address of the API server and the credentials of a pod. Outside a pod, kubeconfig.ts provides both. */
+/** Provides the API server's address and the credentials inside a pod. Outside a pod, kubeconfig.ts provides both. */
 
 import { readFile } from "node:fs/promises";
 import type { SecureContextOptions } from "node:tls";
@@ -12,8 +12,8 @@ export interface Access {
   /** Base address, for example https://10.96.0.1:443; a path prefix is kept. */
   readonly server: string;
   /**
-   * Reads the credentials. Call it again from time to time: tokens of service accounts and of exec plugins expire.
-   * @param refused the API server has refused the last credentials, so an exec plugin must run again
+   * Reads the credentials. The caller must reload them regularly: tokens of service accounts and exec plugins expire.
+   * @param refused true if the API server has refused the last credentials. An exec plugin must then run again
    */
   load(refused?: boolean): Promise<Credentials>;
 }

@@ -8,7 +8,7 @@
  * 256 KiB of annotations that Kubernetes allows, even if JSON must escape a quote at every second character.
  */
 export const MOST_BYTES = {
-  /** if a top-level field exceeds this size, each further field inside it is emptied */
+  /** once a top-level field exceeds this size, each further inner field that is larger than `short` is emptied */
   fields: 512 * 1024,
   /** an inner field up to this size stays, even if its top-level field exceeds `fields` */
   short: 1024,
@@ -20,7 +20,7 @@ const [QUOTE, BACKSLASH] = [0x22, 0x5c] as const;
 const [OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = [0x5b, 0x5d, 0x7b, 0x7d] as const;
 
 export class AnswerText {
-  /** the bytes that have arrived, including dropped bytes */
+  /** the number of bytes that have arrived, including dropped bytes */
   received = 0;
   readonly #depth: number | undefined;
   readonly #pieces: Buffer[] = [];
@@ -51,7 +51,7 @@ export class AnswerText {
   }
 }
 
-/** Copies JSON byte by byte. A string counts as one level of nesting, like a list or a map. */
+/** Copies JSON and empties oversized fields. A string counts as one level of nesting, like a list or a map. */
 class Shortener {
   readonly #topLevel: number;
   #kept = Buffer.allocUnsafe(2 * MOST_BYTES.fields);

@@ -6,21 +6,27 @@ import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promi
 import { KubeError } from "./error.ts";
 import { fewAtOnce, type Wait } from "./few-at-once.ts";
 
-/** A token bucket for each namespace. `burst` is the burst size, which is enough to list the pods of 500 groups. */
+/**
+ * The capacity and the refill rate of each namespace's token bucket. `burst` is enough to list the pods of 500 groups.
+ */
 export const READ_BYTES = { burst: 32 * 1024 * 1024, perSecond: 4 * 1024 * 1024 } as const;
 
 /**
- * Parsing also uses up the budget, because a megabyte of JSON can take hundreds of ms. Each ms costs `bytesPerMs`.
- * `quick` is the length of the longest text that is parsed without waiting. This keeps the patch of a failover fast.
+ * Parsing also uses up the budget, because a megabyte of JSON can take hundreds of ms.
+ * - `bytesPerMs`: the bytes that are charged for each ms of parsing.
+ * - `quick`: a text up to this length is parsed at once, so that a failover's Service patch is not delayed.
  */
 const PARSING = { bytesPerMs: 20 * 1024, quick: 32 * 1024 } as const;
-/** Caps the parsing time that is charged for one answer. A longer time means that the whole process was stalled. */
+/** Caps the parsing time that is charged for one response. A longer time means that the Node process was stalled. */
 const MOST_PARSE_MS = 1000;
 
 const msFor = (bytes: number): number => (bytes / READ_BYTES.perSecond) * 1000;
 
 export class ByteBudget {
-  /** for each namespace: when its bucket is full again, by performance.now(). The least recently used comes first */
+  /**
+   * The time at which each namespace's bucket is full again, by performance.now(). The least recently charged namespace
+   * comes first.
+   */
   readonly #fullAt = new Map<string, number>();
   readonly #inTurn = fewAtOnce(1);
 

@@ -27,11 +27,11 @@ export interface KubeRequest extends Pick<RequestOptions, "onItem"> {
   /** Sent as JSON. */
   body?: unknown;
   contentType?: string;
-  /** To ask for another form of the answer, such as metadata only. Default: JSON of the whole objects. */
+  /** The Accept header, for example to request only metadata. Default: complete objects as JSON. */
   accept?: string;
-  /** The most bytes in the answer. With more, the request rejects with the reason TooLarge. Default: no limit. */
+  /** The maximum size of the answer in bytes. A larger answer fails with the reason TooLarge. Default: no limit. */
   most?: number;
-  /** Limit until the whole answer has arrived. Default: `timeoutMs` of ConnectOptions. */
+  /** The time limit for receiving the whole answer. Default: `timeoutMs` of ConnectOptions. */
   timeoutMs?: number;
   signal?: AbortSignal;
 }
@@ -53,7 +53,7 @@ export interface RequestOptions {
 
 export interface OpenOptions {
   headers?: Record<string, string>;
-  /** Limit until the headers arrive. Default: `timeoutMs` of ConnectOptions. */
+  /** The time limit for receiving the headers. Default: `timeoutMs` of ConnectOptions. */
   timeoutMs?: number;
   signal?: AbortSignal;
 }
@@ -71,16 +71,17 @@ export interface Kube {
   get<T>(path: string, options?: RequestOptions): Promise<T>;
   list<T>(path: string, options?: RequestOptions): Promise<KubeList<T>>;
   create<T>(path: string, body: unknown, options?: RequestOptions): Promise<T>;
-  /** PUT. Conditional when body.metadata.resourceVersion is set. */
+  /** Sends a PUT. The write is conditional if body.metadata.resourceVersion is set. */
   replace<T>(path: string, body: unknown, options?: RequestOptions): Promise<T>;
-  /** RFC 6902. Conditional with an operation {op: "replace", path: "/metadata/resourceVersion", value}. */
+  /** Sends a JSON Patch (RFC 6902). A "replace" operation on /metadata/resourceVersion makes it conditional. */
   jsonPatch<T>(path: string, operations: readonly PatchOperation[], options?: RequestOptions): Promise<T>;
   /**
-   * RFC 7386. Conditional if body.metadata.resourceVersion is set. null removes a key; lists are replaced as a whole.
+   * Sends a JSON Merge Patch (RFC 7386). The patch is conditional if body.metadata.resourceVersion is set. A null value
+   * removes its key. An array replaces the whole existing array.
    */
   mergePatch<T>(path: string, body: unknown, options?: RequestOptions): Promise<T>;
   remove(path: string, options?: RemoveOptions): Promise<void>;
-  /** An answer that arrives line by line (a watch). Resolves when the server ends it, rejects when it breaks. */
+  /** Reads a watch line by line. Resolves when the server ends the stream, and rejects if the stream breaks. */
   stream(stream: LineStream): Promise<void>;
   /**
    * Sends a GET and resolves when the headers of the answer have arrived, whatever the status. The caller must read or
@@ -110,9 +111,9 @@ export interface ConnectOptions {
   timeoutMs?: number;
   userAgent?: string;
   /**
-   * Protects the process from oversized objects of tenants. The client empties oversized lists and maps
-   * (answer-text.ts, parse.ts). It also discards a large answer to a patch. In that case `mergePatch` fetches the
-   * object with a GET, and other patches return undefined.
+   * Protects the process from oversized objects of tenants. The client throttles each namespace, and empties oversized
+   * arrays and maps (answer-text.ts, parse.ts). It also discards a large answer to a patch. In that case `mergePatch`
+   * fetches the object with a GET, and other patches return undefined.
    */
   limitValues?: boolean;
   /** Called after each request, but not for `stream` and `open`. `status` is 0 if there was no complete answer. */
@@ -123,8 +124,8 @@ export interface ConnectOptions {
 const KEEP_WARM_MS = 20_000;
 
 /**
- * With `limitValues`, the most requests that run at once for one kind of object in one namespace. All tenants share the
- * connections to the API server, so a tenant with many objects must not occupy them all.
+ * With `limitValues`, the maximum number of concurrent requests for one kind of object in one namespace. All tenants
+ * share the connections to the API server, so a tenant with many objects must not occupy them all.
  */
 const AT_ONCE = { podPatches: 4, others: 32 } as const;
 /**
@@ -146,8 +147,9 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   const inReadQueue = fewAtOnce(AT_ONCE.others);
 
   /**
-   * With `limitValues`, queues the requests of each namespace, and delays its reads while it has read too much.
-   * Also drops a large answer to a patch, because that answer is the whole object, which can have megabytes.
+   * Sends a request. With `limitValues`, requests are queued by namespace and kind, and reads wait while the namespace
+   * is over its byte budget. A large answer to a patch is then dropped, because it contains the whole object, which can
+   * have megabytes.
    */
   async function send(wanted: KubeRequest, shortenAt: number): Promise<RawResponse> {
     const { method, path, timeoutMs = defaultTimeoutMs } = wanted;
@@ -214,7 +216,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
   }
 
   async function warm(connections = 2): Promise<void> {
-    // In parallel, so that each request uses its own connection. Every authenticated user may read /version.
+    // Send the requests in parallel, so that each uses its own connection. Every authenticated user may read /version.
     const ping = (): Promise<unknown> => request({ method: "GET", path: "/version", timeoutMs: 2000 }).catch(() => undefined);
     await Promise.all(Array.from({ length: connections }, ping));
   }

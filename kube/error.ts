@@ -1,8 +1,9 @@
 /** The error of failed requests to the API server, and functions to classify it. */
 
 /**
- * With `status` 0 there was no complete answer, and `reason` is Timeout, ConnectionFailed, Stopped or TooLarge.
- * Otherwise `reason` comes from the API's Status object. Without a Status object it is `Http` plus the status: Http503.
+ * A failed request. If no complete answer arrived, `status` is 0 and `reason` is Timeout, ConnectionFailed, Stopped or
+ * TooLarge. Otherwise `reason` comes from the Status object in the answer. If the answer has no Status object, `reason`
+ * is built from the HTTP status, for example Http503.
  */
 export class KubeError extends Error {
   override readonly name = "KubeError";
@@ -28,26 +29,29 @@ const hasStatus = (error: unknown, status: number): boolean => error instanceof 
 export const lacksRight = (error: unknown): error is KubeError =>
   error instanceof KubeError && error.status === 403 && / cannot \w+ resource "/.test(error.message);
 
-/** The object does not exist. */
+/** Whether the object does not exist. */
 export const isNotFound = (error: unknown): boolean => hasStatus(error, 404);
 
-/** Another writer was faster: the resourceVersion has changed, the name exists, or a JSON patch did not apply (422). */
+/**
+ * Whether a write conflicts with the stored object. Status 409 means that the resourceVersion has changed or the name
+ * exists. Status 422 counts if a JSON patch did not apply, because a `test` operation failed or a path is missing.
+ */
 export const isConflict = (error: unknown): boolean => hasStatus(error, 409) || isFailedTest(error);
 
-/** The resourceVersion of the watch or list is too old. */
+/** Whether the resourceVersion of the watch or list is too old. */
 export const isGone = (error: unknown): boolean => hasStatus(error, 410);
 
-/** The server asks for fewer requests; see retryAfterMs. */
+/** Whether the server asks for fewer requests; see retryAfterMs. */
 export const isThrottled = (error: unknown): boolean => hasStatus(error, 429);
 
 /**
- * There was no complete answer, or the server is not available. A later try may succeed. The request may have taken
+ * Whether the server is unavailable or sent no complete answer. A retry may succeed. The failed request may have taken
  * effect.
  */
 export const isUnavailable = (error: unknown): boolean =>
   error instanceof KubeError && (error.status === 0 || error.status === 502 || error.status === 503 || error.status === 504);
 
-/** The client or the server gave up waiting. The request may have taken effect. */
+/** Whether the client or the server gave up waiting. The request may have taken effect. */
 export const isTimeout = (error: unknown): boolean =>
   error instanceof KubeError && (error.reason === "Timeout" || error.status === 504);
 

@@ -5,7 +5,7 @@
 import { copyOf } from "../model/short.ts";
 import type { KubeObject } from "./types.ts";
 
-/** The most characters in the waiting events of all namespaces. A usual pod has about 20,000. */
+/** The maximum total length of all queued events, in characters. The event of a typical pod has about 20,000. */
 export const MOST_WAITING = 4 * 1024 * 1024;
 
 export interface Budget {
@@ -20,7 +20,7 @@ export interface PacedEvent {
   readonly line: string;
   /** parses and applies the line; must not throw */
   readonly apply: (line: string) => void;
-  /** true: the event is cheap, so it is applied at once. Any queued event for the same object is discarded */
+  /** true for a deletion, which is cheap: it is applied at once, and any queued event for the object is discarded */
   readonly isUrgent?: boolean;
 }
 
@@ -75,12 +75,12 @@ export function paceEvents(budgetOf: (namespace: string) => Budget): (event: Pac
 }
 
 /**
- * Finds the object's resourceVersion in an event. The first match is the real field: only names and the UID come
- * earlier, and JSON escapes any quotes inside them.
+ * Matches metadata.resourceVersion in an event. No other field can match first: only names and the UID come earlier,
+ * and JSON escapes any quotes inside them.
  */
 const VERSION = /"resourceVersion":"\d+"/;
 
-/** Reads namespace, name and resourceVersion from the beginning of an event. undefined: the line has another form. */
+/** Parses namespace, name and resourceVersion from the beginning of an event. Returns undefined if that fails. */
 export function identityOf(line: string): KubeObject["metadata"] {
   const found = VERSION.exec(line);
   if (found === null) return undefined;

@@ -1,5 +1,5 @@
 /**
- * Writes Kubernetes Events one at a time from a bounded queue, so that a report never delays or fails the caller. A
+ * Writes Kubernetes Events one at a time from a bounded queue, so that a write never delays or fails the caller. A
  * repetition within ten minutes raises the count of the first Event. Failed writes are retried with backoff. Each
  * namespace has its own backoff, because the API server can rate-limit Events by namespace.
  */
@@ -45,13 +45,13 @@ export interface EventRecorderOptions {
 
 const AGGREGATE_MS = 10 * 60_000;
 /** How many written Events to remember. A repetition of a remembered Event only raises that Event's `count`. */
-const MOST_WRITTEN = 5000;
+const MAX_REMEMBERED = 5000;
 /** Longer messages are shortened to this size, the limit of the API events.k8s.io/v1. */
 const MESSAGE_BYTES = 1024;
 
 /** The backoff before each retry. */
 const AGAIN_MS = [250, 500, 1000, 2000, 4000, 8000];
-/** Do not wait longer than this, even if the server asks for more. */
+/** The maximum wait before a retry, even if the API server asks for a longer wait. */
 const MAX_RETRY_AFTER_MS = 8000;
 
 interface Written {
@@ -75,7 +75,7 @@ interface Waiting {
   lastAt: number;
 }
 
-/** Creates a recorder. Use one for each process, so that all reports share the queue and the counts. */
+/** Creates a recorder. A process should have only one, so that all its Events share the queue and the counts. */
 export function createEventRecorder(options: EventRecorderOptions): EventRecorder {
   const { kube, log } = options;
   const now = options.now ?? Date.now;
@@ -116,7 +116,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     written.delete(key);
     written.set(key, event);
     for (const [old, { at }] of written) {
-      if (written.size <= MOST_WRITTEN && now() - at <= AGGREGATE_MS) break;
+      if (written.size <= MAX_REMEMBERED && now() - at <= AGGREGATE_MS) break;
       written.delete(old);
     }
   }

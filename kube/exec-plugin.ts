@@ -1,6 +1,6 @@
 /**
- * Credentials from an exec plugin: a program that the kubeconfig names, often of a cloud provider
- * (client.authentication.k8s.io).
+ * Gets credentials from an exec plugin (client.authentication.k8s.io). The plugin is a program that the kubeconfig
+ * names, such as the login tool of a cloud provider.
  */
 
 import { execFile } from "node:child_process";
@@ -37,7 +37,7 @@ const cache = new WeakMap<ExecConfig, { credential: ExecCredential; until: numbe
 /**
  * Runs the plugin, or returns the cached credentials while they are valid.
  * @param directory the folder of the kubeconfig. A relative command path is resolved against this folder
- * @param refused the API server has refused the cached credentials, so the plugin runs again, as with kubectl
+ * @param refused whether the API server refused the cached credentials. If so, the plugin runs again, as with kubectl
  */
 export async function execCredential(
   config: ExecConfig,

@@ -2,8 +2,8 @@
 import { KubeError } from "./error.ts";
 
 /**
- * Limits a task's wait in the queue. After a timeout or an abort, the task rejects and never runs. The type requires
- * `withinMs` or `signal`. Otherwise a queued task could keep its data in memory long after its caller has stopped.
+ * Limits a task's wait in the queue. After a timeout or an abort, the call rejects and the task never runs. `withinMs`
+ * or `signal` is required, so that a queued task does not hold memory long after its caller has stopped.
  */
 export type Wait = {
   /** names the task in the error */
@@ -19,7 +19,7 @@ export function fewAtOnce(most: number): <T>(key: string, task: () => Promise<T>
     const queue = queues.get(key) ?? { running: 0, waiting: new Set() };
     queues.set(key, queue);
     if (queue.running < most) queue.running += 1;
-    else await turnIn(queue.waiting, wait);
+    else await waitForTurn(queue.waiting, wait);
     try {
       return await task();
     } finally {
@@ -31,7 +31,7 @@ export function fewAtOnce(most: number): <T>(key: string, task: () => Promise<T>
   };
 }
 
-function turnIn(waiting: Set<() => void>, { what, withinMs, signal }: Wait): Promise<void> {
+function waitForTurn(waiting: Set<() => void>, { what, withinMs, signal }: Wait): Promise<void> {
   return new Promise((resolve, reject) => {
     const leave = (error?: KubeError): void => {
       waiting.delete(begin);

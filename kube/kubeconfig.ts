@@ -54,7 +54,10 @@ export function kubeconfigFiles(env: NodeJS.ProcessEnv = process.env): string[] 
   return (named.length > 0 ? named : [join(homedir(), ".kube", "config")]).filter((file) => existsSync(file));
 }
 
-/** Returns the API server and the credentials of a context. Throws a message for the user if the files lack them. */
+/**
+ * Returns the API server and the credentials of a context.
+ * @throws an error with a message for the user, if the files lack the context, its cluster, its server or its user
+ */
 export function kubeconfigAccess(files: readonly string[], contextName?: string): Access {
   if (files.length === 0) throw new Error("there is no kubeconfig: set KUBECONFIG or use --kubeconfig");
   const parsed = files.map((file) => ({ file, config: (parse(readFileSync(file, "utf8")) ?? {}) as KubeconfigFile }));

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { KubeError, TOO_LARGE } from "./error.ts";
 import { fewAtOnce, type Wait } from "./few-at-once.ts";
 
-/** An answer longer than `bytes` is large. After a large read, the next one in that namespace waits `pauseMs`. */
+/** A response is large if it exceeds `bytes`. The large reads of one namespace are at least `pauseMs` apart. */
 export const LARGE = { bytes: 128 * 1024, pauseMs: 100 } as const;
 
 type Read<T> = (limit: { readonly most?: number }) => Promise<T>;

@@ -20,8 +20,8 @@ export interface LeaderOptions {
   /** Unique for this process, for example the pod's name and a random part that is new at each start. */
   identity: string;
   /**
-   * Whether the holder is an earlier process that has certainly ended. Then this process takes the Lease at once.
-   * Default: never.
+   * Returns whether the holder is an earlier redis-ha process that has certainly ended. If so, this process takes the
+   * Lease at once. By default, no holder counts as such a process.
    */
   isEarlierProcess?: (holder: string) => boolean;
   /** How long a holder keeps the Lease without renewing it. */
@@ -34,7 +34,7 @@ export interface LeaderOptions {
    */
   marginMs: number;
   onGained: () => void;
-  /** This process has lost the Lease: stop at once everything that only the holder may do. */
+  /** Called when this process has lost the Lease. The callback must at once stop all work that needs the Lease. */
   onLost: () => void;
   log: Logger;
 }
@@ -52,7 +52,7 @@ export interface Leadership {
   stop(): Promise<void>;
 }
 
-/** The Lease as this process last saw it, and when (monotonic). */
+/** The Lease as this process last saw it. `seenAt` is the time of that observation, by performance.now(). */
 export interface ObservedLease {
   lease: Lease | undefined;
   seenAt: number;
@@ -94,8 +94,8 @@ export function electLeader(options: LeaderOptions): Leadership {
   let held = false;
   let term = 0;
   /**
-   * When this process must stop acting as the holder, by performance.now(). The `held` getter checks this deadline
-   * itself, because the `expiry` timer can fire late after a freeze of the process.
+   * The time at which this process must stop acting as the holder, by performance.now(). The `held` getter checks this
+   * deadline itself, because the `expiry` timer can fire late after a freeze of the process.
    */
   let heldUntil = 0;
   let expiry: NodeJS.Timeout | undefined;

@@ -20,9 +20,9 @@ export interface MemoryAccount {
   admit(object: KubeObject): boolean;
   release(key: string): void;
   /**
-   * Call this before a list request. After the list is applied, call the returned function with the watch's objects.
-   * That function frees the memory of deleted objects. It returns true if the watch should list again, because a
-   * refused object may fit now.
+   * The watch calls this before a list request. After it has stored the response, it calls the returned function with
+   * all objects that it keeps. That function frees the memory of deleted objects. It returns true if the watch should
+   * send another list request, because a refused object may fit now.
    */
   beginList(): (kept: ReadonlyMap<string, unknown>) => boolean;
 }
@@ -38,7 +38,7 @@ export interface Cost {
 
 export interface MemoryOptions {
   readonly bytes: number;
-  /** default: the size of the object */
+  /** Returns the cost of an object. By default, an object costs its size and belongs to no group. */
   readonly costOf?: (object: KubeObject, size: number) => Cost;
   /**
    * Whether the handlers manage the group. A managed group keeps its reserved memory, and may use more than is
@@ -62,8 +62,8 @@ export class MemoryBudget {
   /** by `namespace/group` */
   readonly #held = new Map<string, Held>();
   /**
-   * The refused groups of each watch: namespace → group → list number. Each watch numbers its list requests, and a
-   * refusal stores the current number. A later list clears the refusal, unless the group is refused again.
+   * The refused groups of each watch: namespace → group → request number. Each watch numbers its list requests, and a
+   * refusal stores the current number. A later list request clears the refusal, unless the group is refused again.
    */
   readonly #refusals: Map<string, Map<string, number>>[] = [];
 
@@ -82,7 +82,7 @@ export class MemoryBudget {
     return new Set(this.#refusals.flatMap((refused) => [...refused.keys()]));
   }
 
-  /** Frees the reservation of a group that no longer runs. */
+  /** Frees the reserved memory of a group that the handlers no longer manage. */
   stopped(namespace: string, group: string): void {
     const held = this.#held.get(`${namespace}/${group}`);
     if (held !== undefined) this.#add(held, 0, 0);

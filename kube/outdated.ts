@@ -1,4 +1,7 @@
-/** Tracks the outdated objects in a watch's store: their newest event is queued or was dropped (event-pace.ts). */
+/**
+ * Tracks the outdated objects in a watch's store. An object is outdated if its newest watch event is still queued or
+ * was dropped (event-pace.ts).
+ */
 import { steadyNow } from "../model/clock.ts";
 import { versionOf } from "./store.ts";
 import { type KubeObject, keyOf } from "./types.ts";
@@ -16,7 +19,7 @@ export class OutdatedObjects {
 
   /**
    * Records the version of an event that was applied or queued. The record is normally dropped if the store is up to
-   * date. During a list request the record stays, because the list may still store an older version of the object.
+   * date. During a list request the record stays, because the response may put an older version into the store.
    */
   note(event: KubeObject): void {
     const key = keyOf(event);

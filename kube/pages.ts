@@ -3,13 +3,13 @@ import { KubeError, TOO_LARGE } from "./error.ts";
 import { trim } from "./trim.ts";
 import type { KubeList, KubeObject } from "./types.ts";
 
-/** The most bytes in a page. A page with only one object has no limit. */
-const MOST = 2 * 1024 * 1024;
+/** The maximum size of a page. It does not apply to a request for a single object (`limit` is 1). */
+const MAX_PAGE_BYTES = 2 * 1024 * 1024;
 
 /**
  * Reads a list page by page, and yields the metadata of each page. Retries an oversized page with a lower `limit`, and
  * doubles `limit` again after each page that fits. Throws if a page repeats.
- * @param size the most objects in a page
+ * @param size the maximum number of objects in a page
  * @param visit gets each object as soon as it is parsed. It must keep only what it needs: an object can take megabytes
  */
 export async function* pagesOf<T>(
@@ -26,7 +26,7 @@ export async function* pagesOf<T>(
   for (;;) {
     let page: KubeList<T>;
     try {
-      const most = limit > 1 ? { most: MOST } : {};
+      const most = limit > 1 ? { most: MAX_PAGE_BYTES } : {};
       page = await kube.list<T>(path, { ...options, ...most, onItem, query: { ...options.query, limit, continue: next } });
     } catch (error) {
       if (!(error instanceof KubeError && error.reason === TOO_LARGE)) throw error;

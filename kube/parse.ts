@@ -3,19 +3,19 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { parseJson, scan, withoutLongValues } from "../model/long-values.ts";
 
 /**
- * The most JSON values to parse in one step. It is above the webhook's limit of 20,000 values for an object, because a
- * pod grows after admission, for example by its status.
+ * The maximum number of JSON values to parse in one step. The webhook allows only 20,000 values in an object. This
+ * limit is higher because a pod grows after admission, for example when it gets a status.
  */
 const MOST_VALUES = 30_000;
-/** A text with fewer characters is parsed at once. */
+/** A text with fewer characters than this is parsed in one step. */
 const SHORT_TEXT = 128 * 1024;
 
 /** How deeply an object is nested in the JSON of an answer. */
 export const DEPTH = { alone: 1, inEvent: 2, inList: 3 } as const;
 
 /**
- * Parses one object. Lists and maps such as `metadata.labels` or `spec.containers` are emptied if they have too many
- * values together. trim.ts empties oversized fields in the same way.
+ * Parses one object. In a long text, second-level lists and maps such as `metadata.labels` share a budget of
+ * MOST_VALUES values. A large list or map that does not fit is emptied. trim.ts also empties oversized fields.
  */
 export function parseObject(text: string, depth: number = DEPTH.alone): unknown {
   if (text.length < SHORT_TEXT) return parseJson(text);

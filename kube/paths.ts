@@ -1,4 +1,4 @@
-/** Paths of collections and objects in the API. Without a namespace: the collection in all namespaces. */
+/** Builds the URL paths of the Kubernetes API. A path without a namespace covers all namespaces. */
 
 type PathOf = (namespace?: string, name?: string, subresource?: string) => string;
 

@@ -1,7 +1,8 @@
 /** Copies chosen fields of an object, so that the other fields do not stay in memory. Pure. */
 
 /**
- * Describes the fields of T to keep. true: keep the whole value. For a list, the description applies to each element.
+ * Describes which fields of T to keep. The description `true` keeps the whole value. For an array, the description
+ * applies to each element.
  */
 export type Fields<T> =
   | true

@@ -14,7 +14,7 @@ export interface Selector {
   readonly matchExpressions?: readonly Expression[];
 }
 
-/** Cached, because each round of each group compares the same selectors, which can have thousands of labels. */
+/** Returns the label keys, cached. Every round compares the same selectors, which can have thousands of labels. */
 const keysOf = readOnce((labels: Labels) => Object.keys(labels));
 
 /**
@@ -33,9 +33,7 @@ export function selects(selector: Selector | undefined, labels: Labels): boolean
   });
 }
 
-/**
- * The selector as the parameter `labelSelector` of a list request. The terms are sorted, so that texts can be compared.
- */
+/** Formats the selector for the query parameter `labelSelector`. Sorts the terms, so that results are comparable. */
 export function selectorText({ matchLabels = {}, matchExpressions = [] }: Selector): string {
   const labels = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
   const expressions = matchExpressions.map(({ key, operator, values = [] }) => {
@@ -45,7 +43,9 @@ export function selectorText({ matchLabels = {}, matchExpressions = [] }: Select
   return [...labels, ...expressions].sort().join(",");
 }
 
-/** The most label comparisons in one pass over a group. Ten pods and 1,000 usual selectors need fewer. */
+/**
+ * The maximum number of label comparisons in one pass over a group. Ten pods and 1,000 typical selectors need fewer.
+ */
 const MOST_COMPARISONS = 50_000;
 
 const termsOf = readOnce(({ matchLabels = {}, matchExpressions = [] }: Selector): number =>

@@ -1,4 +1,4 @@
-/** The objects of one watch. Combines lists and events. No I/O. */
+/** Caches the objects of one watch. List responses and watch events update the cache. This file does no I/O. */
 
 import { type KubeList, type KubeObject, keyOf } from "./types.ts";
 
@@ -8,7 +8,7 @@ export type Change = "ADDED" | "MODIFIED" | "DELETED";
 export type Index<T> = (key: string) => readonly T[];
 
 export interface Store<T> {
-  /** Adds an index. Each change updates only the entries of its object, before `onChange` is called. */
+  /** Adds an index. When an object changes, the store updates that object's entry before it calls `onChange`. */
   indexBy(indexKey: (object: T) => string): Index<T>;
   readonly items: ReadonlyMap<string, T>;
   /** Applies one event of a watch. An added or modified object never replaces a newer version. */
@@ -28,7 +28,7 @@ export interface Store<T> {
   beginMerge(): (list: KubeList<T> | undefined) => void;
 }
 
-/** `onChange` is called for every difference, in order. */
+/** Creates an empty store. The store calls `onChange` for each added, modified or deleted object, in order. */
 export function createStore<T extends KubeObject>(onChange: (type: Change, object: T) => void): Store<T> {
   const items = new Map<string, T>();
   /**

@@ -17,7 +17,7 @@ export interface LineStream {
   /** Called when the headers have arrived. */
   onOpen?: () => void;
   signal: AbortSignal;
-  /** Break the stream after this time without data: the server may be gone. */
+  /** The stream fails if no data arrives for this time, because the API server may be gone. */
   silentMs: number;
   /** The time limit for the headers of the answer. The body of an error answer gets at most the same time again. */
   openMs?: number;
@@ -26,8 +26,8 @@ export interface LineStream {
 const NEWLINE = 0x0a;
 
 /**
- * Resolves when the server ends the stream. Rejects with a KubeError when it breaks, is silent for too long, or is
- * stopped.
+ * Calls `onLine` for each non-empty line, and resolves when the API server ends the stream. Rejects with a KubeError if
+ * the request fails, no data arrives for `silentMs`, or `signal` aborts the stream.
  * @param budget if set, large lines are shortened or skipped (event-line.ts)
  */
 export async function streamLines(transport: Transport, stream: LineStream, budget?: ByteBudget): Promise<void> {

@@ -16,13 +16,13 @@ export interface RawRequest {
   path: string;
   headers?: Record<string, string>;
   body?: string;
-  /** Limit until the whole answer has arrived; for open(), until its headers have arrived. */
+  /** The timeout. In send(), it covers the whole response. In open(), it ends when the headers arrive. */
   timeoutMs: number;
-  /** The most bytes in the answer. With more, the request rejects with the reason TooLarge. */
+  /** The maximum response size, in bytes. A larger response fails the request with the reason TooLarge. */
   most?: number;
-  /** Stop reading an answer after this many bytes, and return its status with an empty body. */
+  /** If the response exceeds this many bytes, send() stops reading and returns the status with an empty body. */
   dropAfter?: number;
-  /** Drop the oversized fields of the objects at this depth of the answer (answer-text.ts). */
+  /** How deeply the objects are nested in the response. If set, their oversized fields are dropped (answer-text.ts). */
   shortenAt?: number;
   /** Called with the size of each piece of the answer. */
   onBytes?: (bytes: number) => void;
@@ -42,7 +42,7 @@ export interface Transport {
   close(): void;
 }
 
-/** `leases` is a separate pool, so that the slow requests for some tenants cannot delay the renewal of the Lease. */
+/** The connection pools. Lease requests have their own pool, so that slow requests cannot delay a Lease renewal. */
 type Pools = Readonly<Record<"requests" | "leases" | "streams", HttpAgent>>;
 
 /** Credentials older than this are read again. The kubelet replaces a token long before it expires. */
@@ -61,7 +61,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   let loadedAt = Number.NEGATIVE_INFINITY;
   let loading: Promise<Credentials> | undefined;
   let agents: Pools | undefined;
-  /** when each connection last brought an answer, by performance.now() */
+  /** the time of the last response on each socket, from performance.now() */
   const answeredAt = new WeakMap<object, number>();
 
   async function load(refused: boolean): Promise<Credentials> {
@@ -141,8 +141,8 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
       });
       const sentAt = performance.now();
       const timer = setTimeout(() => {
-        // After a timeout, close the idle connections too, because they are probably dead. Keep a connection if it got
-        // an answer after this request was sent. In that case the API server may only be busy.
+        // After a timeout, close the idle connections too, because they are probably dead. But keep each connection
+        // that has received a response since this request was sent: the API server may only be busy.
         for (const sockets of [pools.requests, pools.leases].flatMap(({ freeSockets }) => Object.values(freeSockets)))
           for (const socket of sockets ?? []) if ((answeredAt.get(socket) ?? 0) < sentAt) socket.destroy();
         request.destroy(
@@ -187,8 +187,8 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
   }
 
   /**
-   * Sends a request. Retries with new credentials after a 401. Also retries if the server has just closed the reused
-   * connection. A POST is not retried in that case, because it could take effect twice.
+   * Sends a request. After a 401, retries with new credentials. If the server has just closed the reused connection,
+   * retries every method except POST, because a POST could take effect twice.
    */
   async function send(raw: RawRequest): Promise<RawResponse> {
     let answer: RawResponse;

@@ -5,18 +5,21 @@
 import { PREFIX } from "../model/names.ts";
 import type { KubeObject } from "./types.ts";
 
-/** The most characters to keep of an object's annotations. All annotations of redis-ha together are shorter. */
+/** The maximum total length of the annotations that an object keeps. The annotations of redis-ha fit within it. */
 const MOST_CHARACTERS = 32_768;
 
 /** Longer strings are emptied, except in annotations. The strings that redis-ha uses are all shorter. */
 const LONGEST_TEXT = 4096;
-/** The most JSON values to keep of an object. Its status is counted separately. Usual objects have a few hundred. */
+/**
+ * The maximum number of JSON values that an object keeps. The object's status is counted separately. A typical object
+ * has a few hundred values.
+ */
 const MOST_VALUES = 10_000;
 
 /**
- * Trims in place: drops the annotations of other programs and, optionally, `managedFields`. Empties oversized values.
- * This is safe even for the selector of a user's PodDisruptionBudget or NetworkPolicy. An empty selector matches every
- * pod, so redis-ha adds no budget of its own, and opens no ports that the policy closes.
+ * Drops the annotations of other programs and, optionally, `managedFields` from `object`. Empties oversized values.
+ * Emptying the selector of a user's PodDisruptionBudget or NetworkPolicy is safe, because it then matches every pod. So
+ * redis-ha adds no budget of its own, and opens no ports that the policy closes.
  */
 export function trim(object: KubeObject, { keepManagedFields }: { readonly keepManagedFields: boolean }): void {
   const { metadata } = object;

@@ -1,6 +1,6 @@
 /**
- * Kubernetes objects as plain JSON, where times are strings. client-node's V1* types have Date objects, which only its
- * own deserializer creates.
+ * Defines the types of Kubernetes objects as plain JSON, where times are strings. The V1* types of client-node have
+ * Date objects instead, which only the deserializer of that library creates.
  */
 
 import type * as k8s from "@kubernetes/client-node";
@@ -31,7 +31,7 @@ export type CoreEvent = Raw<k8s.CoreV1Event>;
 export type MutatingWebhookConfiguration = Raw<k8s.V1MutatingWebhookConfiguration>;
 export type ObjectMeta = Raw<k8s.V1ObjectMeta>;
 
-/** The fields that this folder reads of an object of any kind. client-node's V1* types match too. */
+/** The fields that the code in kube/ reads from an object of any kind. The V1* types of client-node also fit. */
 export interface KubeObject {
   apiVersion?: string;
   kind?: string;
@@ -67,5 +67,5 @@ export type PatchOperation =
   | { op: "remove"; path: string }
   | { op: "move" | "copy"; from: string; path: string };
 
-/** "namespace/name", or "/name" for cluster-wide objects: the key of watched objects. */
+/** Returns the key under which a watch stores an object: "namespace/name", or "/name" for a cluster-wide object. */
 export const keyOf = (object: KubeObject): string => `${object.metadata?.namespace ?? ""}/${object.metadata?.name ?? ""}`;

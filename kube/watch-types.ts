@@ -13,21 +13,21 @@ export interface WatchOptions<T extends KubeObject> {
   labelSelector?: string;
   fieldSelector?: string;
   /**
-   * Called when an object was added, changed or deleted, also if a list found the difference. If it throws, the error
-   * is logged.
+   * Called when a watch event or a list request shows that an object was added, changed or deleted. If the callback
+   * throws, the error is logged.
    */
   onEvent?: (type: Change, object: T) => void;
-  /** Called after every list, with all objects. */
+  /** Called with all objects after each list request. */
   onSync?: (objects: T[]) => void;
   /** Called before the watch starts again, also after a normal end. `cause` is a short word for a metric's label. */
   onRestart?: (cause: string) => void;
   log: Logger;
   /**
-   * Fetch only the metadata, and keep only name, namespace, uid and resourceVersion. For callers that only need to know
-   * that something changed.
+   * If true, the watch fetches only metadata, and keeps only name, namespace, uid and resourceVersion. This is enough
+   * to detect that an object has changed.
    */
   identityOnly?: boolean;
-  /** Keep metadata.managedFields of each object. Default false, since they can be half of an object's size. */
+  /** Whether the watch keeps metadata.managedFields, which can be half of an object's size. Default false. */
   keepManagedFields?: boolean;
   /** Returns the parts of an object to keep. Default: all. */
   used?: (object: T) => T;
@@ -49,9 +49,9 @@ export interface WatchOptions<T extends KubeObject> {
 
 export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
   stop(): void;
-  /** By "namespace/name" (keyOf). This is the live map, not a copy. */
+  /** Returns the stored objects, keyed by "namespace/name" (keyOf). This is the live map, not a copy. */
   items(): ReadonlyMap<string, T>;
-  /** Counts added, changed and deleted objects. If the count is the same, `items()` is the same. */
+  /** Increases each time an object is added, changed or deleted. `items()` changes only when this counter does. */
   readonly changes: number;
   /**
    * Updates a stored object from the response to a write, without waiting for the watch event. Never adds an object.
@@ -59,8 +59,8 @@ export interface ObjectWatch<T> extends Pick<Store<T>, "indexBy"> {
   learn(object: T): void;
   /** How long the stored object has been outdated because `pace` delayed or dropped an event, in ms; 0: up to date. */
   outdatedForMs(key: string): number;
-  /** Resolves after the first list, or after stop(). */
+  /** Resolves after the first successful list request, or after stop(). */
   readonly synced: Promise<void>;
-  /** When this watch last received data, by performance.now(); 0: never. */
+  /** The value of performance.now() when this watch last received data, or 0 if it has received none. */
   readonly lastEventAt: number;
 }

@@ -1,7 +1,7 @@
 /**
- * Keeps a live copy of all objects of one kind: a list, followed by a watch that restarts whenever it ends. If that
- * list or the watch fails, it is retried within 2 s. Another list every 5 minutes repairs missed events. The informer
- * of client-node is not used: it stops at most errors, and lists again only after a 410.
+ * Keeps a live copy of all objects of one kind. Sends a list request, then starts a watch that restarts when it ends.
+ * Retries either within 2 s after a failure. A periodic list request (every 5 minutes) makes up for missed events. The
+ * informer of client-node is not used: most errors stop it, and it lists again only after a 410.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -26,7 +26,7 @@ const METADATA = {
   one: "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1",
 } as const;
 
-/** The most objects in one page of a list. A tenant can make each object a megabyte large. */
+/** The maximum number of objects in one page of a list response. A tenant can make each object as large as 1 MB. */
 const PAGE = 100;
 /**
  * A periodic list is aborted if more watch events than this arrive meanwhile. Each event takes memory until the list
@@ -68,7 +68,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
   let listing: Map<string, T> | undefined;
   const slim = options.identityOnly === true;
 
-  /** An error in a callback must not end the watch. */
+  /** Runs a callback and logs any error that it throws, so that the error does not end the watch. */
   function guarded(call: () => void): void {
     try {
       call();
@@ -118,8 +118,8 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
   }
 
   /**
-   * Returns the object to store, or undefined if a new object does not fit in the memory budget. Reuses the stored
-   * object if the resourceVersion is unchanged, so that a list does not duplicate objects in memory.
+   * Returns the object to store. Returns undefined if the name is unsafe or a new object exceeds the memory budget.
+   * Reuses the stored object if the resourceVersion is unchanged, so that a list does not duplicate objects in memory.
    */
   function keep(whole: T, newerWins = true): T | undefined {
     if (hasUnsafeName(whole)) return undefined;
@@ -182,7 +182,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     return (line) => guarded(() => receivedIn === freshStarts && !stopping.signal.aborted && applyLine(line));
   }
 
-  /** Returns the resourceVersion of the event. */
+  /** Applies one watch event to the store, and returns its resourceVersion. Throws a KubeError for an ERROR event. */
   function applyLine(line: string): string | undefined {
     const { type, object } = parseObject(line, DEPTH.inEvent) as {
       type: string;
@@ -241,7 +241,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       log.debug({ err: failure, path, cause }, "a watch is started again");
       delayMs =
         performance.now() - startedAt > HEALTHY_MS ? 0 : Math.min(Math.max(delayMs * 2, BACKOFF_MS.first), BACKOFF_MS.most);
-      // With jitter: when the API server restarts, all watches of all replicas break at the same time.
+      // Add jitter, because a restart of the API server ends the watches of all redis-ha pods at the same time.
       await sleep(delayMs * (0.5 + Math.random() / 2), undefined, { signal: stopping.signal }).catch(() => undefined);
     }
   }

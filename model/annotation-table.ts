@@ -22,11 +22,11 @@ export type Role = "auto" | "master" | "replica" | "sentinel";
 export interface AnnotationRow<T> {
   /** the full annotation key */
   readonly key: string;
-  /** undefined when the text is not allowed */
+  /** parses the annotation's value; returns undefined if the value is not allowed */
   readonly parse: (text: string) => T | undefined;
   /** the allowed values, worded to complete the error message "... is not allowed; use ..." */
   readonly allowed: string;
-  /** the value that applies without the annotation */
+  /** describes the default for people; the text is not always a valid value */
   readonly defaultText: string;
   readonly description: string;
 }

@@ -1,4 +1,4 @@
-/** Reads the values of annotations. Each function returns undefined if a text is not allowed. */
+/** Parsers for the values of annotations. Each parser returns undefined for an invalid value. */
 import { parseDuration } from "./duration.ts";
 
 export type Auth =
@@ -39,7 +39,10 @@ export function dnsLabel(text: string, length: number): string | undefined {
   return text.length <= length && DNS_LABEL.test(text) ? text : undefined;
 }
 
-/** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
+/**
+ * Matches NAME=QUANTITY, such as `memory=64Mi`. It accepts a subset of the Kubernetes quantity format:
+ * https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/
+ */
 const RESOURCE = /^([a-z0-9][-a-z0-9./]{0,100})=(\d{1,15}(\.\d{1,9})?([mkMGT]|[KMGT]i)?)$/;
 
 /**

@@ -19,15 +19,17 @@ export interface BootReport {
   readonly defaultUser: DefaultUser;
   /** true: the data files contain keys. If the server has no keys after its start, it did not load the files. */
   readonly holdsKeys: boolean;
-  /** a checksum of the user's configuration; undefined: an older boot script, which does not report it */
+  /** A checksum of the user's settings, except those that differ from pod to pod. Older boot scripts omit it. */
   readonly configuration: string | undefined;
   /** replica-priority in the user's configuration. The server itself reports 0 until it has followed a master. */
   readonly priority: number | undefined;
 }
 
 /**
- * Where the password of the Redis user `default` comes from (docker/boot/acl.sh). `requirepass`: from redis-ha.
- * `aclfile`: from the user's ACL file. `config`: from a line `user default` in the user's configuration.
+ * The source of the password of the Redis user `default` (docker/boot/acl.sh).
+ * - "requirepass": redis-ha sets the password.
+ * - "aclfile": the user's ACL file sets it.
+ * - "config": a line `user default` in the user's configuration sets it.
  */
 export type DefaultUser = "requirepass" | "aclfile" | "config";
 

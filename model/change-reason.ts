@@ -25,7 +25,7 @@ export function reasonOfChange(recorded: string, kind: string | undefined): stri
  */
 const NEAR_MS = { before: 30_000, after: 2_000 } as const;
 
-/** Finds the timeline of the change that made `record.pod` the master; undefined: `changes` does not contain it. */
+/** Returns the timeline of the change that made `record.pod` the master, or undefined if it is not in `changes`. */
 export function changeOf(
   record: { readonly pod: string; readonly since: string },
   changes: readonly Timeline[],

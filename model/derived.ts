@@ -13,7 +13,10 @@ export function readOnce<T extends object, R>(read: (object: T) => R): (object: 
   };
 }
 
-/** Like `readOnce`, but caches only the last result. This is faster for short-lived objects. */
+/**
+ * Like `readOnce`, but caches only the last result. This is faster for short-lived objects. Unlike `readOnce`, the
+ * cache keeps the last object in memory.
+ */
 export function readLast<T extends object, R>(read: (object: T) => R): (object: T) => R {
   let last: { readonly object: T; readonly result: R } | undefined;
   return (object) => {

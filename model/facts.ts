@@ -21,7 +21,7 @@ export interface PodFact {
   readonly uid: string;
   readonly ip: string | undefined;
   readonly port: number;
-  /** names of the container ports with this number: a Service may refer to the port by name */
+  /** names of the container ports whose number is `port`; a Service may refer to the port by name */
   readonly portNames?: readonly string[];
   readonly node: string | undefined;
   /** the value of LABEL.instance, by which the master Service selects the pod */
@@ -51,6 +51,7 @@ export interface PodFact {
   readonly slot: number | undefined;
   readonly roleLabel: string | undefined;
   readonly hasReadinessGate: boolean;
+  /** whether the readiness condition IN_SYNC_GATE in the pod's status is True; undefined: the condition is not set */
   readonly inSync: boolean | undefined;
   /** name of the PersistentVolumeClaim that the Redis container mounts; the first one if there are several */
   readonly volume: string | undefined;
@@ -90,7 +91,7 @@ export interface RedisUp {
   readonly offset: number;
   readonly replid: string;
   readonly replid2: string;
-  /** the offset at which its present replication ID began (second_repl_offset); absent: it had no earlier ID */
+  /** the offset at which `replid` began (second_repl_offset); absent if the server had no earlier replication ID */
   readonly secondOffset?: number;
   readonly keys: number;
   /** the run-time parameters that redis-ha sets, by name (CONFIG GET) */
@@ -108,8 +109,8 @@ export interface RedisUp {
   /** undefined: the boot script did not start this server */
   readonly report: BootReport | undefined;
   /**
-   * how long its link to the master has been down; 0: the link is up; MAX_SAFE_INTEGER: the link was never up since the
-   * process started
+   * The time since the link to the master went down. It is 0 while the link is up. It is MAX_SAFE_INTEGER if the link
+   * has never been up since Redis started.
    */
   readonly linkDownMs: number;
 }
@@ -124,7 +125,7 @@ export interface RedisDown {
     | "unknown"; // redis-ha is still connecting, or the answer was incomplete
   /** how long it has been in this state */
   readonly forMs: number;
-  /** how long reads have been failing; unlike `forMs`, not reset when `state` changes; absent: the same as `forMs` */
+  /** The time since reads began to fail. A change of `state` does not reset it. It defaults to `forMs`. */
   readonly missedMs?: number;
   /** for "invalid": what was wrong with the reply */
   readonly invalidReply?: string;
@@ -149,7 +150,7 @@ export interface Monitored {
   readonly failoverTimeoutMs: number;
   readonly parallelSyncs: number;
   readonly flags: readonly string[];
-  /** the age of the sentinel's oldest PING that the master has not answered (`last-ping-sent`); absent: none */
+  /** the age of the sentinel's oldest PING that the master has not answered (`last-ping-sent`), if any */
   readonly unansweredMs?: number;
   readonly sentinels: readonly PeerSeen[];
   readonly replicas: readonly PeerSeen[];
@@ -165,7 +166,7 @@ export interface SentinelUp {
   readonly infoPeriodMs?: number;
   /** undefined: it does not watch this group */
   readonly master: Monitored | undefined;
-  /** the masters that it watches under another name than the group's; absent: none */
+  /** the masters that it watches under a name other than the group's, if any */
   readonly others?: readonly { readonly name: string; readonly ip: string }[];
 }
 
@@ -211,7 +212,7 @@ export interface ServiceFact {
   /** the selector of a user's Service before redis-ha made it the master Service (annotation `master-service`) */
   readonly originalSelector: Readonly<Record<string, string>> | undefined;
   readonly halted: string | undefined;
-  /** detects changes of the annotation MARK.passwords: the start of its encrypted value, which each write changes */
+  /** the first characters of the encrypted annotation MARK.passwords; they change whenever it is rewritten */
   readonly passwordsVersion?: string;
   readonly type?: string;
   /** the Service type that redis-ha set (annotation `expose`); absent: redis-ha did not set the type */
@@ -254,20 +255,20 @@ export interface GroupFacts {
   readonly at: number;
   /** the same moment by the machine's clock, which can jump: only to compare with times of Kubernetes objects */
   readonly wallTime: number;
-  /** this process has the Lease, so it may change Redis and Sentinel */
+  /** this replica of the handlers has the Lease, so it may change Redis and Sentinel */
   readonly leading: boolean;
   readonly settings: GroupSettings;
   readonly members: readonly MemberFact[];
   /** plain Redis servers; read only in the rounds that need them (handlers/group/outsiders.ts) */
   readonly outsiders: readonly OutsiderFact[];
   /**
-   * If true, `outsiders` may be incomplete: the list was not read in this round, the API server did not answer, or an
+   * If true, `outsiders` may be incomplete: they were not read in this round, the API server did not answer, or an
    * outsider is still starting.
    */
   readonly outsidersUnread?: boolean;
   /** the workload's own pod selector; used to point the Service back at the outsiders */
   readonly outsiderSelector: Readonly<Record<string, string>> | undefined;
-  /** undefined: it does not exist, or is not known yet */
+  /** undefined if the Service does not exist or is not known yet */
   readonly masterService: ServiceFact | undefined;
   /** UIDs of the pods behind the master Service, from its EndpointSlices */
   readonly endpoints: readonly string[];

@@ -1,4 +1,4 @@
-/** The rule for characters that must not reach a terminal, an Event or the status page. */
+/** Defines the characters that must not reach a terminal, an Event or the status page. */
 
 /** Matches control characters, and characters that hide or reorder text, such as bidirectional controls. */
 export const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;

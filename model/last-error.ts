@@ -1,9 +1,11 @@
 /**
- * The last error message of a container that ended, made short and safe to show: the text may come from a hostile
- * program. Pure.
+ * Extracts the last error message of a terminated container. Shortens the text and replaces control characters, because
+ * the text may come from a malicious program. Pure.
  */
 
-/** An Event's message may have 1024 bytes. This limit leaves room for the pod's name and the text of redis-ha. */
+/**
+ * An Event's message may have 1024 bytes. This limit leaves room for the text around the error, such as the pod's name.
+ */
 const MAX_CHARACTERS = 850;
 
 /** The beginning of each line in a server's log, such as `17:S 17 Dec 2026 18:32:33.088 # `. */

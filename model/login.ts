@@ -14,7 +14,7 @@ export interface Login {
   readonly accepts: readonly string[];
   /**
    * The password with which this server or sentinel logs in to Redis. Sentinel does not report this password. So for a
-   * sentinel, the value is known only if this process has set it over the current connection.
+   * sentinel, the value is known only if the handlers have set it over their current connection.
    */
   readonly uses: string | undefined;
   /** this server logs in to other servers as a user of redis-ha (`redis-ha.io/users`), not with the group's password */

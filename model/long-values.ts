@@ -1,6 +1,6 @@
 /**
- * Removes oversized lists, maps and keys from a JSON text before it is parsed. One Kubernetes object can have so many
- * keys, or such long keys, that JSON.parse blocks the process for a second. Pure.
+ * Pure functions that empty oversized lists, maps and keys in a JSON text before it is parsed. One Kubernetes object
+ * can have so many keys, or such long keys, that JSON.parse blocks the event loop for a second.
  */
 
 const [QUOTE, COMMA, BACKSLASH] = [0x22, 0x2c, 0x5c] as const;
@@ -9,7 +9,7 @@ const [OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = [0x5b, 0x5d, 0x7b, 0x7d] as
 const SHORT = 100;
 
 export interface Scanned {
-  /** about how many values the text has, at all depths */
+  /** the approximate number of values in the text, at all depths */
   readonly values: number;
   /** whether the scanned text has a key that `withoutLongKeys` would replace */
   readonly hasLongKey: boolean;
@@ -94,12 +94,12 @@ export function withoutLongKeys(text: string): string {
   return done + text.slice(from);
 }
 
-/** Parses JSON that a tenant can write. Replaces each overlong key with "". Throws a SyntaxError for invalid JSON. */
+/** Parses untrusted JSON. Replaces each overlong key with "". Throws a SyntaxError for invalid JSON. */
 export const parseJson = (text: string): unknown => JSON.parse(withoutLongKeys(text));
 
 /**
- * Whether the text may have more than `most` values. Counts all commas and opening brackets, even inside strings. The
- * count can therefore be too high, but is several times faster than `scan`.
+ * Whether the text may have more than `most` values. Counts all commas and opening brackets, even inside strings, so
+ * the count can be too high. This function is several times faster than `scan`.
  */
 export function mayHaveMoreValues(text: string, most: number): boolean {
   if (text.length <= most) return false;

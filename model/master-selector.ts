@@ -1,4 +1,4 @@
-/** The selector of a group's master Service, and whether it leads to the master. Pure. */
+/** Builds the selector of a group's master Service, and checks whether the Service selects a given pod. Pure. */
 import type { GroupId, PodFact, ServiceFact } from "./facts.ts";
 import { LABEL } from "./names.ts";
 import { listed } from "./short.ts";
@@ -11,7 +11,7 @@ export const masterSelector = (cluster: string, instance: string): Record<string
   [LABEL.instance]: instance,
 });
 
-/** Returns a merge patch that sets the master's labels and removes all other keys from the current selector. */
+/** Returns a merge patch that changes the selector `present` to the result of `masterSelector`. */
 export function selectorPatch(
   cluster: string,
   instance: string,
@@ -21,8 +21,8 @@ export function selectorPatch(
 }
 
 /**
- * Describes how `selector` differs from the selector for this pod; undefined: they are equal. An additional key is a
- * difference too: Kubernetes selects only pods that have every label, so the Service may then select no pod.
+ * Describes how `selector` differs from the result of `masterSelector`. Returns undefined if they are equal. An
+ * additional key counts as a difference, because Kubernetes selects only pods that have every label.
  */
 export function selectorDifference(selector: Labels, cluster: string, instance: string): string | undefined {
   const isComplete = selector[LABEL.cluster] === cluster && selector[LABEL.instance] === instance;
@@ -41,8 +41,8 @@ export function selectorDifference(selector: Labels, cluster: string, instance: 
 const MOST_SHOWN = 4;
 
 /**
- * Returns why the Service does not send clients to this pod, for messages. undefined: the Service selects only this
- * pod, even while the pod is not Ready.
+ * Returns a short text that says why the Service may not send clients to this pod. Returns undefined if the Service
+ * selects exactly this pod and does not require it to be Ready.
  */
 export function whyNotRouted(service: ServiceFact, { cluster }: GroupId, { instance }: PodFact): string | undefined {
   const difference = selectorDifference(service.selector, cluster, instance);

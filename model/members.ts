@@ -1,4 +1,4 @@
-/** Which members of a group answer, how many votes they have, and what they are called. Pure functions on the facts. */
+/** Pure functions on the facts that find a group's answering members, count votes, and name members in messages. */
 import { readLast } from "./derived.ts";
 import type {
   Address,
@@ -37,8 +37,8 @@ export function addressOf(member: MemberFact): Address | undefined {
 }
 
 /**
- * The pod has ended, or is gone from the API although its processes may still run (lost node, forced deletion). Its
- * address may belong to another pod.
+ * Whether the pod has ended or is gone from the API. In both cases, another pod may now have its address. The processes
+ * of a pod that is gone may still run (lost node, forced deletion).
  */
 const isOver = ({ ended, orphan }: PodFact): boolean => ended || orphan;
 
@@ -87,7 +87,7 @@ export const sentinelsUp = readLast((facts: GroupFacts): readonly SentinelMember
 });
 
 /**
- * Whether some server has neither answered nor failed yet, usually because this process or the pod has just started.
+ * Whether some server has neither answered nor failed yet. Usually this handler or the server's pod has just started.
  */
 export const isConnecting = (facts: GroupFacts): boolean =>
   facts.members.some(({ redis, sentinel }) => redis?.state === "unknown" || sentinel?.state === "unknown");
@@ -99,7 +99,7 @@ export const isConnecting = (facts: GroupFacts): boolean =>
 export const missedAnswer = (server: RedisFact | SentinelFact | undefined): boolean =>
   (server?.state === "unknown" || server?.state === "timeout") && (server.missedMs ?? server.forMs) < FAILOVER.reportMs;
 
-/** The present answer of a member's Redis, or else its last one; undefined: it never answered this process. */
+/** The current answer of a member's Redis, or else its last answer. Undefined if this handler has never had one. */
 export const lastAnswer = ({ redis }: MemberFact): RedisUp | undefined => (redis?.state === "up" ? redis : redis?.last);
 
 /** Sentinels that do not answer redis-ha but may still run. They may vote, and may elect a master. */
@@ -221,9 +221,9 @@ export function nameAt(facts: GroupFacts, address: Address): string {
 }
 
 /**
- * The ms since enough servers began to answer for redis-ha to choose a master (`Memory.ableToChoose`). Restarts at 0
- * if the answers stop for FAILOVER.majorityGapMs. Returns 0 while the group has a master, and until enough servers
- * answer.
+ * Returns the time in ms since enough servers began to answer for redis-ha to choose a master (`Memory.ableToChoose`).
+ * The time restarts at 0 when the answers resume after a gap of at least FAILOVER.majorityGapMs. Returns 0 while the
+ * group has a confirmed master, and before enough servers have answered.
  */
 export const couldChooseForMs = (facts: GroupFacts, { ableToChoose }: Memory): number =>
   facts.at - (ableToChoose?.since ?? facts.at);

@@ -13,7 +13,7 @@ const SHARE = {
 
 interface Sums {
   reserved: number;
-  /** what running groups use beyond their reservations */
+  /** the number of bytes that running groups use beyond their reservations */
   beyond: number;
 }
 

@@ -1,4 +1,4 @@
-/** What decide() keeps from one round of a group's loop to the next. Losing it does no harm. */
+/** Defines the state that decide() keeps between the rounds of a group's loop. Losing this state does no harm. */
 import type { Address } from "./facts.ts";
 
 export interface Memory {
@@ -17,14 +17,14 @@ export interface Memory {
   /** since when every round has had a confirmed master; absent: the last round had none */
   readonly confirmedSince?: number | undefined;
   /**
-   * Set only while no master is confirmed. To choose one, a majority of the sentinels and one Redis must answer.
+   * Set only while no master is confirmed. Choosing a master needs answers from one Redis and a sentinel majority.
    * `since`: when enough servers began to answer. The timeouts for missing data start at this time.
    * `missingSince`: since when too few servers have answered; undefined: enough servers answer.
    */
   readonly ableToChoose: { readonly since: number; readonly missingSince: number | undefined } | undefined;
   /** when the group was first seen */
   readonly firstSeenAt: number;
-  /** since when this process has held the Lease; undefined: it is not the leader */
+  /** since when this handlers process has held the Lease; undefined: it is not the leader */
   readonly leadingSince: number | undefined;
   /** since when a sentinel has listed each dead peer or replica; the keys come from `deadEntries` (sentinels.ts) */
   readonly deadSince: ReadonlyMap<string, number>;
@@ -47,8 +47,8 @@ export interface Memory {
   /** the master before the present one */
   readonly previous: Address | undefined;
   /**
-   * Makes the policy `inherit`, which finishes the previous leader's work, run once per term as leader. The policy
-   * copies `leadingSince` into this field when it has run.
+   * The value of `leadingSince` when the policy `inherit` last ran. That policy finishes the work of the previous
+   * leader, and runs only once per term as leader.
    */
   readonly inheritedFor: number | undefined;
   /** a refused or failed promotion is not tried again before this time */
@@ -65,7 +65,7 @@ export interface Memory {
     | {
         readonly uid: string;
         readonly epoch: number;
-        /** the resourceVersion of the Service at the last repair */
+        /** the resourceVersion of the Service just before the last change */
         readonly version: string;
         readonly count: number;
         readonly at: number;
@@ -80,7 +80,7 @@ export interface Memory {
   readonly unlistedSince?: ReadonlyMap<string, number> | undefined;
 }
 
-/** The memory of a process that sees this group for the first time. */
+/** The memory of a handlers process that sees this group for the first time. */
 export function freshMemory(at: number): Memory {
   return {
     master: undefined,

@@ -50,27 +50,27 @@ export const REQUEST = {
 
 /** Annotations that only redis-ha writes. */
 export const MARK = {
-  /** On a pod, by the webhook: JSON {version, hash, injected, at}. */
+  /** The webhook writes this on a pod. The value is JSON: {version, hash, injected, at}. */
   status: `${PREFIX}status`,
   /**
-   * On a pod, by the handlers: the sentinel's slot ("0", "1", …). The sentinel's boot script reads it through the
-   * downward API.
+   * The handlers write the sentinel's slot ("0", "1", …) on its pod. The sentinel's boot script reads the slot through
+   * the downward API.
    */
   sentinelSlot: `${PREFIX}sentinel-slot`,
   /**
-   * On the master Service, by the handlers: the last confirmed master (JSON MasterRecord). In a new group the record
+   * The handlers write the last confirmed master on the master Service (JSON MasterRecord). In a new group the record
    * first names a pod that is chosen but not confirmed yet (`isClaim` in reasons.ts).
    */
   master: `${PREFIX}master`,
-  /** On the master Service, by the handlers: JSON MasterRecord[], newest first, at most 20. */
+  /** The handlers keep up to 20 master records on the master Service (JSON MasterRecord[], newest first). */
   history: `${PREFIX}history`,
   /**
-   * On the master Service, by the handlers: the steps of the last changes of master, newest first (model/timeline.ts).
+   * The handlers keep the steps of recent changes of master on the master Service, newest first (model/timeline.ts).
    */
   timelines: `${PREFIX}timelines`,
   /**
-   * On the master Service, by the handlers: the group's passwords, encrypted with the key in the Secret
-   * `passwordKeyName` (ADR 0063).
+   * The handlers keep the group's encrypted passwords on the master Service. The encryption key is in the Secret that
+   * `passwordKeyName` names (ADR 0063).
    */
   passwords: `${PREFIX}passwords`,
   /** On the master Service: why the group is halted; absent when it is not. */
@@ -82,7 +82,7 @@ export const MARK = {
   exposed: `${PREFIX}exposed`,
   /** On a Service that was taken over (`master-service`): its old selector, as JSON. */
   originalSelector: `${PREFIX}original-selector`,
-  /** On a Service that was taken over: "true" if it had publishNotReadyAddresses before redis-ha took it over. */
+  /** On a Service that was taken over: "true" if the original Service had publishNotReadyAddresses. */
   originalPublish: `${PREFIX}original-publish-not-ready`,
 } as const;
 
@@ -232,22 +232,22 @@ export const USERS_FILE = "users.acl";
 /** The key of the password in the group's Secret. */
 export const SECRET_KEY = "password";
 
-/** `<cluster>-master`: leads to the master. */
+/** The name of the Service that selects the master. */
 export const masterServiceName = (cluster: string): string => `${cluster}-master`;
-/** `<cluster>-replicas`: selects the pods with the role label replica. */
+/** The name of the Service that selects the pods whose role label is "replica". */
 export const replicasServiceName = (cluster: string): string => `${cluster}-replicas`;
-/** `<cluster>-sentinel`: headless, with every sentinel, even before it is Ready. */
+/** The name of the headless Service that selects all pods with a sentinel, even before they are Ready. */
 export const sentinelServiceName = (cluster: string): string => `${cluster}-sentinel`;
-/** `<cluster>-redis-ha`: has the generated password. */
+/** The name of the Secret that holds the generated password. */
 export const secretName = (cluster: string): string => `${cluster}-redis-ha`;
 
-/** `<cluster>-redis-ha-key`: has the key that encrypts the passwords in the annotation MARK.passwords. */
+/** The name of the Secret that holds the encryption key for the annotation MARK.passwords. */
 export const passwordKeyName = (cluster: string): string => `${cluster}-redis-ha-key`;
 
-/** `<cluster>-redis-ha-system`: has the password of redis-ha's own users (`users: separate`). */
+/** The name of the Secret that holds the password of redis-ha's own users (`users: separate`). */
 export const systemSecretName = (cluster: string): string => `${cluster}-redis-ha-system`;
 
-/** `<cluster>-redis-ha`: limits who may connect to the group's pods, if requested. */
+/** The name of the optional NetworkPolicy that limits who may connect to the group's pods. */
 export const networkPolicyName = (cluster: string): string => `${cluster}-redis-ha`;
 
 /**
@@ -259,9 +259,9 @@ export const tlsHostNames = (namespace: string, service: string): readonly [stri
   `${service}.${namespace}`,
   `${service}.${namespace}.svc.cluster.local`,
 ];
-/** `<cluster>-redis-ha`: limits how many Redis pods may be evicted at a time. */
+/** The name of the PodDisruptionBudget for the Redis pods. */
 export const budgetName = (cluster: string): string => `${cluster}-redis-ha`;
-/** `<cluster>-redis-ha-sentinel`: limits how many pods with the role sentinel may be evicted at a time. */
+/** The name of the PodDisruptionBudget for the pods with the role `sentinel`. */
 export const sentinelBudgetName = (cluster: string): string => `${cluster}-redis-ha-sentinel`;
 
 /**

@@ -10,11 +10,11 @@ export interface RouteAction {
   readonly epoch: number;
   readonly reason: Reason;
   readonly replid: string;
-  /** the selector is right already: only update the record */
+  /** if true, the selector is already correct, and the action only updates the master record */
   readonly recordOnly: boolean;
   /** the address of the old master, whose clients are disconnected after the Service has moved */
   readonly previous: Address | undefined;
-  /** when the group lost its master, in ms since 1970; the change is timed from here. Default: the action's start */
+  /** the time of the master's loss, in ms since 1970. The change is timed from then, or else from the action's start */
   readonly since?: number;
 }
 
@@ -47,9 +47,9 @@ export interface PromoteAction {
   /** the other replicas, which will follow the new master */
   readonly others: readonly MemberFact[];
   readonly sentinels: readonly MemberFact[];
-  /** announce the new master by SENTINEL REMOVE and MONITOR on all sentinels at once, instead of by a hello message */
+  /** if true, all sentinels learn the new master at once by SENTINEL REMOVE and MONITOR, not by a hello message */
   readonly byMonitor?: boolean;
-  /** when the group lost its master, in ms since 1970; the change is timed from here. Default: the action's start */
+  /** the time of the master's loss, in ms since 1970. The change is timed from then, or else from the action's start */
   readonly since?: number;
   readonly reason: Reason;
   readonly message: string;
@@ -69,8 +69,8 @@ export interface SentinelFailoverAction {
 export interface HandoverAction {
   readonly kind: "handover";
   /**
-   * `votes`: redis-ha promotes a candidate. `sentinel`: redis-ha sends SENTINEL FAILOVER to the first of `sentinels`,
-   * and that sentinel may choose any of `candidates`.
+   * - "votes": redis-ha promotes a candidate.
+   * - "sentinel": redis-ha sends SENTINEL FAILOVER to the first of `sentinels`, which may choose any candidate.
    */
   readonly by: "votes" | "sentinel";
   readonly from: MemberFact;
@@ -83,13 +83,13 @@ export interface HandoverAction {
 }
 
 /**
- * Makes a server replicate from another. Adoption: a Redis of the group copies from a plain Redis, which runs without
- * redis-ha. Release: a plain Redis copies from the group's master.
+ * Makes a server replicate from another. In an adoption, a member copies from a plain Redis, which runs without
+ * redis-ha. In a release, a plain Redis copies from the group's master.
  */
 export interface CopyAction {
   readonly kind: "copy";
   readonly from: Address;
-  /** promote the source first: it is a replica whose master is gone, so it refuses to serve other replicas */
+  /** if true, the action first promotes `from`, which has lost its master and so refuses to serve other replicas */
   readonly promoteSource?: boolean;
   readonly to: Address;
   readonly message: string;
@@ -116,7 +116,7 @@ export interface ReleaseAction {
   readonly outsider: OutsiderFact;
 }
 
-/** Demotes a second master: pause, REPLICAOF, disconnect its clients. */
+/** Demotes a second master: pauses its writes, sends it REPLICAOF, and disconnects its clients. */
 export interface FenceAction {
   readonly kind: "fence";
   readonly member: MemberFact;
@@ -129,7 +129,7 @@ export interface AttachAction {
   readonly kind: "attach";
   readonly member: MemberFact;
   readonly master: Address;
-  /** the replica already has this master, and must first close its connection */
+  /** if true, the replica already has this master, and must first close its connection */
   readonly reconnect?: boolean;
 }
 
@@ -176,7 +176,7 @@ export interface MonitorAction {
   readonly member: MemberFact;
   readonly master: Address;
   readonly settings: SentinelSettings;
-  /** the sentinel monitors another address, so the action sends SENTINEL REMOVE first */
+  /** if true, the sentinel monitors another address, so the action sends SENTINEL REMOVE first */
   readonly replace: boolean;
 }
 

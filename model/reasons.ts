@@ -1,6 +1,6 @@
 /**
- * All reasons. The same word appears in the Event, the log line, the label of the metric and the output of `status`. A
- * reason that halts a group must also be in HALTED.
+ * A reason is one word that says why redis-ha acts or waits. The same word appears in the Event, the log line, the
+ * metric's label and the output of `redis-ha status`. A reason that halts a group must also be in HALTED.
  */
 export const REASON = {
   // webhook and certificates

@@ -17,9 +17,9 @@ export function wantedSettings(facts: GroupFacts): SentinelSettings {
 }
 
 /**
- * How many sentinels have a vote. Counts the slots (stable identities) in use, or the pods if no pod has a slot yet.
- * The slot of a terminating pod counts until the pod has ended. Otherwise the quorum could drop so low that one
- * sentinel could replace a healthy master.
+ * Returns the number of voting sentinels: the number of slots in use, or the number of pods if no pod has a slot yet.
+ * The slot of a terminating pod counts until the pod has ended. Otherwise the quorum could drop so low that a single
+ * sentinel could fail over a healthy master.
  */
 function identities(facts: GroupFacts): number {
   const members = sentinelMembers(facts);

@@ -26,7 +26,7 @@ export interface GroupSettings {
   /** "" only if the annotation is missing or invalid, which is also an error */
   readonly cluster: string;
   readonly role: Role;
-  /** "none" for role sentinel */
+  /** always "none" if `role` is "sentinel" */
   readonly sentinel: "sidecar" | "none";
   /** the number of pods to run if the workload asks for 1; absent: the workload's own number */
   readonly replicas?: number;
@@ -46,9 +46,9 @@ export interface GroupSettings {
   readonly container?: string;
   readonly port: number;
   readonly auth: Auth;
-  /** absent: everything logs in as the user `default` */
+  /** absent: applications, replicas, sentinels and redis-ha all log in as the Redis user `default` */
   readonly users?: "separate";
-  /** the Secret with more users; absent: none */
+  /** the name of the Secret with additional Redis users; absent: there is no such Secret */
   readonly usersFromSecret?: string;
   /** absent: masterServiceName(cluster) */
   readonly masterService?: string;
@@ -74,9 +74,9 @@ export interface GroupSettings {
 export interface ParsedSettings {
   /** complete even with errors: a setting with an invalid value has its default */
   readonly settings: GroupSettings;
-  /** each names the annotation and says what to change */
+  /** each error names the annotation and says what to change */
   readonly errors: string[];
-  /** each at most 120 characters */
+  /** each warning has at most 120 characters */
   readonly warnings: string[];
 }
 
@@ -175,8 +175,8 @@ export function minReplicasFor(
 }
 
 /**
- * How long a master may still take writes after min-replicas-max-lag has passed. Replicas report once a second, and the
- * master checks once a second.
+ * How long a master may still take writes after min-replicas-max-lag has passed. Replicas acknowledge their offset once
+ * a second, and the master checks their lag once a second.
  */
 export const MAX_LAG_OVERRUN_MS = 2000;
 
@@ -189,7 +189,7 @@ export function maxLagDefaultS(downAfterMs: number): number {
   return Math.min(MAX_LAG_CEILING_S, Math.max(MAX_LAG_FLOOR_S, Math.floor((downAfterMs - MAX_LAG_OVERRUN_MS) / 1000)));
 }
 
-/** Checks that need more than one annotation. */
+/** Adds errors and warnings for settings that conflict with each other or are risky. */
 function checkTogether(settings: GroupSettings, given: ReadonlyMap<string, string>, errors: string[], warnings: string[]): void {
   const { cluster, masterService } = settings;
   if (settings.sentinel === "sidecar" && settings.port === SENTINEL_PORT) {
@@ -237,7 +237,7 @@ function checkTogether(settings: GroupSettings, given: ReadonlyMap<string, strin
   }
 }
 
-/** Why `expose` does not go with the other settings: it would open the group to everyone, or have no effect. */
+/** Returns an error for each setting with which `expose` would open the group to everyone, or have no effect. */
 function exposeErrors({ expose, auth, masterService, networkPolicy }: GroupSettings): string[] {
   if (expose === undefined) return [];
   const errors: string[] = [];
@@ -285,7 +285,8 @@ function optional<K extends string, T>(key: K, value: T | undefined): { readonly
 }
 
 /**
- * A value for a message: in quotes, so that spaces are visible, and shortened, since an annotation can have 256 KiB.
+ * Formats a value for a message. Adds quotes, so that spaces are visible. Shortens a long value, because an annotation
+ * can have 256 KiB.
  */
 function quote(text: string): string {
   return JSON.stringify(text.length > 60 ? `${text.slice(0, 57)}...` : text);

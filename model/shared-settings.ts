@@ -14,8 +14,9 @@ const OF_ONE_SERVER = new RegExp(
 );
 
 /**
- * Matches a lower-case setting name, or `module.name` in any case. Other names are not copied, because CONFIG SET
- * ignores case: `Requirepass` would bypass OF_ONE_SERVER and change the password.
+ * Matches the names that may be copied: lower-case names, and module settings (`module.name`) in any letter case.
+ * CONFIG SET ignores case, but OF_ONE_SERVER does not. Without this check, `Requirepass` would be copied and change the
+ * password.
  */
 const NAME = /^([a-z][a-z0-9_-]{0,63}|[\w-]{1,64}\.[\w.-]{1,64})$/;
 

@@ -1,4 +1,4 @@
-/** Commands that a user copies from an Event, the page or the command line into a shell. */
+/** Builds commands that a user can safely copy into a shell from an Event, the status page or the CLI's output. */
 
 /** Matches words that no shell interprets, such as a DNS name, an image name, `key=value` or a number. */
 const SAFE = /^([\w./:][\w./:@=-]*)?$/;

@@ -1,8 +1,8 @@
 /** Estimates how much of the heap a value uses (ADR 0083). Pure. */
 
 /**
- * Upper estimates of V8's memory use, in bytes. The cost `key` applies only to maps with user-defined keys, such as
- * labels (see MAPS). Ordinary field names are not counted, because V8 shares them between similar objects.
+ * Upper estimates of V8's memory use, in bytes. `BYTES.key` applies only to maps with user-defined keys, such as labels
+ * (see MAPS). Ordinary field names are not counted, because V8 shares them between similar objects.
  */
 export const BYTES = { object: 64, value: 32, key: 64 } as const;
 const MAPS: ReadonlySet<string> = new Set(["labels", "annotations", "selector", "matchLabels"]);

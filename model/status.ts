@@ -1,7 +1,7 @@
 /**
- * The status of a group, as metrics, page and command line show it. `handlers/status/` computes it, and `/groups` of
- * the admin port serves it. It contains no passwords, and no keys or values of a database. Times are in ms since 1970
- * by the clock of the replica of redis-ha that read the facts, unless stated otherwise.
+ * Defines the group status that the metrics, the dashboard and the command line show. `handlers/status/` computes it,
+ * and the admin port serves it at `/groups`. It contains no passwords, and no Redis keys or values. Unless stated
+ * otherwise, times are in ms since 1970, by the clock of the handlers pod that read the facts.
  */
 import type { GroupId } from "./facts.ts";
 import type { Plan } from "./plan.ts";
@@ -22,7 +22,7 @@ export interface StatusAnswer {
   readonly groups: readonly GroupStatus[];
 }
 
-/** `unknown`: the group's loop has not read its first facts yet. */
+/** The state of a group. It is `unknown` until the group's loop has read its first facts. */
 export type GroupState = Plan["state"] | "unknown";
 
 /** The part of the status that is shown for all groups at once. */
@@ -42,7 +42,7 @@ export interface GroupSummary extends GroupId {
    * `needed`: the number of votes that elect a master, which is a majority of all voters.
    */
   readonly sentinels: { readonly up: number; readonly all: number; readonly watching: number; readonly needed: number };
-  /** the largest lag of a replica; absent without a confirmed master or a replica that is connected to it */
+  /** the largest lag among the replicas; absent if no master is confirmed or no replica is connected to the master */
   readonly lagBytes?: number;
   readonly lagSeconds?: number;
 }
@@ -64,7 +64,7 @@ export interface GroupStatus extends GroupSummary {
     /** the address for clients outside the cluster; absent: the group is not exposed */
     readonly outside?: string;
   };
-  /** since when this replica of redis-ha sees no confirmed master; absent if there is one */
+  /** since when the handlers pod has seen no confirmed master; absent while a master is confirmed */
   readonly lostAt?: number;
   /** the master as recorded on the master Service; absent: no record, or the first master is not confirmed yet */
   readonly record?: MasterPeriod;
@@ -75,7 +75,7 @@ export interface GroupStatus extends GroupSummary {
   readonly members: readonly MemberStatus[];
   /** Redis pods without redis-ha; the group copies its data from them (adoption) or back to them (release) */
   readonly outsiders: readonly string[];
-  /** newest first */
+  /** the timelines of the recent changes of master, newest first */
   readonly changes: readonly Timeline[];
   /** the replicas that can take over in a hand-over, best first */
   readonly successors: readonly string[];
@@ -83,14 +83,14 @@ export interface GroupStatus extends GroupSummary {
   readonly candidates: readonly Candidate[];
 }
 
-/** A problem, with the same reason as in Events, log and metrics. */
+/** A notice about the group. Events, log lines and metrics use the same `reason`. */
 export interface Note {
   readonly reason: string;
   readonly message: string;
   readonly level: Level;
 }
 
-/** Which pod became the master, when and why, from the master Service. */
+/** A master record from the master Service. It says which pod became the master, when and why. */
 export interface MasterPeriod {
   readonly pod: string;
   /** the PersistentVolumeClaim with its data, if it had one */
@@ -127,13 +127,16 @@ export interface MemberStatus {
 }
 
 /**
- * A server that gives no usable answer. refused: no process listens. timeout: no answer. denied: wrong password or
- * certificate. invalid: the server sent an invalid reply. unknown: not connected yet, or another pod has the server's
- * address now.
+ * A server that gives no usable answer. `state` has one of these values:
+ * - "refused": the connection was refused.
+ * - "timeout": the server does not answer.
+ * - "denied": the password or the certificate is wrong.
+ * - "invalid": the server sent an invalid reply.
+ * - "unknown": the handlers have not connected yet, or another pod now has the server's address.
  */
 export interface Down {
   readonly state: "refused" | "timeout" | "denied" | "invalid" | "unknown";
-  /** since when, as this replica of redis-ha saw it */
+  /** when the handlers pod first saw this state */
   readonly since: number;
 }
 
@@ -147,7 +150,7 @@ export interface RedisStatus {
   readonly linkDownMs?: number;
   readonly syncing: boolean;
   readonly loading: boolean;
-  /** bytes of the replication stream */
+  /** the replication offset, in bytes */
   readonly offset: number;
   readonly keys: number;
   /** bytes behind the confirmed master; absent: no master is confirmed, or it does not list this replica as online */

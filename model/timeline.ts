@@ -28,7 +28,7 @@ export const TIMELINES = 20;
  */
 export const TIMELINES_BYTES = 8192;
 const CAUSE_LENGTH = 240;
-/** The most steps to read of one timeline. A change of master has fewer, but a tenant can write thousands. */
+/** The maximum number of steps to read of one timeline. Real timelines have fewer, but a tenant can forge many more. */
 const MOST_STEPS = 24;
 
 const KINDS: ReadonlySet<string> = new Set<Timeline["kind"]>(["failover", "handover", "recovery", "bootstrap", "sentinel"]);
@@ -52,8 +52,8 @@ export function mergeTimelines(...lists: readonly (readonly Timeline[])[]): Time
 }
 
 /**
- * Writes each timeline as a JSON array without names: [kind, start, from, to, outcome, cause, step, ms, step, ms, …].
- * Leaves out the oldest if the text gets too long.
+ * Encodes each timeline as a JSON array: [kind, startedAt, from, to, outcome, cause, step, ms, step, ms, …]. Drops the
+ * oldest timelines until the text fits into TIMELINES_BYTES.
  */
 export function packTimelines(list: readonly Timeline[]): string {
   let packed = list.slice(0, TIMELINES).map(({ kind, startedAt, from, to, outcome, cause, steps }) => {

@@ -1,6 +1,6 @@
 /**
- * The index of the time limits that take part in a decision, all in ms (ADR 0106). test/unit/model/timing.test.ts
- * checks their relations, also with the boot scripts. The defaults of the annotations are in annotation-table.ts.
+ * Exports the time limits on which decisions depend, all in ms (ADR 0106). test/unit/model/timing.test.ts checks them
+ * against each other and against the boot scripts. The defaults of the annotations are in annotation-table.ts.
  */
 
 // Connections to Redis and Sentinel, and how long the address of a pod stays trusted.

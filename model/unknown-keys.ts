@@ -16,14 +16,14 @@ type StringMap = Readonly<Record<string, string>>;
  * Keys longer than this get no "did you mean" suggestion. Keys can be very long, because the webhook sees them before
  * the API server validates them.
  */
-const LONGEST = 75;
-/** Only this many keys are checked: an object can have thousands. */
-const MOST = 100;
+const MAX_KEY_LENGTH = 75;
+/** At most this many annotations and this many labels are checked, because an object can have thousands. */
+const MAX_KEYS = 100;
 /**
- * The most searches for a similar name ("did you mean") for one pod. Each search takes milliseconds, and the handlers
- * repeat the searches whenever the pod changes.
+ * The maximum number of searches for a similar name ("did you mean") for one pod. Each search takes milliseconds, and
+ * the handlers repeat the searches whenever the pod changes.
  */
-const MOST_SEARCHES = 3;
+const MAX_SEARCHES = 3;
 
 /** Returns one warning, of at most 120 characters, for each unknown or misplaced key. */
 export function unknownKeys(annotations: StringMap, labels: StringMap): string[] {
@@ -31,7 +31,7 @@ export function unknownKeys(annotations: StringMap, labels: StringMap): string[]
   let searches = 0;
   const unknown = (key: string): string => {
     searches += 1;
-    return searches <= MOST_SEARCHES ? didYouMean(key) : `${shown(key)} is not an annotation of redis-ha`;
+    return searches <= MAX_SEARCHES ? didYouMean(key) : `${shown(key)} is not an annotation of redis-ha`;
   };
   for (const key of ownKeys(annotations)) {
     if (WRITTEN_BY_USERS.includes(key) || WRITTEN_BY_REDIS_HA.includes(key)) continue;
@@ -50,12 +50,12 @@ export function unknownKeys(annotations: StringMap, labels: StringMap): string[]
 function ownKeys(map: StringMap): string[] {
   return Object.keys(map)
     .filter((key) => key.startsWith(PREFIX))
-    .slice(0, MOST);
+    .slice(0, MAX_KEYS);
 }
 
 function didYouMean(key: string): string {
   const names = WRITTEN_BY_USERS.map((name) => name.slice(PREFIX.length));
-  const near = key.length > LONGEST ? undefined : nearestName(key.slice(PREFIX.length), names);
+  const near = key.length > MAX_KEY_LENGTH ? undefined : nearestName(key.slice(PREFIX.length), names);
   return near === undefined
     ? `${shown(key)} is not an annotation of redis-ha`
     : `${shown(key)} is not known: did you mean ${PREFIX}${near}?`;

@@ -28,13 +28,13 @@ export const RULES = {
   system: "~* &* +@all",
   replica: "-@all +ping +replconf +psync +sync",
   /**
-   * The user `default` in a Redis. Sentinels trust every message in the channel `__sentinel__:hello`, so this user may
-   * not publish there. The selector in parentheses allows PUBLISH to all channels that do not begin with `__s`.
+   * The rules for `default` in Redis. Sentinels trust every message in the channel `__sentinel__:hello`, so this user
+   * may not publish there. The ACL selector in parentheses allows PUBLISH to all channels that do not begin with `__s`.
    */
   application:
     "clearselectors ~* &* +@all -replicaof -slaveof -failover -psync -sync -replconf -shutdown -acl -module -debug -publish -spublish " +
     "(~* resetchannels &[^_]* &_ &_[^_]* &__ &__[^s]* +publish +spublish)",
-  /** The user `default` in a sentinel: what clients need to find the master. */
+  /** The rules for `default` in Sentinel. They allow the commands that clients need to find the master. */
   discovery:
     "resetkeys &* -@all +ping +info +role +client -client|kill -client|pause -client|unpause +hello +command +subscribe +psubscribe +unsubscribe +punsubscribe " +
     "+sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels " +

@@ -16,7 +16,7 @@ export const MESSAGE = {
   news: "news",
   /** Tick: sent every TICK_MS, with the replica's time */
   tick: "tick",
-  /** {}: there are too many browsers */
+  /** an empty object: sent when too many browsers are connected */
   full: "full",
 } as const;
 
@@ -28,11 +28,11 @@ export interface Replica {
   readonly pod: string;
   readonly version: string;
   readonly startedAt: number;
-  /** it holds the Lease: only this replica changes Redis and Sentinel */
+  /** whether this replica holds the Lease; only the holder changes Redis and Sentinel */
   readonly leads: boolean;
   /** the pod that holds the Lease, as this replica last read it; absent: none, or not known */
   readonly leader?: string;
-  /** false: it runs only the webhook, or its handlers have not started, so it has no groups */
+  /** false if this replica runs only the webhook, or has not started its handlers; it then has no groups */
   readonly handlers: boolean;
 }
 

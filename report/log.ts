@@ -1,5 +1,6 @@
 /**
- * The JSON log on standard output: one line for each occurrence, with the same `reason` as the Event and the metric.
+ * Writes the log to standard output, one JSON object per line. The log line of a notice has the same `reason` as its
+ * Event and its metric.
  */
 
 import pino from "pino";
@@ -41,7 +42,7 @@ export function createLog(
     serializers: { err: pino.stdSerializers.errWithCause, error: pino.stdSerializers.errWithCause },
   };
   if (options.stream) return { log: pino(settings, options.stream), flush: () => undefined };
-  // Asynchronous, so that a slow reader of standard output cannot stop a failover.
+  // Write asynchronously, so that a slow reader of standard output cannot block a failover.
   const out = pino.destination({ dest: 1, sync: false, maxLength: MOST_UNWRITTEN });
   // Ignore write errors. They mean that the reader closed the pipe, so they cannot be logged.
   out.on("error", () => undefined);
@@ -51,15 +52,15 @@ export function createLog(
       try {
         out.flushSync();
       } catch {
-        // Not open yet, or broken: there is nothing to write.
+        // The stream is not open yet, or is broken. The buffered lines cannot be written.
       }
     },
   };
 }
 
 /**
- * Handles the rejection of a promise that no code waits for. Such a rejection is a bug of redis-ha: it is logged, and
- * the process continues.
+ * Returns a `catch` callback for a promise that no code awaits. A rejection of such a promise is a bug of redis-ha. The
+ * callback logs the error, and redis-ha keeps running.
  * @param what the operation that failed; the log message begins with it
  */
 export const logFault =

@@ -9,7 +9,7 @@ import { MASTER_CHANGED, REASON } from "../model/reasons.ts";
 
 export type Metrics = ReturnType<typeof createMetrics>;
 
-/** From 5 ms to 60 s (a recovery that waits for pods). */
+/** The buckets range from 5 ms to 60 s. The largest buckets are for recoveries that wait for pods. */
 const FAILOVER_BUCKETS = [0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 60];
 const REQUEST_BUCKETS = [0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
@@ -43,8 +43,10 @@ function groupMetrics(registry: Registry) {
       registers,
     }),
     /**
-     * step: detected, paused, equal, asked, voted, promoted, agreed, demoted, patched, endpoint, routed, cut, attached
-     * (page/model/timeline-steps.ts explains them). cause: failover, handover, recovery, bootstrap, sentinel.
+     * The labels have these values (page/model/timeline-steps.ts explains the steps):
+     * - `step`: detected, paused, equal, asked, voted, promoted, agreed, demoted, patched, endpoint, routed, cut,
+     *   attached
+     * - `cause`: failover, handover, recovery, bootstrap, sentinel
      */
     failoverSeconds: new Histogram({
       name: "redis_ha_failover_seconds",
@@ -53,7 +55,7 @@ function groupMetrics(registry: Registry) {
       buckets: FAILOVER_BUCKETS,
       registers,
     }),
-    /** reason: one of MASTER_CHANGED (model/reasons.ts). */
+    /** The label `reason` is one of MASTER_CHANGED (model/reasons.ts). */
     masterChanges: new Counter({
       name: "redis_ha_master_changes_total",
       help: "Changes of master by group and reason (FailedOver, HandedOver, Recovered, …).",
@@ -79,7 +81,7 @@ function groupMetrics(registry: Registry) {
       buckets: REQUEST_BUCKETS,
       registers,
     }),
-    /** result: done, refused, failed. */
+    /** The label `result` is "done", "refused" or "failed". */
     acts: new Counter({
       name: "redis_ha_acts_total",
       help: "Actions that were carried out, by kind and result.",

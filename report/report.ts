@@ -14,7 +14,7 @@ export interface Occurrence {
   reason: Reason;
   /** A sentence for people, used in the Event and in the log. It must not contain secrets. */
   message: string;
-  /** Absent if the occurrence concerns the whole process. */
+  /** Absent if the occurrence concerns redis-ha itself instead of one namespace. */
   namespace?: string;
   /** The group's name; absent if the occurrence concerns no group. */
   cluster?: string;
@@ -62,10 +62,7 @@ export function createReporter(options: {
   };
 }
 
-/**
- * The level of the log line: error if the group is halted, because a person must act; warn for a Warning Event; else
- * info.
- */
+/** Returns the log level of a reason. A halted group is logged as an error, because it may need a person's help. */
 function levelOf(reason: Reason): "error" | "warn" | "info" {
   if (HALTED.has(reason)) return "error";
   return WARNING.has(reason) ? "warn" : "info";

@@ -1,7 +1,9 @@
 /**
  * `npm run audit` asks the npm registry for known vulnerabilities of the locked packages, and for newer versions.
- *
- * Exit codes: 0 no vulnerability, 1 vulnerabilities, 2 the registry did not answer.
+ * Exit codes:
+ * - 0: no vulnerability is known
+ * - 1: there are vulnerabilities
+ * - 2: the registry did not answer the audit
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";

@@ -1,7 +1,7 @@
 /**
- * Makes the templates of the Helm chart from the kustomize base and two overlays, so that kustomize and Helm install
- * the same objects. This file replaces certain texts of the base with Helm expressions. `npm run manifests` writes the
- * templates, and fails if the base no longer has one of these texts.
+ * Generates the templates of the Helm chart from the kustomize base and two overlays, so that kustomize and Helm
+ * install the same objects. This file replaces the strings listed in CHANGES with Helm expressions. `npm run manifests`
+ * writes the templates, and fails if the base no longer has one of these strings.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -108,7 +108,7 @@ const inRelease = (text: string): string => text.replaceAll(SYSTEM_NAMESPACE, "{
 
 const SECRET_RULES = 'rules:\n  - apiGroups: [""]\n    resources: [secrets]\n    verbs: [get]\n';
 
-/** Replacements in each file of the base, besides the namespace. */
+/** The replacements for each file of the base. They apply after `inRelease` has replaced the namespace. */
 const CHANGES: Readonly<Record<string, readonly Change[]>> = {
   "secret-rights.yaml": [
     [SECRET_RULES, `{{- if .Values.onlyNamedSecrets }}\nrules: []\n{{- else }}\n${SECRET_RULES}{{- end }}\n`],
@@ -251,7 +251,7 @@ function networkPolicy(): Template {
 /** Templates that are written by hand. */
 const BY_HAND = ["NOTES.txt"];
 
-/** Writes the templates, and deletes those without a source. */
+/** Deletes all templates except those in BY_HAND, and then writes the generated templates. */
 export function writeChart(): void {
   for (const file of readdirSync(TEMPLATES)) if (!BY_HAND.includes(file)) rmSync(join(TEMPLATES, file));
   for (const { name, text } of chartTemplates()) writeFileSync(join(TEMPLATES, name), text);

@@ -1,4 +1,4 @@
-/** Brings Kubernetes objects into one form, to compare the output of different tools. */
+/** Normalizes Kubernetes objects, so that the output of different tools can be compared. */
 import type { KubeObject } from "../kube/types.ts";
 
 const nameOf = ({ kind, metadata }: KubeObject): string => `${kind} ${metadata?.namespace ?? ""}/${metadata?.name}`;

@@ -1,4 +1,4 @@
-/** The licence texts of redis-ha and of all packages in its bundle, as one file. */
+/** Collects the licence texts of redis-ha and of all bundled packages for one file. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "./bundle.ts";

@@ -16,8 +16,8 @@ export interface Images {
   readonly boot: string;
 }
 
-/** The image names in the base that are replaced. */
-const PLACES: Readonly<Record<keyof Images, RegExp>> = {
+/** These patterns match the placeholder image names in manifests/base. */
+const PLACEHOLDERS: Readonly<Record<keyof Images, RegExp>> = {
   server: /^(\s+image:) redis-ha$/gm,
   boot: /^(\s+value:) redis-ha-boot$/gm,
 };
@@ -45,8 +45,8 @@ export function defaultImages(): Images {
  * so that a change of the base is noticed.
  */
 export function withImages(text: string, images: Images): string {
-  return (Object.keys(PLACES) as (keyof Images)[]).reduce((done, which) => {
-    const replaced = done.replace(PLACES[which], `$1 ${images[which]}`);
+  return (Object.keys(PLACEHOLDERS) as (keyof Images)[]).reduce((done, which) => {
+    const replaced = done.replace(PLACEHOLDERS[which], `$1 ${images[which]}`);
     if (replaced === done) throw new Error(`manifests/base does not name the ${which} image`);
     return replaced;
   }, text);

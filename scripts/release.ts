@@ -1,4 +1,4 @@
-/** The files that the image contains: the program, the licences and the SBOM. The same commit makes the same files. */
+/** Builds the program, the licence file and the SBOM for the image. The same commit produces the same files. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { buildProgram, DIST, PROGRAM } from "./bundle.ts";

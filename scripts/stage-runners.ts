@@ -14,7 +14,7 @@ export interface Result {
 
 interface Limits {
   readonly timeMs: number;
-  /** true: other programs run at the same time, so this program's output is printed when it ends */
+  /** true: other stages run at the same time. A `vitest()` stage then prints its output only when it ends. */
   readonly inBackground: boolean;
   /** true: the program gets only the CPU time that other programs do not use */
   readonly lowestPriority: boolean;
@@ -32,7 +32,7 @@ const REASON_LINES = 12;
  */
 const AT_LOWEST_PRIORITY = '{ echo 19 >/proc/self/autogroup; chrt --idle -p 0 $$; } 2>/dev/null; exec nice -n 19 "$@"';
 
-/** Runs two checks as one stage. Each gets the whole time limit. */
+/** Returns a stage that runs `first` and then `second`. Each of them gets the whole time limit. */
 export function both(first: Run, second: Run): Run {
   return async (limits) => {
     const [one, other] = [await first(limits), await second(limits)];
@@ -93,7 +93,7 @@ export function vitest(project: string, reporter: string): Run {
   };
 }
 
-/** Counts the tests in Vitest's report. A crash is a failure too, and so is a file in which no test ran. */
+/** Counts the tests in Vitest's report. A crash counts as a failure. So does a file or project without any test. */
 function count(project: string, code: number, file: string): Result {
   const result: Result = { passed: 0, failed: 0, skipped: 0, notes: [] };
   const fail = (note: string): void => {

@@ -1,7 +1,7 @@
 /**
- * Recognizes requests that come through the API server's `pods/proxy`, because they can bypass a NetworkPolicy. A
- * tenant's terminated pod keeps its IP in its status, and a redis-ha pod may later get the same IP. A proxy request to
- * the terminated pod then reaches redis-ha.
+ * Recognizes requests that come through the API server's `pods/proxy`. Such requests can bypass a NetworkPolicy. For
+ * example, a tenant's terminated pod keeps its IP in its status, and a redis-ha pod may later get the same IP. A proxy
+ * request to the terminated pod then reaches redis-ha.
  */
 import type { IncomingHttpHeaders } from "node:http";
 

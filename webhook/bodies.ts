@@ -18,24 +18,25 @@ import { MOST_VALUES, OVERSIZED } from "./size-limits.ts";
 import { createTurns, type Turn } from "./turns.ts";
 
 /**
- * The largest body in bytes, as in controller-runtime. A review has up to two objects of 3 MiB: object and oldObject.
+ * The maximum size of a body in bytes, as in controller-runtime. An AdmissionReview can contain two objects of 3 MiB
+ * each: `object` and `oldObject`.
  */
 export const BODY_LIMIT = 7 * 1024 * 1024;
-/** A body with more bytes than this is large, and uses LARGE_ROOM. So usual pods never wait behind a large body. */
+/** Bodies above this size in bytes have their own budget (LARGE_ROOM), so typical pods never wait behind them. */
 const LARGE = 128 * 1024;
 /** The memory budget in bytes for reading large bodies. The largest object that etcd stores fits into it. */
 const LARGE_ROOM = 2 * 1024 * 1024;
 /** The memory budget in bytes for reading all other bodies. Hundreds of typical pods fit into it at once. */
 const USUAL_ROOM = 4 * 1024 * 1024;
 /**
- * The most bytes of USUAL_ROOM that one caller can use. Without this limit, any pod could fill USUAL_ROOM by announcing
- * bodies that it never sends. USUAL_ROOM holds eight shares, which is enough for all API servers of a cluster.
+ * The maximum share of USUAL_ROOM for one caller, in bytes. Without this limit, any pod could fill USUAL_ROOM by
+ * announcing bodies that it never sends. Eight shares are enough for all API servers of a cluster.
  */
 const USUAL_SHARE = USUAL_ROOM / 8;
 /**
- * `room` is the memory budget in bytes for all open requests. It fits 600 bodies of 100,000 bytes: by default, an API
- * server handles at most 600 requests at once.
- * `ahead` is the most bytes that Node buffers for a waiting request. The rest of a body counts once its turn begins.
+ * The memory limits of open requests, in bytes. By default, an API server handles at most 600 requests at once.
+ * - `room`: the budget for all open requests. It fits 600 bodies of 100,000 bytes.
+ * - `ahead`: the maximum that Node buffers for a waiting request. The rest of the body counts once its turn begins.
  */
 const OPEN = { room: 60_000_000, ahead: 300_000 } as const;
 /** A response with more characters than this counts against `OPEN.room`. The response for a typical pod is shorter. */
@@ -46,9 +47,9 @@ const MAX_DELAY_MS = 1000;
 /** How deeply `object` and `oldObject` are nested in the JSON of a review. The review itself has depth 1. */
 const OBJECT_DEPTH = 3;
 /**
- * The most JSON values in each object of a review (`each`), and in the whole review (`all`). `all` must be large enough
- * for both `object` and `oldObject`. Without `oldObject`, the webhook could not refuse an unsafe change of a running
- * workload.
+ * The maximum number of JSON values in one object of a review (`each`), and in the whole review (`all`).
+ * `all` must be large enough for both `object` and `oldObject`. The webhook needs `oldObject` to refuse an unsafe
+ * change of a running workload.
  */
 const VALUES = { each: MOST_VALUES, all: 2.5 * MOST_VALUES } as const;
 const NOTHING = Buffer.alloc(0);
@@ -125,8 +126,8 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
     payload.once("end", () => {
       const turn = largeTurns.get(request);
       if (turn !== undefined) setImmediate(afterLarge, turn);
-      // `charge` measures the CPU time of this callback, and pauses the namespace if that time is long. done() runs
-      // the route's handler synchronously, so the measurement covers the whole review.
+      // `charge` delays the namespace's next reviews if this callback uses much CPU time. done() runs the route's
+      // handler synchronously, so the measurement covers the whole review.
       pauses.charge(request.ip, namespaces.get(request) ?? "", () => {
         const text = textOf(body.subarray(0, filled));
         free();

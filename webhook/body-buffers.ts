@@ -18,7 +18,7 @@ export function bodyBuffers(least: number, most: number): (length: number) => Bo
   let shared: Buffer | undefined;
   let holder: symbol | undefined;
   return (length) => {
-    if (length <= least || length > most || holder !== undefined) return { bytes: Buffer.allocUnsafe(length), release: keep };
+    if (length <= least || length > most || holder !== undefined) return { bytes: Buffer.allocUnsafe(length), release: noop };
     shared ??= Buffer.allocUnsafeSlow(most);
     const own = Symbol();
     holder = own;
@@ -29,4 +29,4 @@ export function bodyBuffers(least: number, most: number): (length: number) => Bo
   };
 }
 
-const keep = (): void => undefined;
+const noop = (): void => undefined;

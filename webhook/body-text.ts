@@ -2,9 +2,9 @@
 import { isAscii, isUtf8 } from "node:buffer";
 
 /**
- * Decoding in pieces of this many bytes keeps the strings cheap. Node stores a string of about 1 MB or more outside
- * V8's heap (EXTERN_APEX in string_bytes.cc), where only a slow, full garbage collection frees it. Small pieces also
- * avoid V8's slow allocation of large objects.
+ * ASCII text is decoded in pieces of this many bytes. Node stores a string of about 1 MB or more outside V8's heap
+ * (EXTERN_APEX in string_bytes.cc), where only a slow, full garbage collection frees it. Small pieces also avoid V8's
+ * slow allocation of large objects.
  */
 const PIECE = 100_000;
 

@@ -13,7 +13,7 @@ import type { TLSSocket } from "node:tls";
 const MOST_WAITS = 4;
 
 export interface Closing {
-  /** Resolves when no caller has connected for `quietMs`, or at the latest after 5 × `quietMs`. */
+  /** Resolves when no new connection has arrived for `quietMs`, or at the latest after 5 × `quietMs`. */
   readonly untilQuiet: (quietMs: number) => Promise<void>;
   /**
    * Closes the connections that never had a request. API servers keep some of these connections open. Node's

@@ -13,7 +13,10 @@ export interface InjectConfig {
   readonly bootPullSecrets: readonly string[];
   readonly bootResources: JsonObject;
   readonly sentinelResources: JsonObject;
-  /** the sentinel sidecar's user ID if the pod sets none or sets root; undefined: the platform decides (OpenShift) */
+  /**
+   * The sentinel sidecar runs with this user ID if the pod sets no user or sets root. If undefined, the platform (such
+   * as OpenShift) chooses the ID.
+   */
   readonly sentinelUser: number | undefined;
   /** annotations that users may not set */
   readonly forbidden: ReadonlySet<string>;

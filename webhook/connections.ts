@@ -8,13 +8,13 @@ import type { Server, Socket } from "node:net";
 /** The default limit of connections. An API server needs fewer: it sends at most a few hundred admissions at a time. */
 const MOST = 1000;
 
-/** @param most the largest number of connections */
+/** @param most the maximum number of open connections */
 export function limitConnections(server: Server, most = MOST): void {
   const count = connectionLimit(most);
   server.on("connection", (socket: Socket) => socket.once("close", count(socket)));
 }
 
-/** The review for which a connection is counted. */
+/** The AdmissionReview that is in progress on a connection. */
 export interface OpenReview {
   readonly namespace: string;
   /** runs just before the limit closes the connection */
@@ -35,9 +35,9 @@ interface Share {
 }
 
 /**
- * Returns a function that registers a connection with a weight (default 1), and gives back a release callback. While
- * the total weight exceeds `most`, connections are evicted. An eviction picks the address with the most weight, then
- * its namespace with the most weight, and closes the oldest connection there.
+ * Limits the total weight of connections to `most`. Above the limit, it picks the address with the highest weight, and
+ * then that address's namespace with the highest weight. It closes the oldest connection of that namespace.
+ * @returns a function that registers a connection (default weight: 1) and returns a callback to unregister it
  */
 export function connectionLimit(most: number): (socket: Socket, weight?: number, review?: OpenReview) => () => void {
   const callers = new Map<string, Share>();

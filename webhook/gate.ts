@@ -7,15 +7,15 @@ import type { Socket } from "node:net";
 import { Server as TlsServer } from "node:tls";
 
 /**
- * A token bucket for the pieces (socket reads) of a request, because each piece needs about 200 bytes of memory. The
- * bucket holds 64 tokens. Each piece costs one token, and every 1024 received bytes add one. The API server never runs
- * out of tokens: Go splits a body into TLS records of more than 1,100 bytes.
+ * A token bucket limits the pieces (socket reads) of a request, because each piece needs about 200 bytes of memory. The
+ * bucket holds 64 tokens. A piece costs one token, and every 1024 received bytes add one token. Requests of the API
+ * server never empty the bucket, because Go splits a body into TLS records of more than 1,100 bytes.
  */
 const PIECES = { free: 64, bytes: 1024 } as const;
 const END_OF_HEAD = "\n\r\n";
 /**
- * How many responses may still be unsent when the next request begins. Above this limit, the client is not reading
- * them, and is disconnected. The limit is not 0, because Node can be late in reporting a response as sent.
+ * The maximum number of unsent responses when the next request begins. A client with more is not reading its responses,
+ * so the gate disconnects it. The limit is not 0, because Node can be late in reporting a response as sent.
  */
 const MOST_UNSENT = 1;
 
@@ -105,7 +105,7 @@ class Gate {
     }
   }
 
-  /** Returns how many bytes belong to the body. */
+  /** Passes the bytes that belong to the body to the parser, and returns their number. */
   #passBody(bytes: Buffer): number {
     const count = Math.min(bytes.length, this.#bodyLeft);
     this.#bodyLeft -= count;
@@ -113,7 +113,7 @@ class Gate {
     return count;
   }
 
-  /** Returns how many bytes belong to the head. */
+  /** Passes the bytes that belong to the head to the parser, and returns their number. */
   #passHead(bytes: Buffer): number {
     const text = this.#tail + bytes.toString("latin1");
     const end = text.indexOf(END_OF_HEAD);

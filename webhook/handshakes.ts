@@ -6,8 +6,8 @@ import type { Socket } from "node:net";
 import type { Server } from "node:tls";
 
 /**
- * While connections keep arriving, the server accepts this many for each handshake that it starts. Accepting has
- * priority because it is much cheaper. Node accepts only one connection in each iteration of its event loop.
+ * The number of connections that the server accepts per started handshake, while connections keep arriving. Accepting
+ * has priority because it is much cheaper. Node accepts only one connection in each iteration of its event loop.
  */
 const ACCEPTS_FIRST = 16;
 

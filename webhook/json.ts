@@ -21,12 +21,12 @@ export function asNumber(value: unknown): number | undefined {
   return typeof value === "number" ? value : undefined;
 }
 
-/** Reads own fields only, never those of a prototype such as `constructor`. */
+/** Returns an own property of the object. Ignores inherited properties such as `constructor`. */
 export function field(object: JsonObject | undefined, key: string): Json | undefined {
   return object !== undefined && Object.hasOwn(object, key) ? object[key] : undefined;
 }
 
-/** Follows a path of own fields. */
+/** Returns the nested value at `path`. Ignores inherited properties. */
 export function at(value: unknown, ...path: readonly string[]): Json | undefined {
   let here: unknown = value;
   for (const key of path) here = field(asObject(here), key);
@@ -64,7 +64,7 @@ export function strings(value: unknown): readonly string[] | undefined {
   return list.length === 0 ? undefined : list;
 }
 
-/** A map of strings, such as labels, without a prototype. */
+/** Copies the string values of an object, such as labels, into a new object that has no prototype. */
 export function stringMap(value: unknown): Readonly<Record<string, string>> {
   const map: Record<string, string> = Object.create(null);
   for (const [key, text] of Object.entries(asObject(value) ?? {})) if (typeof text === "string") map[key] = text;
@@ -89,7 +89,7 @@ export function covers(existing: Json | undefined, wanted: Json | undefined): bo
   return found !== undefined && Object.keys(object).every((key) => covers(field(found, key), object[key]));
 }
 
-/** The most characters of JSON in an annotation that redis-ha writes and the webhook reads. */
+/** The maximum length, in characters, of a JSON annotation that redis-ha writes and the webhook reads. */
 const LONGEST_ANNOTATION = 4096;
 
 /**

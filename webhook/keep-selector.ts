@@ -1,5 +1,5 @@
 /**
- * Keeps the selector of a group's master Service when an UPDATE changes it (ADR 0067). For example, `helm upgrade` adds
+ * Stops an UPDATE from breaking the selector of a group's master Service (ADR 0067). For example, `helm upgrade` adds
  * the chart's selector keys to those of redis-ha, and the Service would then select no pod.
  */
 import { LABEL, MARK } from "../model/names.ts";
@@ -13,7 +13,7 @@ const labelOf = (service: unknown): string | undefined => stringMap(at(service, 
 
 /**
  * Returns a patch that restores the old selector, with only its keys `cluster` and `instance`. A new selector is
- * allowed if it selects the pod in the annotation `redis-ha.io/master`. Never refuses the request.
+ * allowed if it has only these two keys and selects the pod in the master record. Never refuses the request.
  */
 export function keepSelector(service: unknown, old: unknown): InjectResult {
   const group = labelOf(service);

@@ -4,9 +4,9 @@ import { Counter, Histogram, type Registry } from "prom-client";
 export interface WebhookMetrics {
   readonly admissions: Counter<"kind" | "outcome">;
   readonly seconds: Histogram<"kind">;
-  /** requests that were no valid AdmissionReview */
+  /** requests that did not contain a valid AdmissionReview */
   readonly malformed: Counter;
-  /** bugs of redis-ha, answered with 500 */
+  /** requests that failed with HTTP 500 because of a bug in redis-ha */
   readonly failures: Counter;
 }
 

@@ -5,15 +5,15 @@
  */
 
 /**
- * A review may use 5 ms of CPU time (`free`), several times the usual amount. Each further ms pauses its namespace for
- * 2 ms (`factor`). This limits the costly reviews of one namespace to about a third of a core.
+ * A review may use 5 ms of CPU time (`free`), several times the usual amount. Each further ms delays the namespace's
+ * next reviews by 2 ms (`factor`). This limits the costly reviews of one namespace to about a third of a core.
  */
 const COST = { free: 5, factor: 2 } as const;
 /** The longest pause. The API server waits at most 5 s for an answer. */
-const MOST_MS = 2000;
+const MAX_PAUSE_MS = 2000;
 /**
- * How long a connection counts as new. To leave CPU time for its TLS handshake, each other caller is throttled to half
- * of a core during this time.
+ * A connection counts as new for this long. During this time, every other caller is throttled to half of a core. This
+ * leaves CPU time for the TLS handshake of the new connection.
  */
 const NEW_CALLER_MS = 1000;
 
@@ -32,7 +32,7 @@ export class Pauses {
     return this.#active.size > 0 && (this.#active.has(address) || this.#active.has(`${address} ${namespace}`));
   }
 
-  /** Calls `listener` after each pause. */
+  /** Registers a listener that is called whenever a pause ends. */
   onEnd(listener: () => void): void {
     this.#listeners.push(listener);
   }
@@ -62,7 +62,7 @@ export class Pauses {
   #extend(key: string, began: number, addedMs: number): void {
     const earlier = this.#active.get(key);
     clearTimeout(earlier?.timer);
-    const pauseMs = Math.min(MOST_MS, Math.max(0, (earlier?.until ?? 0) - began) + addedMs);
+    const pauseMs = Math.min(MAX_PAUSE_MS, Math.max(0, (earlier?.until ?? 0) - began) + addedMs);
     this.#active.set(key, { until: performance.now() + pauseMs, timer: setTimeout(() => this.#end(key), pauseMs).unref() });
   }
 

@@ -26,11 +26,11 @@ export interface CertificatePair {
 }
 
 export interface WebhookOptions {
-  /** the first certificate; reloadCertificates() replaces it */
+  /** returns the certificate and key to use at startup; reloadCertificates() replaces them */
   readonly tls: () => CertificatePair;
   /** if set, a caller needs a client certificate of this CA (the API server can be configured to present one) */
   readonly clientCa?: ClientCa;
-  /** with clientCa: the common names that may call; default: all certificates of that CA */
+  /** the allowed common names of client certificates; ignored without `clientCa`; default: any name */
   readonly clientNames?: readonly string[];
   readonly config: InjectConfig;
   readonly logger: pino.Logger;
@@ -39,15 +39,15 @@ export interface WebhookOptions {
   readonly random?: () => number;
   /** for tests; default Date.now */
   readonly now?: () => number;
-  /** for tests: how long a slow body may delay others; default 1 s */
+  /** for tests: how long a request whose body arrives slowly may delay other requests; default 1 s */
   readonly maxDelayMs?: number;
 }
 
 export interface Webhook {
   readonly app: FastifyInstance<Server>;
   /**
-   * New connections use the new pair; open connections keep the old one. Throws, and keeps the old pair, if certificate
-   * and key do not match.
+   * Replaces the certificate and key for new connections. Open connections are not affected. Throws, and keeps the old
+   * pair, if the new certificate and key do not match.
    */
   readonly reloadCertificates: (pair: CertificatePair) => void;
   /**

@@ -3,12 +3,12 @@ import { LONGEST_NAME } from "../model/names.ts";
 import { asArray, asObject, asString, at, field, type Json, objects } from "./json.ts";
 
 /**
- * The most entries in a map or list, such as labels, containers or mounts. No real object has this many. The API server
- * validates an object only after the mutating webhooks, so this webhook needs its own limit.
+ * The maximum number of entries in a map or list, such as labels, containers or mounts. No real object has this many.
+ * The API server validates an object only after the mutating webhooks, so this webhook needs its own limit.
  */
 const MOST_ENTRIES = 2000;
 
-/** The most JSON values to parse in one object. A usual pod has a few hundred. */
+/** The maximum number of JSON values to parse in one object. A typical pod has a few hundred. */
 export const MOST_VALUES = 20_000;
 /** bodies.ts puts this string into a review in place of an object that has more than MOST_VALUES values. */
 export const OVERSIZED = "oversized";
@@ -29,14 +29,14 @@ const LISTS_OF_CONTAINER: readonly string[] = ["env", "volumeMounts", "ports"];
 export function sizeProblem(object: unknown, kind: string): string | undefined {
   if (object === OVERSIZED) return `the ${kind} has more than ${MOST_VALUES} values. Shorten its longest lists and maps`;
   if (asObject(object) === undefined) return undefined;
-  const many = manyKeys(object);
+  const many = oversizedField(object);
   if (many !== undefined) return `the ${kind} has thousands of entries in ${many}. Remove most of them`;
   if (hasLongName(object)) return "the name of a container or volume is too long. Shorten it";
   return hasLongAnnotations(object) ? `the annotations of the ${kind} exceed 256 KiB. Shorten them` : undefined;
 }
 
 /** The name of a map or list with more than MOST_ENTRIES entries; undefined: there is none. */
-function manyKeys(object: unknown): string | undefined {
+function oversizedField(object: unknown): string | undefined {
   const found = MAPS.find((path) => hasMany(at(object, ...path)));
   if (found !== undefined) return found.join(".");
   return podSpecsOf(object)
@@ -51,7 +51,7 @@ function longListOf(spec: unknown): string | undefined {
   return LISTS_OF_CONTAINER.find((name) => containers.some((container) => hasMany(field(container.object, name))));
 }
 
-/** The most bytes in the annotations of an object. The API server checks this only after the webhooks. */
+/** The maximum total size of an object's annotations. The API server checks this only after the mutating webhooks. */
 const ANNOTATIONS_BYTES = 256 * 1024;
 
 /**

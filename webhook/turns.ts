@@ -6,7 +6,7 @@ import { Pauses } from "./pauses.ts";
 export interface Turn {
   /** resolves when the turn begins; undefined if the turn began immediately */
   readonly begun: Promise<void> | undefined;
-  /** call it when the work has ended or the caller gave up waiting; calling it again does no harm */
+  /** Ends the turn, or cancels it if it has not begun. Always call this function. A second call does no harm. */
   readonly end: () => void;
 }
 
@@ -29,7 +29,7 @@ interface Caller {
  * Creates a scheduler that lets the running turns use at most `room` bytes in total. It serves the callers round-robin,
  * and also the namespaces of each caller. Each namespace has a FIFO queue. A slow turn stops counting against `room`
  * after `maxDelayMs`, so that other turns can begin.
- * @param share the most bytes for one caller, so that it cannot take all of `room`. A larger turn counts as `share`
+ * @param share the maximum number of bytes for one caller (IP address). A larger body counts as `share` bytes
  * @param pauses the namespaces whose turns cannot begin now
  */
 export function createTurns(room: number, maxDelayMs: number, share: number = room, pauses = new Pauses()): Turns {

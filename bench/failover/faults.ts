@@ -14,21 +14,22 @@ export interface Victim {
 export interface Fault {
   readonly what: string;
   /**
-   * sudden: asynchronous replication may lose unsent writes. planned: no write may be lost.
-   * silent: the master stops answering, but does not close its connections.
+   * - "sudden": asynchronous replication may lose unsent writes.
+   * - "planned": no write may be lost.
+   * - "silent": the master stops answering, but does not close its connections.
    */
   readonly kind: "sudden" | "planned" | "silent";
   make(victim: Victim): Promise<void>;
   /** Ends the fault, for example with SIGCONT after SIGSTOP. */
   undo?(victim: Victim): Promise<void>;
   /**
-   * the fault terminates the master's process. Plain Sentinel may keep the restarted server as its master, so those
-   * runs do not wait for a new master (`masterMayReturn` in stack.ts)
+   * Whether the fault ends the master's process. Sentinel without redis-ha may keep the restarted server as its master.
+   * A run on that stack therefore does not wait for a new master (`masterMayReturn` in stack.ts).
    */
   readonly endsProcess?: boolean;
-  /** the fault runs only if `--only` lists it */
+  /** If true, the fault runs only when `--only` lists it. */
   readonly extra?: boolean;
-  /** after the fault any pod may be the master, including the former master. This applies to all tested solutions */
+  /** If true, the benchmark accepts any pod as the master after the fault, even the former master. */
   readonly anyMaster?: boolean;
 }
 

@@ -25,7 +25,8 @@ const NODES = 4;
 const { values } = parseArgs({
   options: {
     /**
-     * names of faults; `forced` causes many failovers in quick succession, and each must promote exactly one replica
+     * A comma-separated list of the faults to cause. The special name `forced` causes many failovers in quick
+     * succession. Each of these failovers must promote exactly one replica.
      */
     only: { type: "string" },
     /** the compared solutions */
@@ -33,17 +34,17 @@ const { values } = parseArgs({
     runs: { type: "string", default: "20" },
     /** limits `--runs` for the solutions `sentinel` and `haproxy` */
     "sentinel-runs": { type: "string", default: "5" },
-    /** also measure this commit, in a second cluster; its results are only printed */
+    /** a commit to measure for comparison, in a second cluster; its results are printed but not saved */
     before: { type: "string" },
     json: { type: "string" },
-    /** add the runs to those in --json */
+    /** adds the new runs to the existing results in the --json file */
     append: { type: "boolean", default: false },
-    /** run no test; write the results from --json into this file, between its markers */
+    /** skips the benchmark, and writes the results from --json as a table between the markers in the given file */
     table: { type: "string" },
     writers: { type: "string", default: "8" },
     image: { type: "string", default: "redis:7" },
     cluster: { type: "string", default: "bench" },
-    /** keep the cluster */
+    /** leaves the cluster running after the benchmark */
     keep: { type: "boolean", default: false },
   },
 });

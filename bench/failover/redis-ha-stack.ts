@@ -27,7 +27,7 @@ interface Manifest {
 }
 
 export interface Variant {
-  /** the data directory is a disk of 48 MiB */
+  /** the data directory is an in-memory volume of 48 MiB */
   readonly smallDisk?: boolean;
   /** the group has the annotation `durability: replicated` (docs/durability.md) */
   readonly durable?: boolean;
@@ -123,8 +123,8 @@ export class RedisHaStack implements Stack {
    */
   async steps(since: string): Promise<Timeline | undefined> {
     return await waitUntil("the timeline", STEPS_MS, async () => {
-      // Read the timelines from the Service, where every version of redis-ha stores them. Otherwise an older version
-      // (--before) could time out here, and its longer pause between runs would distort the comparison.
+      // Read the timelines from the Service, where every version of redis-ha stores them. With another source, this
+      // wait could time out for an older version (--before). The extra pause between runs would distort the comparison.
       const all = await this.group.timelines();
       const found = all.find(({ startedAt }) => startedAt >= since);
       if (found === undefined) throw new Error("the handlers have not stored it yet");

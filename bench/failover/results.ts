@@ -59,7 +59,10 @@ export function samplesOf(results: Results, fault: string, solution: Solution): 
   return results.samples.filter((one) => one.fault === fault && one.solution === solution);
 }
 
-/** Undefined if there are no samples. */
+/**
+ * Computes the statistics of the samples. `p50`, `p99` and `worst` refer to `gapMs`. Returns undefined if there are no
+ * samples.
+ */
 export function summarize(samples: readonly Sample[]): Summary | undefined {
   if (samples.length === 0) return undefined;
   const gaps = samples.map(({ gapMs }) => gapMs);
@@ -79,7 +82,7 @@ export function summarize(samples: readonly Sample[]): Summary | undefined {
   };
 }
 
-/** The median time of each step, in ms since the fault, in the order of the medians. */
+/** The median time of each step, in ms since the fault, earliest step first. */
 export function stepMedians(samples: readonly Sample[]): { step: string; ms: number; n: number }[] {
   const times = new Map<string, number[]>();
   for (const { steps } of samples) for (const { step, ms } of steps) times.set(step, [...(times.get(step) ?? []), ms]);
@@ -96,7 +99,7 @@ export function routingTimes(samples: readonly Sample[]): number[] {
   });
 }
 
-/** The last part of a gap: from the last step until a write is acknowledged again. */
+/** The name for the time from the last failover step until a write is acknowledged again. */
 const FIRST_WRITE = "first write";
 
 /**

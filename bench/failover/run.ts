@@ -15,7 +15,7 @@ export interface Sample {
   readonly fault: string;
   /** the longest time without an acknowledged write, in ms */
   readonly gapMs: number;
-  /** from the fault to the beginning and the end of the gap, in ms */
+  /** the time from the fault to the beginning of the gap (`gapFromMs`) and to its end (`gapToMs`), in ms */
   readonly gapFromMs: number;
   readonly gapToMs: number;
   /** the longest stall of the client process itself, in ms */
@@ -24,9 +24,12 @@ export interface Sample {
   readonly lost: number;
   readonly errors: Readonly<Record<string, number>>;
   readonly firstErrors: readonly string[];
-  /** from the fault until the group was whole again, in ms */
+  /** the time from the fault until the group was whole again, in ms */
   readonly wholeMs: number;
-  /** from the fault until another master was seen, in ms. The checks are 100 to 500 ms apart. Absent: not measured */
+  /**
+   * The time from the fault until the benchmark saw another master, in ms. The benchmark polls every 100 to 500 ms.
+   * Undefined if the run did not wait for another master.
+   */
   readonly seenMs?: number | undefined;
   readonly from: string;
   readonly to: string;

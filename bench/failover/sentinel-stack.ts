@@ -1,6 +1,6 @@
 /**
- * The compared solutions (sentinel-stack/README.md): plain Sentinel, whose clients ask the sentinels, and a haproxy in
- * front of the same group.
+ * Runs the two setups with which the benchmark compares redis-ha (sentinel-stack/README.md). In the first, clients ask
+ * the sentinels for the master. In the second, clients reach the same Redis servers through haproxy.
  */
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";

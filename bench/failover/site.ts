@@ -15,8 +15,8 @@ export class Site {
   readonly cluster: string;
   readonly image: string;
   /**
-   * the node of the clients and the haproxy. It runs no member of a group, so a fault of a node never affects the
-   * clients.
+   * the node that runs the clients and HAProxy. It runs no group member, so the clients keep running when a member's
+   * node fails.
    */
   readonly clientNode: string;
   /** the other nodes */
@@ -91,7 +91,7 @@ export class Site {
     return namespace;
   }
 
-  /** Deletes by force, so that old pods do not slow down the next measurement. */
+  /** Deletes a namespace. Force-deletes its pods first, so that they do not slow down the next measurement. */
   async #remove(namespace: string): Promise<void> {
     const quick = { allowFailure: true };
     await this.k8s.kubectl(["-n", namespace, "delete", "deployments,statefulsets", "--all", "--cascade=orphan"], quick);

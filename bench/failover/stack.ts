@@ -1,11 +1,13 @@
-/** A Redis group under test with its high availability solution and the clients that write to it. */
+/** A Stack is the setup that a benchmark measures: a Redis group, its high availability solution and its clients. */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import type { ClientPod, Where } from "../../test/e2e/lib/client-pod.ts";
 import type { K8s } from "../../test/e2e/lib/k8s.ts";
 
 /**
- * The compared solutions. redis-ha: this project. sentinel: plain Sentinel, whose clients ask the sentinels. haproxy: a
- * haproxy in front of the group with plain Sentinel.
+ * The solutions that the benchmark compares:
+ * - "redis-ha": this project.
+ * - "sentinel": plain Sentinel. The clients ask the sentinels for the master.
+ * - "haproxy": plain Sentinel. The clients connect through HAProxy.
  */
 export type Solution = "redis-ha" | "sentinel" | "haproxy";
 
@@ -29,9 +31,9 @@ export interface Stack {
   readonly paths: readonly ClientPath[];
   /** label selector of the redis pods */
   readonly selector: string;
-  /** the workload with redis, in kubectl's form */
+  /** the workload that runs Redis, such as `deployment/cache` */
   readonly workload: string;
-  /** a killed master may become the master again as soon as it has restarted */
+  /** whether a killed master may become the master again as soon as it has restarted */
   readonly masterMayReturn: boolean;
   /** the current master, according to the Service or a majority of the sentinels */
   master(): Promise<MasterSeen>;

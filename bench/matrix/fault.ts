@@ -2,7 +2,7 @@
 import type { ClientPod } from "../../test/e2e/lib/client-pod.ts";
 import type { RedisHaStack } from "../failover/redis-ha-stack.ts";
 
-/** What a fault acts on. `pod`, `node` and `ip` describe the master before the fault. */
+/** The group and the client that a fault acts on. `pod`, `node` and `ip` describe the master before the fault. */
 export interface Scene {
   readonly stack: RedisHaStack;
   readonly client: ClientPod;
@@ -16,16 +16,18 @@ export interface Scene {
 }
 
 /**
- * Which writes a fault may lose. `death`: writes that the master had not replicated when it died.
- * `isolated`: writes that a master accepts while cut off from its replicas, until min-replicas-max-lag applies.
- * `mute`: writes that a master accepts while its packets to the replicas are dropped, until it is demoted.
+ * The kind of writes that a fault may lose.
+ * - "none": no writes.
+ * - "death": writes that the master had not replicated when it died.
+ * - "isolated": writes that a master accepts while cut off from its replicas, until min-replicas-max-lag applies.
+ * - "mute": writes that a master accepts while its packets to the replicas are dropped, until it is demoted.
  */
 export type Allowed = "none" | "death" | "isolated" | "mute";
 
 export interface MatrixFault {
   readonly what: string;
   readonly allowed: Allowed;
-  /** the client runs on the master's node; absent: on a node without members of the group */
+  /** If true, the client runs on the master's node. Otherwise it runs on a node without members of the group. */
   readonly clientWithMaster?: boolean;
   /** the data folder is on a small separate disk */
   readonly smallDisk?: boolean;

@@ -10,27 +10,27 @@ export interface Measured {
   readonly lost: number;
   /** acknowledged writes per second before the fault */
   readonly rate: number;
-  /** for how long two or more redis took writes at the same time, in ms */
+  /** how long two or more Redis servers accepted writes at the same time, in ms */
   readonly twoWritableMs: number;
-  /** the most addresses that the master Service had at the same time */
+  /** the highest number of addresses that the master Service had at the same time */
   readonly addresses: number;
-  /** the times in which each redis took writes */
+  /** the periods in which each Redis server accepted writes */
   readonly writable: Readonly<Record<string, readonly Span[]>>;
-  /** from the end of the fault until the group was whole, in ms; undefined: it took too long */
+  /** the time from the end of the fault until the group was whole, in ms; undefined: the wait timed out */
   readonly convergedMs: number | undefined;
 }
 
 export interface Verdict {
   /**
-   * no split brain: the master Service never had two addresses, and two writable masters overlapped only briefly. The
-   * limit is FENCE_MS or FENCE_REPLICATED_MS
+   * There was no split brain. The master Service never had two addresses. Two servers accepted writes at the same time
+   * for at most FENCE_MS (FENCE_REPLICATED_MS with `durability: replicated`).
    */
   readonly inv1: boolean;
   /** no acknowledged write was lost, except where asynchronous replication makes it unavoidable */
   readonly inv2: boolean;
   /** the group became whole again by itself in time */
   readonly inv3: boolean;
-  /** the most acknowledged writes that the fault may have lost */
+  /** the maximum number of acknowledged writes that the fault is allowed to lose */
   readonly allowedLoss: number;
 }
 

@@ -47,7 +47,7 @@ export class Logs {
         const file = openSync(path, "r");
         this.#open.set(path, { from: `${pod}/${container}`, file, start: first ? fstatSync(file).size : 0 });
       } catch {
-        // The pod was deleted at this moment.
+        // The pod was deleted after podLogs() listed its file.
       }
     }
   }

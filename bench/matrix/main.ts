@@ -34,7 +34,7 @@ const { values } = parseArgs({
     json: { type: "string" },
     /** add the runs to those in --json */
     append: { type: "boolean", default: false },
-    /** run no test; write the results from --json into this file, between its markers */
+    /** run no test; write the results from --json between the marker comments of the given file */
     table: { type: "string" },
     /** print the names of the faults */
     list: { type: "boolean", default: false },

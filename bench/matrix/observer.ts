@@ -16,11 +16,11 @@ const PODS_EVERY_MS = 300;
 const ENDPOINTS_EVERY_MS = 50;
 
 export interface Seen {
-  /** for how long two or more redis took writes at the same time, in ms */
+  /** how long two or more Redis servers accepted writes at the same time, in ms */
   readonly twoWritableMs: number;
-  /** the most addresses that the master Service had at the same time */
+  /** the highest number of addresses that the master Service had at the same time */
   readonly addresses: number;
-  /** the times in which each redis took writes, in ms since the start */
+  /** for each pod, the periods in which its Redis accepted writes, in ms since the observer started */
   readonly writable: Readonly<Record<string, readonly Span[]>>;
 }
 

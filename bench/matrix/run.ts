@@ -69,7 +69,7 @@ export async function runFault({ stack, client, name, fault, run, durable, logs:
   const [load = 0] = loadavg();
   const observer = new Observer(stack);
   const logs = new Logs(stack.cluster, [stack.namespace, SYSTEM]);
-  // The observer needs a moment until it checks every pod.
+  // Give the observer time to start probing every pod.
   await sleep(1500);
   await client.window(true);
   const faultAt = Date.now();

@@ -1,4 +1,4 @@
-/** A time in which a condition was true: its beginning and its end, in ms. */
+/** A time interval during which a condition was true. `from` and `to` are in ms. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -9,7 +9,7 @@ export interface Change {
   readonly writable: boolean;
 }
 
-/** The times in which a Redis took writes. If it still takes writes, the last span ends at `now`. */
+/** Returns the spans during which a Redis accepted writes. If it still does, the last span ends at `now`. */
 export function spansOf(changes: readonly Change[], now: number): Span[] {
   const spans: Span[] = [];
   let from: number | undefined;
@@ -23,7 +23,7 @@ export function spansOf(changes: readonly Change[], now: number): Span[] {
   return from === undefined ? spans : [...spans, { from, to: now }];
 }
 
-/** The total time in which two or more of the lists overlap, in ms. */
+/** Returns the total time during which two or more spans overlap, in ms. */
 export function overlapMs(lists: readonly (readonly Span[])[]): number {
   const edges = lists.flatMap((spans) =>
     spans.flatMap(({ from, to }) => [

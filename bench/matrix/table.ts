@@ -1,4 +1,4 @@
-/** The matrix as Markdown tables. */
+/** Formats the results of the fault benchmark (`npm run matrix`) as Markdown tables. */
 
 import { circumstances, replaceBetween, splitTable } from "../markdown.ts";
 import { quantile } from "../quantile.ts";
@@ -33,7 +33,7 @@ const TABLES = {
   "Lost writes and invariants": ["fault", "lost", "allowed loss", "two writable", "whole after", "INV1, INV2, INV3"],
 };
 
-/** Replaces the text between the markers of a file. */
+/** Writes the tables into `file`. They replace the text between the markers BEGIN and END. */
 export function writeMatrix(file: string, results: MatrixResults, faults: Readonly<Record<string, MatrixFault>>): void {
   replaceBetween(file, [BEGIN, END], matrix(results, faults));
 }

@@ -1,6 +1,4 @@
-/**
- * A real API server with etcd and the controller that writes EndpointSlices, without kubelets and without a scheduler.
- */
+/** Runs a real API server, etcd and the EndpointSlice controller. There are no kubelets and no scheduler. */
 import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Api, connectApi } from "../../test/cluster/api.ts";

@@ -1,4 +1,4 @@
-/** CPU times from the kernel, in ms. */
+/** Reads the CPU times of processes and containers from the kernel. All times are in ms. */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { processesIn } from "../../test/cluster/cgroups.ts";

@@ -1,6 +1,7 @@
 /**
- * How the work of the handlers grows with the number of groups. Everything runs in this thread, in simulated time. Each
- * argument is a number of groups, such as 100. Prints a JSON list with one `Growth` for each argument.
+ * Measures how the work of the handlers grows with the number of groups. Everything runs in one thread, in simulated
+ * time. Each command-line argument is a number of groups, such as 100. Prints a JSON array with one `Growth` for each
+ * argument.
  */
 import { Session } from "node:inspector/promises";
 import { pathToFileURL } from "node:url";

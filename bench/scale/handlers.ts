@@ -35,12 +35,12 @@ function environment(memory = "256"): Record<string, string> {
 }
 
 export class HandlersProcess {
-  /** `HOST:PORT` */
+  /** the address of the Node inspector, as `HOST:PORT` */
   readonly inspector: string;
   readonly #child: ChildProcess;
   readonly #admin: string;
 
-  /** Starts a replica of redis-ha beside the API server. */
+  /** Starts one handlers process on the control plane machine of the test cluster. */
   static async start(layout: Layout, number: number, options: ProcessOptions): Promise<HandlersProcess> {
     return new HandlersProcess(await bundle(), layout, number, options);
   }
@@ -84,7 +84,7 @@ export class HandlersProcess {
     throw new Error("the page sent no list of groups");
   }
 
-  /** Waits until this replica sees `count` groups in the state `ok`. */
+  /** Waits until this handlers process sees `count` groups in the state `ok`. */
   async untilOk(count: number): Promise<void> {
     const keepWaiting = (): boolean => this.#child.exitCode === null && this.#child.signalCode === null;
     await waitFor({ what: "all groups to be ok", timeoutMs: 120_000, everyMs: Math.max(100, count), keepWaiting }, async () => {

@@ -1,4 +1,4 @@
-/** The measurements while no group has a fault. */
+/** Measures the handlers' resource use and response times while no group has a fault. */
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bundle } from "../../scripts/bundle.ts";
@@ -35,16 +35,16 @@ export async function measureIdle(
  * How long to count rare requests, in ms. This exceeds `ROUTINE.secretMs.most` (model/timing.ts), so the handlers read
  * each Secret at least once in this time.
  */
-const SECRETS_MS = 300_000;
+const PERIOD_MS = 300_000;
 
 /**
  * Counts list requests and Secret requests over 5 minutes. They are too rare for the short period of `measureIdle`.
  * @param from the start of the 5 minutes, in ms since 1970
  */
 export async function measureRareRequests(results: Results, layout: Layout, from: number): Promise<void> {
-  await sleep(Math.max(0, from + SECRETS_MS - Date.now()));
-  const rare = requestsOf(layout, from, from + SECRETS_MS).filter((what) => /^list |secrets$/.test(what));
-  results.add("lists and Secrets over 5 minutes: requests a second", counted(rare, SECRETS_MS / 1000));
+  await sleep(Math.max(0, from + PERIOD_MS - Date.now()));
+  const rare = requestsOf(layout, from, from + PERIOD_MS).filter((what) => /^list |secrets$/.test(what));
+  results.add("lists and Secrets over 5 minutes: requests a second", counted(rare, PERIOD_MS / 1000));
 }
 
 /**

@@ -83,7 +83,7 @@ async function measure(bed: Bed): Promise<void> {
   failovers.stop();
 }
 
-/** Runs one measurement. Also reports which programs used the CPU, and makes a profile of one replica if asked to. */
+/** Runs one measurement and reports each program's CPU time. With --profiles, saves a CPU profile of `profiled`. */
 async function phase({ layout }: Bed, what: string, profiled: HandlersProcess, work: () => Promise<void>): Promise<void> {
   const folder = values.profiles;
   if (folder !== undefined) mkdirSync(folder, { recursive: true });

@@ -54,7 +54,7 @@ export class ModelGroup {
     this.#master.proc.kill();
   }
 
-  /** Stops the master and the sentinel of its pod. Their connections stay open, as when their node is lost. */
+  /** Freezes the master and the sentinel of its pod. Their connections stay open, as when their node is lost. */
   stopMaster(): void {
     for (const { proc } of this.#master.site.listeners.values()) proc.freeze();
   }

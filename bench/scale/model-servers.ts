@@ -1,6 +1,6 @@
 /**
- * Starts the processes that simulate the Redis servers and sentinels of all groups (servers.ts), in the network of the
- * control plane, and sends them commands.
+ * Starts and controls the child processes (servers.ts) that simulate the Redis servers and sentinels of all groups. The
+ * child processes run in the network namespace of the control plane.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -55,7 +55,7 @@ export async function createObject<T>(api: Client, path: string, object: object)
   return JSON.parse(body) as T;
 }
 
-/** The address of a pod. Both numbers start at 0. */
+/** Returns the IP address of a pod. `group` and `pod` are zero-based indexes. */
 export function podIp(group: number, pod: number): string {
   const number = group * PODS + pod;
   return `10.244.${Math.floor(number / 250)}.${(number % 250) + 1}`;

@@ -3,7 +3,10 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { waitFor } from "../../test/cluster/cluster.ts";
 
-/** Starts a profile. The returned function ends the profile and writes the file. @param inspector `HOST:PORT` */
+/**
+ * Starts a profile. The returned function ends the profile and writes the file.
+ * @param inspector the address of Node's inspector, as `HOST:PORT`
+ */
 export async function startProfile(inspector: string, file: string): Promise<() => Promise<void>> {
   const url = await waitFor({ what: "the inspector", timeoutMs: 10_000 }, async () => {
     const targets = (await (await fetch(`http://${inspector}/json`)).json()) as { webSocketDebuggerUrl: string }[];

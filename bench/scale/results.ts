@@ -6,7 +6,7 @@ import { commit } from "../../test/e2e/lib/commit.ts";
 import { circumstances, table } from "../markdown.ts";
 import { quantile } from "../quantile.ts";
 
-/** A number, or several with a name for each. */
+/** One result: a single number, or several named numbers. */
 export type Figure = number | Readonly<Record<string, number>>;
 
 const rounded = (value: number): number => Number(value.toFixed(value < 10 ? 2 : value < 100 ? 1 : 0));
@@ -22,7 +22,7 @@ export class Results {
   readonly #figures: Record<string, Figure> = {};
   readonly #file: string | undefined;
 
-  /** @param file gets all results as JSON */
+  /** @param file the file to which all results are written as JSON */
   constructor(groups: number, file: string | undefined) {
     this.#about = { date: new Date().toISOString().slice(0, 10), commit: commit(), cores: availableParallelism(), groups };
     this.#file = file;
@@ -60,7 +60,7 @@ export const spread = (all: readonly number[]): Figure => ({
 export const counted = (names: readonly string[], per = 1): Figure =>
   Object.fromEntries([...Map.groupBy(names, (name) => name)].map(([name, all]) => [name, all.length / per]));
 
-/** How long the work takes, in ms. */
+/** Runs `work`, and returns its duration in ms. */
 export async function timed(work: () => Promise<unknown>): Promise<number> {
   const from = performance.now();
   await work();

@@ -15,11 +15,11 @@ export type Order =
   | { readonly kind: "start"; readonly groups: readonly GroupPlan[]; readonly real: RealReplies }
   | { readonly kind: Fault | "repair"; readonly group: string };
 
-/** How often the running simulated clocks advance. */
+/** The interval at which the simulated clocks in `running` advance. */
 const STEP_MS = 10;
 /** The simulated time that the servers of a new or repaired group get to find each other, in ms. */
 const SETTLE_MS = { start: 2500, repair: 12_000 } as const;
-/** Fields that a real sentinel also returns for each server. */
+/** Fields of a real sentinel's reply about one server. `completion` pads the simulated replies with them. */
 const SENTINEL_FIELDS = [
   ...["link-pending-commands", "0", "link-refcount", "1", "last-ping-sent", "0", "last-ok-ping-reply", "312"],
   ...["last-ping-reply", "312", "info-refresh", "410", "role-reported", "slave", "role-reported-time", "8123456"],

@@ -35,7 +35,7 @@ export interface Growth {
   /** the sum over all groups, measured while they are idle */
   readonly roundsPerSecond: number;
   readonly callsPerRound: number;
-  /** from the fault of a master until its Service selects another pod: the median, in simulated ms */
+  /** the median time from the failure of a master until its Service selects another pod, in simulated ms */
   readonly failoverMs: { readonly killed: number; readonly stopped: number };
 }
 

@@ -1,4 +1,4 @@
-/** Connects a real socket to a model server of the simulator. Commands and replies use RESP2. */
+/** Connects a real socket to a simulated Redis or sentinel. Commands and replies use RESP2. */
 import { createServer, type Socket } from "node:net";
 import { ReplyReader } from "../../handlers/observe/reply-reader.ts";
 import { type Answers, type Commands, ReplyError } from "../../test/simulation/servers/protocol.ts";
@@ -8,7 +8,7 @@ import { End } from "../../test/simulation/world/network.ts";
 /** Pads a simulated reply with the other fields that a real server returns. */
 export type Complete = (command: readonly string[], reply: unknown) => unknown;
 
-/** Opens the port of a model server at its pod's address. When the server is killed, connections are refused. */
+/** Listens on the pod IP and port of a simulated server. When the server is killed, connections are refused. */
 export function listen(server: Server, complete: Complete): Promise<void> {
   const { site, port, proc } = server;
   const listener = createServer((socket) => site.listeners.get(port)?.accept(new SocketEnd(server, socket, complete)));

@@ -19,7 +19,7 @@ export interface Episode {
   readonly number: number;
   readonly startedAt: string;
   readonly faults: readonly CausedFault[];
-  /** faults that could not be caused or undone, with the reason */
+  /** faults that the test could not cause or undo, each with its error message */
   readonly missed: readonly string[];
   readonly groups: readonly GroupVerdict[];
 }

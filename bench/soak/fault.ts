@@ -3,7 +3,7 @@ import type { Pod } from "../../kube/types.ts";
 import type { Random } from "../../test/simulation/world/random.ts";
 import type { SoakGroup } from "./groups.ts";
 
-/** The possible targets at this moment. */
+/** The targets from which a fault can choose when it begins. */
 export interface Scene {
   readonly cluster: string;
   readonly random: Random;
@@ -19,9 +19,10 @@ export interface Scene {
 }
 
 /**
- * Which writes a fault may lose. `death`: writes that the master had not replicated when it died.
- * `isolated`: writes that a master accepts while cut off from its replicas, until min-replicas-max-lag applies.
- * `late`: the fault itself loses nothing. It delays replication, so a master that dies meanwhile loses more writes.
+ * The writes that may be lost because of a fault.
+ * - "death": writes that the master had not replicated when it died.
+ * - "isolated": writes that a master accepts while cut off from its replicas, until min-replicas-max-lag applies.
+ * - "late": none directly. The fault delays replication, so a master that dies meanwhile loses more writes.
  */
 export type Cost = "none" | "death" | "isolated" | "late";
 
@@ -30,13 +31,15 @@ export interface SoakFault {
   /** which writes may be lost. A fault with the scope `group` affects one group; other faults affect all groups */
   readonly cost: Cost;
   /**
-   * the fault destroys a copy of the data, so it begins only while all replicas are in sync and no network fault runs
+   * Whether the fault destroys a copy of the data. Such a fault begins only while all replicas are in sync and no
+   * network fault runs.
    */
   readonly deadly: boolean;
   /**
-   * What the fault targets. `group`: processes or pods of one group. `network`: a node or its packets.
-   * `system`: the handlers or the API server.
-   * Two `network` faults never run at the same time, nor do two `system` faults.
+   * The target of the fault. Two "network" faults never run at the same time, nor do two "system" faults.
+   * - "group": processes or pods of one group.
+   * - "network": a node or its packets.
+   * - "system": the handlers or the API server.
    */
   readonly scope: "group" | "network" | "system";
   readonly weight: number;

@@ -21,7 +21,7 @@ const replica = ({ pods, random }: Scene): Pod | undefined => random.pick(pods.s
 const kubectl = async ({ group }: Scene, ...args: string[]): Promise<unknown> =>
   await group.k8s.kubectl(["-n", group.namespace, ...args], { timeoutMs: 100_000 });
 
-/** Stops a process for a while. Throws if the process has already ended, but not if it ends during the stop. */
+/** Suspends a process for `ms`. Throws if the process has already ended, but not if it ends while suspended. */
 async function stopped(pid: number, ms: number): Promise<void> {
   process.kill(pid, "SIGSTOP");
   await sleep(ms);

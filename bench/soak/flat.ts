@@ -1,4 +1,4 @@
-/** Whether the memory and the connections of a process stay constant. Pure. */
+/** Checks that a process's memory and its number of connections do not grow over time. Pure. */
 
 /** One measurement of a process. */
 export interface Sample {
@@ -31,7 +31,7 @@ export interface Flat {
 
 /** The warm-up, in ms. Its measurements are ignored, because the process still loads code and its heap still grows. */
 const WARM_UP_MS = 180_000;
-/** The shortest measurement after the warm-up that gives a result, in ms. */
+/** The minimum time that the samples after the warm-up must cover, in ms. */
 const LEAST_MS = 300_000;
 /**
  * Samples are grouped into buckets of this length, in ms. Garbage collection runs at least once per bucket, so a
@@ -39,8 +39,8 @@ const LEAST_MS = 300_000;
  */
 const BUCKET_MS = 60_000;
 /**
- * The most that memory may grow over the measured time, in MiB. For example, a leak of 100 KiB for each fault exceeds
- * this limit after about 120 measured faults.
+ * The maximum allowed memory growth over the measured time, in MiB. For example, a leak of 100 KiB for each fault
+ * exceeds this limit after about 120 measured faults.
  */
 const MOST_GROWTH_MIB = 12;
 /**
@@ -50,7 +50,7 @@ const MOST_GROWTH_MIB = 12;
 const MOST_SOCKETS_MORE = 4;
 
 /**
- * Judges one process; undefined if the measurement is too short.
+ * Checks the samples of one process for growth. Returns undefined if they cover less than `leastMs` after the warm-up.
  * @param warmUpMs the time at the beginning that is ignored
  */
 export function judgeFlat(samples: readonly Sample[], warmUpMs = WARM_UP_MS, leastMs = LEAST_MS): Flat | undefined {

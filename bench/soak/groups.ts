@@ -59,7 +59,7 @@ export function manifestsOf({ example }: Kind, image: string): string {
   return JSON.stringify({ apiVersion: "v1", kind: "List", items: documents });
 }
 
-/** Every redis of the group, in any workload. */
+/** A label selector for all Redis pods of the group, across its workloads. */
 const REDIS = { matchLabels: { [LABEL.cluster]: CLUSTER, [LABEL.redis]: "true" } };
 
 export class SoakGroup extends RedisHaStack {

@@ -23,14 +23,14 @@ export interface HandlerProcess {
   readonly samples: Sample[];
 }
 
-/** Measures every few seconds until it is stopped. */
+/** Measures each process of the handlers every few seconds, until `stop` is called. */
 export class HandlersWatch {
   readonly processes = new Map<number, HandlerProcess>();
   readonly #k8s: K8s;
   readonly #cluster: string;
   readonly #loop: Promise<void>;
   #over = false;
-  /** all groups are whole and there is no fault; the numbers of connections are compared only at such times */
+  /** true while all groups are whole and no fault is active. Connection counts are compared only at such times */
   calm = true;
 
   constructor(k8s: K8s, cluster: string) {
@@ -47,8 +47,8 @@ export class HandlersWatch {
 
   async #run(): Promise<void> {
     while (!this.#over) {
-      // Ignore errors: the API server may be stopped, or a process may end while it is measured. The next measurement
-      // starts again.
+      // Ignore errors: the API server may be stopped, or a process may end while it is measured. The next iteration
+      // tries again.
       await this.#look().catch(() => undefined);
       await sleep(EVERY_MS);
     }

@@ -1,4 +1,4 @@
-/** Checks the invariants for one group in one episode. Pure. */
+/** Checks the invariants for one group in one episode (a series of faults and the recovery from them). Pure. */
 import { DEATH_MS, FENCE_MS, hadOneAddress } from "../matrix/judge.ts";
 import type { Span } from "../matrix/spans.ts";
 import type { Cost } from "./fault.ts";
@@ -20,11 +20,11 @@ export interface Measured {
   readonly rate: number;
   readonly gapMs: number;
   readonly errors: Readonly<Record<string, number>>;
-  /** the most addresses that the master Service had at the same time */
+  /** the maximum number of addresses that the master Service had at the same time */
   readonly addresses: number;
-  /** the times in which each redis took writes, in ms */
+  /** the periods in which each Redis server accepted writes, in ms */
   readonly writable: Readonly<Record<string, readonly Span[]>>;
-  /** from the end of the last fault until the group was whole; undefined: it took too long */
+  /** the time from the end of the last fault until the group was whole; undefined if the wait timed out */
   readonly convergedMs: number | undefined;
   /** why the group was not fully healthy at the timeout; undefined if it recovered in time */
   readonly missing: string | undefined;
@@ -34,7 +34,7 @@ export interface Measured {
 
 export interface GroupVerdict extends Omit<Measured, "faults" | "writable"> {
   readonly allowedLoss: number;
-  /** the longest time in which two redis took writes at the same time, in ms */
+  /** the longest period in which two Redis servers accepted writes at the same time, in ms */
   readonly twoWritableMs: number;
   /** whether the invariants INV1, INV2 and INV3 of docs/soak.md were kept */
   readonly inv1: boolean;
@@ -64,7 +64,10 @@ export function judgeGroup({ faults, writable, ...measured }: Measured): GroupVe
   };
 }
 
-/** The longest time without interruption in which two or more of the lists overlap. */
+/**
+ * Returns the length of the longest continuous period that at least two of the lists cover. The spans within one list
+ * must not overlap each other.
+ */
 export function longestOverlapMs(lists: readonly (readonly Span[])[]): number {
   const edges = lists.flatMap((spans) => spans.flatMap(({ from, to }) => [edge(from, 1), edge(to, -1)]));
   edges.sort((one, other) => one.at - other.at || one.step - other.step);

@@ -1,7 +1,7 @@
 /**
- * `npm run soak -- [OPTIONS]`: random faults, one every 5 to 20 s, on three groups under traffic. The test checks every
- * acknowledged write, the invariants INV1 to INV3 of docs/soak.md, and that the handlers' memory and connections stay
- * constant.
+ * `npm run soak -- [OPTIONS]` injects a random fault every 5 to 20 s into three groups under traffic. The test checks
+ * every acknowledged write and the invariants INV1 to INV3 of docs/soak.md. It also checks that the handlers' memory
+ * use and number of connections stay constant.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, loadavg } from "node:os";
@@ -22,7 +22,7 @@ import { KINDS, SoakGroup } from "./groups.ts";
 import { HandlersWatch } from "./handlers.ts";
 import { report, type SoakResults, whatBroke, writeReport } from "./report.ts";
 
-/** Three for the groups and one for the clients. */
+/** Three nodes run the groups, and one node runs the clients. */
 const NODES = 4;
 const WHOLE_MS = 120_000;
 /**
@@ -38,7 +38,7 @@ const { values } = parseArgs({
     seed: { type: "string", default: String(Math.floor(Date.now() / 1000) % 100_000) },
     image: { type: "string", default: "redis:7" },
     json: { type: "string" },
-    /** run no test; write the results from --json into this file, between its markers */
+    /** run no test; write the results from --json into the given file, between the markers of report.ts */
     table: { type: "string" },
     cluster: { type: "string", default: "soak" },
     /** keep the cluster */
@@ -107,7 +107,7 @@ async function soak(): Promise<void> {
     tell(episode);
     if (!held(episode))
       for (const group of groups) say(await diagnose(site.k8s, group.namespace, [group.group]).catch(messageOf));
-    // Start the next episode only when all groups are complete. Otherwise its results would be useless.
+    // Start the next episode only when all groups are whole. Otherwise its results would be useless.
     await Promise.all(groups.map(untilWhole));
     // Wait longer than EVERY_MS in handlers.ts, so that the handlers are measured at least once between two episodes.
     await new Promise((resolve) => setTimeout(resolve, 6000));
@@ -132,8 +132,8 @@ function held({ groups }: Episode): boolean {
 }
 
 /**
- * Whether all invariants held, and the memory and connections of every measured handler stayed constant. A test of 15
- * minutes or more also fails if no handler ran long enough to be measured.
+ * Whether all invariants held, and the memory use and connections of every measured handlers process stayed constant. A
+ * test of 15 minutes or more also fails if no handlers process ran long enough to be measured.
  */
 function isFine(): boolean {
   const judged = results.handlers.flatMap(({ flat }) => flat ?? []);

@@ -1,4 +1,4 @@
-/** The report of a soak test, as Markdown between the markers of a file. */
+/** Formats the results of a soak test as Markdown, and writes them between two marker comments in a file. */
 
 import { circumstances, replaceBetween, table } from "../markdown.ts";
 import { CONVERGED_MS } from "../matrix/judge.ts";

@@ -13,7 +13,7 @@ export interface Target {
 
 /** One connection with one request at a time. */
 class Connection {
-  /** the server has announced that it closes the connection */
+  /** true if the last answer had the header `Connection: close` */
   isEnding = false;
   readonly #socket: TLSSocket;
   readonly #parts: Buffer[] = [];
@@ -57,7 +57,7 @@ class Connection {
       const head = all.toString("latin1", 0, end);
       this.isEnding = /connection: close/i.test(head);
       const length = /content-length: (\d+)/i.exec(head)?.[1];
-      // An answer without Content-Length is chunked. The Go server sends large answers in this form.
+      // An answer without Content-Length is chunked. The benchmark's Go webhook sends large answers in this form.
       this.#wanted = length === undefined ? Number.POSITIVE_INFINITY : end + 4 + Number(length);
     }
     const whole = Number.isFinite(this.#wanted) ? this.#size >= this.#wanted : endsChunked(chunk);

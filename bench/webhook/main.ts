@@ -34,11 +34,11 @@ const STEADY_CONNECTIONS = 16;
 const RATE = 500;
 const WARM_MS = 1500;
 const COLD_STARTS = 5;
-/** The typical size of a review. The memory test and the comparison per core use it. */
+/** The typical size of an AdmissionReview. The memory test and the comparison per core use this size. */
 const TYPICAL = "10 KiB";
 const FIRST_PORT = 21_000;
 
-/** The server uses the last core. This process uses the others, if there are any. */
+/** The webhook under test runs on the last core. The load generator (this process) uses the other cores, if any. */
 const CORE = cpus().length - 1;
 if (CORE > 0) execFileSync("taskset", ["-a", "-c", "-p", `0-${CORE - 1}`, String(process.pid)], { stdio: "ignore" });
 

@@ -28,7 +28,7 @@ export interface Memory {
   readonly when: string;
   /** the highest resident memory so far (VmHWM), in MiB. It includes memory that is mapped from the executable */
   readonly mostMiB: number;
-  /** the current private resident memory, in MiB, which counts for a container's limit */
+  /** the current private resident memory, in MiB. It counts towards a container's memory limit */
   readonly ownMiB: number;
 }
 

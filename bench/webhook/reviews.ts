@@ -1,5 +1,6 @@
 /**
- * AdmissionReviews of annotated pods as API servers send them, from small pods to nearly the largest that etcd stores.
+ * Builds AdmissionReviews for annotated pods, as an API server sends them. The sizes range from a small pod to about
+ * the size limit of etcd.
  */
 import { review } from "../../test/unit/webhook/review.ts";
 import type { JsonObject } from "../../webhook/json.ts";
@@ -31,7 +32,7 @@ export function reviews(): Review[] {
       size += JSON.stringify(variable).length + 1;
     }
     const filler = '{"kind":"Deployment","spec":{"value":"0123456789"}} '.repeat(Math.ceil(Math.max(0, bytes - size) / 60));
-    // Kubernetes allows only 256 KiB of annotations, so a variable holds the rest.
+    // Kubernetes allows only 256 KiB of annotations, so an environment variable holds the rest of the filler.
     const [note, rest] = [filler.slice(0, 200_000), filler.slice(200_000)];
     if (rest !== "") variables.push({ name: "LONG_SETTING", value: rest });
     return { name, body: Buffer.from(JSON.stringify(review(podWith(variables, note)))) };

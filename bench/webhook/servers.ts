@@ -1,4 +1,4 @@
-/** The two webhook servers that the benchmark compares, each a process on one core. */
+/** Starts the two webhook servers that the benchmark compares. Each server runs as a process on one CPU core. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
@@ -12,11 +12,11 @@ import { bundle, PROGRAM, ROOT } from "../../scripts/bundle.ts";
 export interface Server {
   readonly name: string;
   readonly port: number;
-  /** from the start of the process until it is ready, in ms */
+  /** the time from the start of the process until the server is ready, in ms */
   readonly coldStartMs: number;
   /** CPU time so far, in ms */
   cpuMs(): number;
-  /** mostMiB: the highest resident memory so far. ownMiB: the current anonymous memory (RssAnon). */
+  /** Returns the peak resident memory (`mostMiB`) and the current anonymous memory (`ownMiB`, from RssAnon). */
   memory(): { readonly mostMiB: number; readonly ownMiB: number };
   stop(): void;
 }
@@ -27,8 +27,8 @@ const SOURCES = join(import.meta.dirname, "go");
 const TICK_MS = 10;
 
 /**
- * Starts the same program as in the image, with the environment of its manifest.
- * @param other the folder of another version (`buildCommit`)
+ * Starts the webhook of redis-ha from the bundled program, with the memory settings of its Deployment.
+ * @param other the folder of another version to start instead, from `buildCommit` in bench/earlier.ts
  */
 export async function startRedisHa(port: number, certs: string, core: string, other?: string): Promise<Server> {
   const program = other === undefined ? await bundle() : join(other, "dist", PROGRAM);
@@ -51,7 +51,7 @@ export async function startRedisHa(port: number, certs: string, core: string, ot
   return await start("redis-ha", [process.execPath, program, "serve", ...flags], port, core, env, ready);
 }
 
-/** The environment from the manifest: memory limits of Node and of the C library. */
+/** Returns the environment variables of a manifest that limit the memory of Node and of the C library. */
 export function manifestEnv(file = "deployment.yaml", root = ROOT): Record<string, string> {
   const manifest = parse(readFileSync(join(root, "manifests", "base", file), "utf8")) as {
     spec: { template: { spec: { containers: { env: { name: string; value?: string }[] }[] } } };

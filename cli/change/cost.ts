@@ -28,7 +28,7 @@ function pauseLine(timeline: Timeline): string {
     : "pause of writes: not measured";
 }
 
-/** The pause and the lost writes, one sentence each. */
+/** Returns one line about the pause and one about lost writes. Without a timeline, one line says that it is missing. */
 export function costLines(
   timeline: Timeline | undefined,
   events: readonly { readonly reason: string; readonly message: string }[],

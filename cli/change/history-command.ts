@@ -1,4 +1,4 @@
-/** `redis-ha history GROUP`: the recorded changes of master; with `--steps`, also the steps of each. */
+/** `redis-ha history GROUP` prints the recorded changes of master. `--steps` adds the steps of each change. */
 import { Command } from "commander";
 import { serviceFact } from "../../handlers/service/service-fact.ts";
 import type { Service } from "../../kube/types.ts";

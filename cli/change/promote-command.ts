@@ -48,8 +48,8 @@ async function promote(target: Target, text: string, pod: string, flags: Flags):
     before,
     withinMs: flags.timeout * 1000,
     say: (line) => print(`  ${line}`),
-    // Wait for `master`, not for `record` (the annotation on the Service). If `pod` was the last master, `record`
-    // already contains `pod` before the promotion.
+    // Check the current master, not the master record on the Service. If `pod` was the last master, the record names
+    // `pod` even before the promotion.
     reached: ({ master }) => (master === pod ? pod : undefined),
   });
   const { timeline } = await progress(`waiting until ${pod} is master`, following);

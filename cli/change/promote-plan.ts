@@ -1,4 +1,4 @@
-/** What a promotion on request would do, or why it is not possible. Pure. */
+/** Describes the effects of a promotion that a user requests, or explains why it is not possible. Pure. */
 import type { Candidate, GroupStatus } from "../../model/status.ts";
 import { bytes, table } from "../terminal.ts";
 

@@ -1,13 +1,13 @@
 /**
- * What a switchover would do, or why it is not possible. The handlers have already ranked the replicas that can take
- * over (`successors` in the status). Pure.
+ * Describes what a switchover would do, or why it is not possible. The handlers have already ranked the replicas that
+ * can take over (`successors` in the status). The code is pure.
  */
 import type { GroupStatus } from "../../model/status.ts";
 
 export interface SwitchoverPlan {
   readonly from: string;
   readonly to: string;
-  /** value of the annotation on the Service: a pod's name, or `any` */
+  /** the value of the Service annotation that requests the hand-over: a pod's name, or `any` */
   readonly request: string;
   readonly service: string;
   /** the other pods that could take over, best first */

@@ -1,4 +1,4 @@
-/** Doctor's checks of the installation: facts in, findings out. Pure. */
+/** The checks that `redis-ha doctor` runs on the installation. Each check turns facts into findings. Pure. */
 import { authoritiesOf } from "../../certs/inspect.ts";
 import { parseJson } from "../../model/long-values.ts";
 import { MARK, SERVICES_WEBHOOK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";

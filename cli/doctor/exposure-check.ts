@@ -1,4 +1,4 @@
-/** Doctor's checks of master Services for clients outside the cluster: of type LoadBalancer or NodePort. Pure. */
+/** Checks master Services of type LoadBalancer or NodePort for `redis-ha doctor`. Pure. */
 import { NO_ADDRESS, serviceFact } from "../../handlers/service/service-fact.ts";
 import { LABEL } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";

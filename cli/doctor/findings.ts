@@ -6,7 +6,10 @@ import type { PrintedGroup } from "../status/printed.ts";
 import type { NetworkPolicy } from "./network.ts";
 
 /**
- * broken: something does not work, or data is at risk now. warning: it can cause a failure later. hint: good to know.
+ * The severity of a finding.
+ * - "broken": something does not work, or data is at risk now.
+ * - "warning": the problem can cause a failure later.
+ * - "hint": the finding is only information.
  */
 export type Level = "broken" | "warning" | "hint";
 
@@ -14,7 +17,7 @@ export interface Finding {
   readonly level: Level;
   readonly check: string;
   readonly message: string;
-  /** a command, or a sentence if no command can fix it */
+  /** the fix: a command, or instructions if no command can fix the problem */
   readonly mend: string;
 }
 
@@ -30,7 +33,7 @@ export interface RightSeen {
 
 export interface NodeLease {
   readonly node: string;
-  /** ISO time by the node's clock */
+  /** when the node last renewed its Lease, as an ISO time from the node's own clock */
   readonly renewTime: string;
 }
 
@@ -52,14 +55,14 @@ export interface TlsSecretSeen {
   readonly data: Readonly<Record<string, string>> | undefined;
 }
 
-/** The object does not exist. */
+/** Marks an object that does not exist. In contrast, undefined marks an object that could not be read. */
 export const MISSING = "missing";
 
 /** Everything that doctor reads. A part that could not be read is undefined or empty, and `unread` says why. */
 export interface Facts {
   readonly version: string;
   readonly system: string;
-  /** `1.37` */
+  /** the Kubernetes version, such as `1.37` */
   readonly kubernetes: string | undefined;
   /** the time on this machine, in ms since 1970; `serverNow` is the API server's time at the same moment */
   readonly now: number;
@@ -69,7 +72,7 @@ export interface Facts {
   /** the handlers Deployments that each manage one namespace; empty if all namespaces share one Deployment */
   readonly separateHandlers: readonly Deployment[];
   readonly ownPods: readonly Pod[];
-  /** by pod: the answer of /readyz; "ok" if the pod is ready */
+  /** each pod's response to /readyz; "ok" if the pod is ready */
   readonly readiness: Readonly<Record<string, string>>;
   readonly webhook: MutatingWebhookConfiguration | typeof MISSING | undefined;
   readonly rights: readonly RightSeen[] | undefined;
@@ -85,7 +88,7 @@ export interface Facts {
   readonly groups: readonly PrintedGroup[];
   /** what routes Service traffic, such as kube-proxy or Cilium (readProxy); undefined: not known */
   readonly proxy: string | undefined;
-  /** ready addresses of the cluster's DNS Service; undefined if its EndpointSlices are missing or unreadable */
+  /** the number of ready addresses of the DNS Service; undefined if its EndpointSlices are missing or unreadable */
   readonly dnsEndpoints: number | undefined;
   /** the Secrets of the groups with TLS, without those that could not be read */
   readonly tlsSecrets: readonly TlsSecretSeen[];

@@ -153,7 +153,7 @@ const collection = (group: string, namespace: string | undefined, plural: string
 
 /**
  * Reads the NetworkPolicies of redis-ha's own namespace, because they can block the handlers' connections. Returns []
- * if the selected namespaces already include that namespace.
+ * if doctor checks that namespace or all namespaces, because `gather` has then read these policies already.
  */
 async function systemPolicies(
   { namespace, system }: Target,
@@ -166,7 +166,7 @@ async function systemPolicies(
   );
 }
 
-/** Whether the pod asks for redis-ha. Doctor ignores all other pods. */
+/** Whether the pod has the label or the annotation `redis-ha.io/cluster`. */
 function isConcerned({ metadata }: Pod): boolean {
   return metadata?.labels?.[LABEL.cluster] !== undefined || metadata?.annotations?.[ANNOTATION.cluster] !== undefined;
 }

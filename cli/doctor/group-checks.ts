@@ -1,4 +1,4 @@
-/** Doctor's checks of the groups: facts in, findings out. Pure. */
+/** The checks that `redis-ha doctor` runs on the groups. Each check turns facts into findings. Pure. */
 import { findUninjected } from "../../handlers/watch/uninjected.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -86,8 +86,8 @@ export const injection: Check = ({ pods }) =>
   );
 
 /**
- * Warn after this many repairs of a Service's selector: another program keeps changing the selector.
- * The check uses the highest Event count, not the sum, because two handlers pods may report the same repair.
+ * This many repairs of a Service's selector cause a warning that another program keeps changing the selector. The check
+ * uses the highest Event count, not the sum, because two handlers pods may report the same repair.
  */
 const OFTEN = 3;
 

@@ -52,7 +52,7 @@ export function workloadOf(pod: Pod | undefined): string {
   return shell`deployment ${isDeployment ? owner.name.slice(0, -hash.length - 1) : "NAME"}`;
 }
 
-/** kubectl with the pod's namespace: `kubectl -n shop` */
+/** Returns the start of a kubectl command for the pod's namespace, such as `kubectl -n shop`. */
 export const kubectlFor = (pod: Pod | undefined): string => shell`kubectl -n ${pod?.metadata?.namespace ?? "NAMESPACE"}`;
 
 export const scale = (pod: Pod | undefined, replicas: number): string =>

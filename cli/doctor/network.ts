@@ -1,6 +1,6 @@
 /**
- * Whether NetworkPolicies let one pod reach a port of another pod: the rules of networking.k8s.io/v1 for pod and
- * namespace selectors. Pure.
+ * Checks whether NetworkPolicies let one pod reach a port of another pod. Evaluates pod and namespace selectors as
+ * networking.k8s.io/v1 defines them. The functions have no side effects.
  */
 
 import { type Labels, type Selector, selects } from "../../kube/selector.ts";

@@ -11,7 +11,7 @@ import { CHOSEN_RULE } from "../install/namespace-rules.ts";
 import { type Check, type Facts, finding, MISSING } from "./findings.ts";
 import { namespacesWithGroups } from "./group-pods.ts";
 
-/** The labels of one namespace, or of all, by name. */
+/** Returns a map from namespace name to labels. Reads all namespaces if `namespace` is undefined. */
 export async function readNamespaceLabels(kube: Kube, namespace: string | undefined): Promise<Map<string, Labels>> {
   const all =
     namespace === undefined

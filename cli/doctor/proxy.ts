@@ -39,7 +39,7 @@ export async function readProxy(kube: Kube): Promise<string | undefined> {
   return `kube-proxy in mode ${mode}`;
 }
 
-/** Returns a hint if redis-ha was not tested with `proxy`, a result of `readProxy` or `untestedNetworks`. */
+/** Returns a finding if redis-ha was not tested with `proxy`, a result of `readProxy` or `untestedNetworks`. */
 export function untestedProxy(proxy: string, mend: string): Finding[] {
   if (TESTED.some((mode) => proxy.endsWith(` ${mode}`))) return [];
   const message = `${proxy} leads connections to the master. redis-ha was not tested with it (docs/compatibility.md)`;

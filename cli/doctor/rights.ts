@@ -7,7 +7,7 @@ import type { RightSeen } from "./findings.ts";
 
 type Right = readonly [verb: string, group: string, resource: string, subresource?: string];
 
-/** The ClusterRole redis-ha */
+/** The rights from the ClusterRole redis-ha that doctor checks. */
 const OF_CLUSTER: readonly Right[] = [
   ["list", "", "pods"],
   ["watch", "", "pods"],
@@ -64,12 +64,12 @@ async function wideRights(target: Target): Promise<RightSeen[]> {
     ["get", "", "secrets"],
     ["create", "rbac.authorization.k8s.io", "rolebindings"],
   ];
-  const [all, withGroups] = await ask(target, rights, undefined);
+  const [all, createBindings] = await ask(target, rights, undefined);
   // Give no hint if redis-ha was installed with `--only-named-secrets`. If this lookup fails, assume that the flag was
   // not used.
   if (!all?.allowed && (await hasOnlyNamedSecrets(target.kube).catch(() => false))) return [];
   const where = all?.allowed ? "all namespaces" : "each namespace that gets a group";
-  return all?.allowed || withGroups?.allowed ? [{ what: `read Secrets in ${where}`, allowed: true, isWide: true }] : [];
+  return all?.allowed || createBindings?.allowed ? [{ what: `read Secrets in ${where}`, allowed: true, isWide: true }] : [];
 }
 
 /**

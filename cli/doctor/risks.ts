@@ -1,4 +1,4 @@
-/** Doctor's checks of a group's size and settings that can lose data or block writes. Pure. */
+/** Checks whether a group's size or settings can lose data, block writes or block a drain. The checks are pure. */
 
 import { settingsPod } from "../../handlers/watch/valid-settings.ts";
 import { areCostly, selects } from "../../kube/selector.ts";

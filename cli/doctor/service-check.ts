@@ -1,4 +1,4 @@
-/** Doctor's check for Services that the user created and that can send clients to replicas. Pure. */
+/** This check of `redis-ha doctor` finds user-created Services that can send clients to replicas. Pure. */
 import { selects } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
@@ -8,11 +8,11 @@ import { annotate, groupsOf } from "./group-pods.ts";
 
 /**
  * Finds the user's Services that select both the master and replicas, as in many Helm charts. Writes that reach a
- * replica fail. The finding is only a hint, because read-only clients are not affected.
+ * replica fail. The finding has only the level "hint", because read-only clients are not affected.
  * Headless Services are skipped, because a StatefulSet needs one for the DNS names of its pods.
  */
 export const clientServices: Check = (facts) => {
-  const ofUsers = facts.services.filter((service) => !knowsGroup(service));
+  const ofUsers = facts.services.filter((service) => !usesOurLabels(service));
   return groupsOf(facts).flatMap(({ name, namespace, redis }) => {
     if (redis.length < 2) return [];
     return ofUsers
@@ -33,7 +33,8 @@ export const clientServices: Check = (facts) => {
 };
 
 /** Whether the selector has labels of redis-ha, as in the Services that redis-ha makes. */
-const knowsGroup = ({ spec }: Service): boolean => [LABEL.cluster, LABEL.role].some((key) => spec?.selector?.[key] !== undefined);
+const usesOurLabels = ({ spec }: Service): boolean =>
+  [LABEL.cluster, LABEL.role].some((key) => spec?.selector?.[key] !== undefined);
 
 const leadsTo = ({ spec }: Service, labels: Readonly<Record<string, string>>): boolean =>
   Object.keys(spec?.selector ?? {}).length > 0 && selects({ matchLabels: spec?.selector ?? {} }, labels);

@@ -1,4 +1,4 @@
-/** Doctor's checks of groups with TLS: which Secrets the pods name, and what is wrong with their certificates. */
+/** Finds the TLS Secrets that the pods of groups refer to, and checks their certificates for `redis-ha doctor`. */
 import { inspectGroupCertificate } from "../../certs/group-certificate.ts";
 import { podFact } from "../../handlers/watch/pod-fact.ts";
 import { isNotFound } from "../../kube/error.ts";
@@ -15,7 +15,9 @@ const SOON_MS = 3 * 86_400_000;
 
 type Wanted = Omit<TlsSecretSeen, "data">;
 
-/** The TLS Secrets of all pods that have not ended, once for each group. Pure. */
+/**
+ * Lists the TLS Secrets of each group, without duplicates. Skips pods that have ended or have invalid settings. Pure.
+ */
 export function tlsSecretsOf(pods: readonly Pod[]): Wanted[] {
   const found = new Map<string, Wanted>();
   for (const pod of pods) {

@@ -9,7 +9,7 @@ const AROUND = 2;
 /** The longest text to compare, in lines. The memory for the comparison grows with the square of this number. */
 const MOST_LINES = 5000;
 
-/** Uses the longest common subsequence, which is fast enough for texts of some hundred lines. */
+/** Compares two texts by their longest common subsequence of lines. This is fast enough for a few hundred lines. */
 export function diffLines(before: string, after: string): DiffLine[] {
   const [a, b] = [before.split("\n"), after.split("\n")];
   if (Math.max(a.length, b.length) > MOST_LINES)

@@ -1,11 +1,11 @@
-/** YAML files of Kubernetes objects: which documents run pods, and where in each the pod is. */
+/** Parses YAML files of Kubernetes objects, and finds the pod or the pod template in each document. */
 import { readFileSync } from "node:fs";
 import { type Document, parseAllDocuments } from "yaml";
 import { asObject, at, type JsonObject } from "../../webhook/json.ts";
 import { Problem } from "../exit.ts";
 
 export interface Source {
-  /** for messages: FILE, or `standard input` */
+  /** the file's path or the words "standard input", for use in messages */
   readonly name: string;
   readonly text: string;
 }
@@ -13,7 +13,7 @@ export interface Source {
 export interface Item {
   readonly document: Document.Parsed;
   readonly object: JsonObject;
-  /** `Deployment cache`, for messages */
+  /** the object's kind and name, such as "Deployment cache", for use in messages */
   readonly what: string;
   /** undefined: the commands skip this kind of object, for example a Service or a CronJob (`shapeOf`) */
   readonly shape: Shape | undefined;
@@ -32,7 +32,7 @@ const WORKLOADS = ["Deployment", "StatefulSet"];
  */
 const OTHER_WORKLOADS = ["ReplicaSet", "DaemonSet", "Job"];
 
-/** `-` is standard input. */
+/** Reads a file, or standard input if `file` is "-". */
 export function readSource(file: string): Source {
   try {
     return { name: file === "-" ? "standard input" : file, text: readFileSync(file === "-" ? 0 : file, "utf8") };

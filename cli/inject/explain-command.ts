@@ -1,6 +1,6 @@
 /**
- * `redis-ha explain FILE|POD`: what the webhook would change in the objects of a file, or has changed in a running pod,
- * and why.
+ * Implements `redis-ha explain FILE|POD`. For a file, the command shows what the webhook would change, and why. For a
+ * running pod, it shows what the webhook has changed.
  */
 import { existsSync } from "node:fs";
 import { Command } from "commander";

@@ -1,4 +1,4 @@
-/** The changes that redis-ha makes to a pod, and why, as lines of text. Pure. */
+/** Describes the changes that redis-ha makes to a pod, and their reasons, as lines of text. Pure. */
 import fastJsonPatch from "fast-json-patch";
 import { stringify } from "yaml";
 import { TABLE } from "../../model/annotation-table.ts";
@@ -15,7 +15,7 @@ import { uninject } from "./uninject.ts";
 
 export interface Explanation {
   readonly heading: string;
-  /** undefined: the object does not ask for redis-ha */
+  /** One line for each setting, or undefined if the webhook would skip the object's pods. */
   readonly settings: readonly string[] | undefined;
   readonly operations: readonly Operation[];
   readonly warnings: readonly string[];

@@ -1,4 +1,4 @@
-/** `redis-ha inject` and `redis-ha uninject`: YAML in, YAML out, without a cluster. */
+/** Defines the commands `redis-ha inject` and `redis-ha uninject`. They read and print YAML, and need no cluster. */
 import { Command } from "commander";
 import { type InjectFlags, injectConfig, injectOptions } from "../../webhook/config.ts";
 import type { InjectContext } from "../../webhook/inject/pod.ts";

@@ -1,5 +1,6 @@
 /**
- * Sorts the operations of the webhook's patch into parts, such as probes or volumes, and says why each is needed. Pure.
+ * Groups the operations of the webhook's patch into parts, such as probes or volumes. Explains why each part is needed.
+ * Pure.
  */
 
 import { IN_SYNC_GATE, INJECTED } from "../../model/names.ts";

@@ -5,7 +5,7 @@
 import { ANNOTATION, LABEL, MARK, PREFIX } from "../../model/names.ts";
 import { nearestName } from "../../model/nearest.ts";
 import type { Operation } from "../../webhook/inject/patch.ts";
-import { type InjectContext, injectPod, isAsked } from "../../webhook/inject/pod.ts";
+import { type InjectContext, injectPod, optsIn } from "../../webhook/inject/pod.ts";
 import { injectWorkload } from "../../webhook/inject/workload.ts";
 import { asObject, at, type JsonObject, stringMap } from "../../webhook/json.ts";
 import { type Item, itemsOf, type Source } from "./documents.ts";
@@ -14,7 +14,7 @@ import { layoutOf, patchDocument } from "./yaml-patch.ts";
 
 export interface Rewritten {
   readonly text: string;
-  /** for standard error: what was changed in which object, or why it was not */
+  /** messages for stderr that say how each object was changed, or why it was not changed */
   readonly notes: readonly string[];
   readonly warnings: readonly string[];
   readonly errors: readonly string[];
@@ -23,7 +23,7 @@ export interface Rewritten {
 export interface InjectOptions {
   /** annotations to write, with full keys */
   readonly annotations: Readonly<Record<string, string>>;
-  /** also write what the webhook would inject */
+  /** whether the output also contains what the webhook would inject */
   readonly full: boolean;
 }
 
@@ -107,7 +107,7 @@ function injectItem(item: Item, { annotations, full }: InjectOptions, context: I
 
 function wantsInjection(object: JsonObject, podPath: readonly string[]): boolean {
   return [[], podPath].some((path) =>
-    isAsked(stringMap(at(object, ...path, "metadata", "annotations")), stringMap(at(object, ...path, "metadata", "labels"))),
+    optsIn(stringMap(at(object, ...path, "metadata", "annotations")), stringMap(at(object, ...path, "metadata", "labels"))),
   );
 }
 

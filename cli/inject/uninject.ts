@@ -28,8 +28,8 @@ import { isOurVariable } from "./patch-parts.ts";
 
 export interface UninjectOptions {
   /**
-   * Keeps what a user may have written: the label `role` and the annotations with settings. The annotation `container`
-   * is still removed, because the webhook writes it on every pod.
+   * true: the patch keeps the label `role` and the annotations with settings, which a user may have written. The patch
+   * still removes the annotation `container`, because the webhook writes it on every pod.
    */
   readonly keepSettings?: boolean;
 }

@@ -5,7 +5,7 @@ import type { Operation } from "../../webhook/inject/patch.ts";
 const unescaped = (part: string): string => part.replaceAll("~1", "/").replaceAll("~0", "~");
 
 /**
- * Changes the document.
+ * Applies JSON Patch operations to the document in place.
  * @param prefix the path at which the operations' paths begin, such as ["spec", "template"]
  */
 export function patchDocument(document: Document, operations: readonly Operation[], prefix: readonly string[] = []): void {

@@ -1,4 +1,4 @@
-/** `redis-ha install`: applies the manifests of this version and waits until all replicas are ready. */
+/** `redis-ha install`: applies the manifests of this version and waits until all pods of redis-ha are ready. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, InvalidArgumentError, Option } from "commander";

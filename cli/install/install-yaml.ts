@@ -1,5 +1,6 @@
 /**
- * manifests/install.yaml as text. In the bundle, scripts/bundle.ts replaces this module by one that contains the text.
+ * Reads manifests/install.yaml. In the bundle, scripts/bundle.ts replaces this module with a module that contains the
+ * text of the file.
  */
 import { readFileSync } from "node:fs";
 

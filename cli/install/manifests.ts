@@ -1,4 +1,4 @@
-/** The manifests of this version: manifests/install.yaml, which is part of the bundle. */
+/** Builds the objects of an installation from manifests/install.yaml, which is bundled with the CLI. */
 import { parseAllDocuments, stringify } from "yaml";
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
 import { GROUPS_ROLE } from "../../model/names.ts";
@@ -44,10 +44,10 @@ interface Container {
   env?: { name: string; value?: string }[];
 }
 
-/** The variable of the webhook that names the image of the init container. */
+/** The webhook's environment variable that names the image of the init container. */
 export const BOOT_IMAGE_VARIABLE = "REDIS_HA_BOOT_IMAGE";
 
-/** The objects in the order in which they are applied. */
+/** Returns the objects to install, in the order in which they must be applied. */
 export function manifests(options: InstallOptions = {}): KubeObject[] {
   const objects = parseAllDocuments(installYaml()).map((document) => document.toJS() as KubeObject);
   for (const object of objects) {
@@ -105,7 +105,7 @@ const OF_CLUSTER = new Set([
   "ValidatingAdmissionPolicyBinding",
 ]);
 
-/** The API path of a group and version. */
+/** Returns the path prefix for an `apiVersion`, such as `/apis/apps/v1`. */
 export const apiRootOf = (apiVersion: string): string =>
   apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
 

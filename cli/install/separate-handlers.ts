@@ -15,7 +15,7 @@ import {
 } from "../../model/names.ts";
 import { separateAccount } from "./separate-account.ts";
 
-/** The kinds of objects that each namespace gets. */
+/** The kinds of the shared handlers' objects that are copied for each namespace. */
 const KINDS = ["Deployment", "PodDisruptionBudget"];
 
 /**

@@ -1,4 +1,4 @@
-/** Waits while the namespace of redis-ha is being deleted: Kubernetes accepts no new objects in it until it is gone. */
+/** Waits while the namespace of redis-ha is being deleted. A terminating namespace accepts no new objects. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";

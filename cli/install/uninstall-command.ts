@@ -49,7 +49,7 @@ export function uninstallCommand(): Command {
 const BINDINGS_STAY =
   "The RoleBindings redis-ha and redis-ha*-secrets.* in other namespaces stay, and apply again after a new installation.";
 
-/** What the user reads before anything is removed. Pure. */
+/** Returns the lines that the command prints before it removes anything. Pure. */
 export function consequences(groups: readonly PrintedGroup[]): string[] {
   if (groups.length === 0) return ["There are no groups.", BINDINGS_STAY];
   const objects = groups.map(
@@ -69,9 +69,10 @@ export function consequences(groups: readonly PrintedGroup[]): string[] {
 }
 
 /**
- * The order of deletion. Unlisted kinds, such as roles, have rank 2. Delete the webhook configuration first, or the API
- * server would call stopped pods. Delete the roles after the Deployments: the handlers need them to release the Lease.
- * Delete the admission policies after the roles, because the policies restrict what the roles allow.
+ * Objects with a lower rank are deleted first. Unlisted kinds, such as roles, have rank 2.
+ * - The webhook configuration is first, because the API server would otherwise call stopped pods.
+ * - The roles follow the Deployments, because the handlers need the roles to release the Lease.
+ * - The admission policies follow the roles, because the policies restrict what the roles allow.
  */
 const ORDER: Readonly<Record<string, number>> = {
   MutatingWebhookConfiguration: 0,

@@ -1,4 +1,4 @@
-/** Turns the status that the handlers serve into the form that `status` prints. Pure. */
+/** Converts a group's status from the handlers into the form that `redis-ha status` prints, without side effects. */
 import { changeOf, reasonOfChange } from "../../model/change-reason.ts";
 import type { GroupStatus, MemberStatus } from "../../model/status.ts";
 import { duration } from "../terminal.ts";

@@ -1,5 +1,5 @@
 /**
- * A group's status from Kubernetes objects alone, for when there is no status from the handlers. It shows the last
+ * Builds a group's status from Kubernetes objects when the handlers provide no status. The result shows the last
  * recorded state, which may be out of date. Pure.
  */
 import { serviceFact } from "../../handlers/service/service-fact.ts";
@@ -13,7 +13,7 @@ export interface Objects {
   readonly services: readonly Service[];
 }
 
-/** Every group that the objects name. */
+/** Returns the groups that the pods and Services belong to, sorted by namespace and name. */
 export function groupsIn({ pods, services }: Objects): GroupName[] {
   const found = new Map<string, GroupName>();
   for (const { metadata } of [...pods, ...services]) {

@@ -1,4 +1,4 @@
-/** What a user can do next about a group's state, as a command or a short instruction; undefined: nothing. Pure. */
+/** Suggests the user's next step for a group, if there is one: a command or a short instruction. The code is pure. */
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import type { PrintedGroup } from "./printed.ts";

@@ -1,6 +1,6 @@
 /**
- * What `status` prints of one group, also with `--json`. It is made from the status that the handlers serve, or from
- * Kubernetes objects alone.
+ * Defines the data that `redis-ha status` prints for one group, as text or as JSON. The data comes from the handlers,
+ * or from Kubernetes objects alone.
  */
 import type { GroupState, Note } from "../../model/status.ts";
 import type { Timeline } from "../../model/timeline.ts";
@@ -21,11 +21,11 @@ export interface PrintedPod {
   /** how far the server is behind the master, in bytes of the replication stream; undefined: not known */
   readonly lagBytes: number | undefined;
   readonly keys: number | undefined;
-  /** `ok`, `tilt`, `names POD`, `idle`, `refused` …; "" if the pod has no sentinel */
+  /** the sentinel's state, such as "ok", "tilt", "names POD", "idle" or "refused"; "" if the pod has no sentinel */
   readonly sentinel: string;
   /**
-   * Whether the readiness gate of redis-ha is true. If `source` is "kubernetes", the containers must also be ready, and
-   * the Ready condition is the fallback for a pod without the gate.
+   * Whether the readiness gate of redis-ha is true. If `source` is "kubernetes", the containers must also be ready.
+   * With that source, a pod without the gate is judged by its Ready condition.
    */
   readonly ready: boolean | undefined;
   /** remarks such as `terminating` or `not injected`, separated by commas; "" if there are none */

@@ -28,8 +28,9 @@ export async function readStatus(target: Target): Promise<PrintedGroup[]> {
 }
 
 /**
- * Returns the handlers' status of a group. If the handlers have not read the group yet, returns the status from the
- * Kubernetes objects, together with the handlers' notices or their reason for halting the group. Pure.
+ * Converts the handlers' status of a group for printing. If the handlers have not checked the group yet, the result is
+ * built from the Kubernetes objects. That result includes the reason for the halt if the group is halted, and the
+ * handlers' notices otherwise.
  */
 export function printedGroup(status: GroupStatus, objects: Objects, now: number): PrintedGroup {
   const { namespace, cluster, readAt, halted, notes } = status;
@@ -56,7 +57,7 @@ async function fallback(target: Target, why: string): Promise<PrintedGroup[]> {
   return groupsIn(objects).map((group) => fromKubernetes(objects, group, `no status from the handlers: ${why}`, now));
 }
 
-/** Pods and Services of groups. */
+/** Lists the pods and Services that belong to any group. If `namespace` is undefined, searches all namespaces. */
 export async function groupObjects(target: Target, namespace: string | undefined): Promise<Objects> {
   const query = { labelSelector: LABEL.cluster };
   const [pods, services] = await Promise.all([

@@ -1,4 +1,4 @@
-/** A status as lines of text. Pure. */
+/** Formats the status of groups as lines of text. Pure. */
 
 import { listed } from "../../model/short.ts";
 import type { Timeline } from "../../model/timeline.ts";
@@ -28,7 +28,7 @@ export function renderList(groups: readonly PrintedGroup[], colors: Colors, now:
   return [...table([head, ...rows]), ...sourceLines(notLive[0] ?? groups[0], colors), ...which];
 }
 
-/** Everything about one group. */
+/** Returns the detailed status of one group. */
 export function renderGroup(group: PrintedGroup, colors: Colors, now: number): string[] {
   return [
     `${colors.bold(`${group.namespace}/${group.cluster}`)}  ${stateText(group, colors)}`,

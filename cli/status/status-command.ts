@@ -1,4 +1,4 @@
-/** `redis-ha status [GROUP]`: which pod is the master, why, since when, and what to do. */
+/** `redis-ha status [GROUP]` shows which pod is the master, why and since when, and how to fix any problem. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { runCommand } from "../exit.ts";
@@ -73,7 +73,7 @@ async function watch(target: Target, group: string | undefined, flags: Flags): P
   }
 }
 
-/** The status without the values that change all the time, to detect real changes. */
+/** Renders the status without values that change constantly. `watch` compares this text to detect a change. */
 function essential(groups: readonly PrintedGroup[]): string {
   const stable = groups.map((group) => ({
     ...group,

@@ -1,11 +1,13 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154 # server, folder and draft come from server.sh
-# Checks the Redis user `default`, with which Sentinel, the replicas and redis-ha log in. The checks find the setting
-# that defines the user, and whether the user has the group's password and the needed rights.
+# Checks that the Redis user `default` has the group's password and the needed rights. Sentinel, the replicas and
+# redis-ha log in as this user, unless the group has `users: separate` (see users.sh).
 
-# default_user: finds where the user `default` is defined, and sets `default_user_source` to one of three values.
-# `aclfile`: in an ACL file. `config`: in a line `user default` of the configuration. `requirepass`: in the lines that
-# redis-ha adds. The first two override requirepass (acl.c: ACLLoadUsersAtStartup).
+# default_user: finds where the user `default` is defined. Sets `default_user_source` to the first value that applies:
+# - "aclfile": the configuration names an ACL file.
+# - "config": the configuration has a line `user default`.
+# - "requirepass": only the lines that redis-ha adds define the user.
+# An ACL file or a line `user default` overrides the setting requirepass (acl.c: ACLLoadUsersAtStartup).
 default_user() {
   default_user_source=requirepass
   setting user:default
@@ -14,7 +16,7 @@ default_user() {
   [ -z "$value" ] || default_user_source=aclfile
 }
 
-# The commands of Sentinel, the replicas and redis-ha, each with enough arguments for ACL DRYRUN.
+# Prints the commands that Sentinel, the replicas and redis-ha send to Redis. Each has enough arguments for ACL DRYRUN.
 needed_commands() {
   cat <<END
 ping
@@ -99,8 +101,8 @@ check_default_user() {
   check_replies
 }
 
-# check_replies: reads the replies in `answer`. If something is wrong, refuses to start and names the most harmful
-# problem.
+# check_replies: checks the temporary server's replies in `answer`. If they show problems, the script exits with an
+# error that names the most harmful problem.
 check_replies() {
   case $answer in
   *ANONYMOUS*END*) ;;

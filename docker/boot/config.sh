@@ -44,7 +44,7 @@ words() {
   )
 }
 
-# flatten FILE [DEPTH]: the lines without comments and empty lines; each include is replaced by the lines of its file.
+# flatten FILE [DEPTH]: prints FILE without comments and empty lines. Replaces each `include` with the included lines.
 flatten() {
   sed -n '/^[[:space:]]*[^#[:space:]]/p' "$1" 2>/dev/null | while IFS= read -r line || [ -n "$line" ]; do
     case $line in
@@ -64,9 +64,9 @@ flatten() {
   done
 }
 
-# settings FILE: one line `key value` for the last use of each directive. Keys are in lower case, `slave-` becomes
-# `replica-`, values have no quotes. `user` and `rename-command` can occur for several names, so their keys are like
-# `user:NAME`.
+# settings FILE: prints one line `key value` for the last use of each directive. The key is in lower case, with
+# `replica-` for `slave-`. The value is only the first argument, without quotes. The directives `user` and
+# `rename-command` can occur for several names, so their keys include the name, as in `user:NAME`.
 settings() {
   flatten "$1" | LC_ALL=C awk '
     function unquote(s,   out, i, c) {
@@ -94,8 +94,8 @@ settings() {
     END { for (key in value) print key, value[key] }'
 }
 
-# setting KEY [DEFAULT]: sets `value` from $user_settings (the output of `settings`). It starts no process, because it
-# is called many times.
+# setting KEY [DEFAULT]: looks up KEY in $user_settings (the output of `settings`), and stores the result in $value.
+# This function starts no subprocess, because it is called many times.
 setting() {
   case "
 $user_settings" in
@@ -184,7 +184,7 @@ explain_overrides() {
   rm -f "$folder/.ours.conf"
 }
 
-# our_lines: the lines of redis-ha. They come last, so they override the user's configuration.
+# our_lines: prints the configuration lines of redis-ha. They come last, so they override the user's configuration.
 our_lines() {
   echo
   echo "# redis-ha: from here on what this group needs; it is written anew at every start"

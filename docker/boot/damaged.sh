@@ -19,7 +19,7 @@ passes_check() {
   return 1
 }
 
-# True if the server can load the files that it would choose.
+# True unless the newest data files (data.sh: find_newest_data) are damaged.
 files_are_intact() {
   find_newest_data
   case $newest in

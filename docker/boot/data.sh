@@ -15,9 +15,11 @@ data_files() {
   aof=$value
 }
 
-# snapshot FILE: prints `BEGAN CONTENT`, from the first 8 KiB of an RDB file (rdb.c). BEGAN is when the save began, in
-# seconds since 1970 (0: unknown). CONTENT is `keys`, `nothing` (an empty snapshot) or `other`. `other` means that the
-# file may have data: it has Redis functions, AOF commands, an unknown format, or a header longer than 8 KiB.
+# snapshot FILE: reads the first 8 KiB of an RDB file (rdb.c), and prints `BEGAN CONTENT`. BEGAN is when the save began,
+# in seconds since 1970 (0: unknown). CONTENT is one of these words:
+#   keys: the snapshot has keys
+#   nothing: the snapshot is empty
+#   other: the file may have data (Redis functions, AOF commands, an unknown format, or a header longer than 8 KiB)
 snapshot() {
   LC_ALL=C od -An -v -tu1 -N 8192 "$1" 2>/dev/null | awk -v size="$(wc -c <"$1")" '
     function number(bytes,   n) { n = 0; while (bytes-- > 0) n = n * 256 + byte[at++]; return n }
@@ -72,8 +74,8 @@ snapshot() {
     }'
 }
 
-# file_times FILE…: prints `MILLISECONDS:BYTES`: the newest change and the total size of the files that are not empty;
-# 0:0 if there are none
+# file_times FILE…: prints the latest modification time and the total size of the files, as `MILLISECONDS:BYTES`.
+# Ignores empty and missing files. Prints 0:0 if no file remains.
 file_times() {
   files=
   for file in "$@"; do
@@ -158,9 +160,10 @@ END
   [ "$newest ${held#* }" != "rdb keys" ] || known_to_have_keys=yes
 }
 
-# choose_data: makes the server load the newest data, whatever `appendonly` says. Sets `appendonly` for the start,
-# `snapshot_first` (yes: run snapshot_to_aof before the start) and `aof_ends` (yes: watch.sh turns the append-only file
-# off after loading).
+# choose_data: makes the server load the newest data, regardless of the user's `appendonly` setting. Sets:
+#   appendonly: the value that the server starts with
+#   snapshot_first: yes if snapshot_to_aof must run before the server starts
+#   aof_ends: yes if watch.sh must turn the append-only file off after the server has loaded it
 choose_data() {
   find_newest_data
   setting appendonly no

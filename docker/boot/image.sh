@@ -3,8 +3,10 @@
 # Finds the start scripts of well-known images. A process in a container cannot read the image's ENTRYPOINT and CMD, so
 # this script recognizes an image by its files (docs/compatibility.md).
 
-# find_image_start: sets `entrypoint` (a program in PATH that gets the server's command), `start_script` (the image's
-# CMD) and `setup_script` (the ENTRYPOINT that runs before `start_script`). Each may be empty.
+# find_image_start: sets three variables, each of which may be empty.
+# - `entrypoint`: a program in PATH that takes the server's command as its arguments.
+# - `start_script`: the image's CMD.
+# - `setup_script`: the ENTRYPOINT that runs before `start_script`.
 find_image_start() {
   root=${REDIS_HA_IMAGE_ROOT:-} entrypoint='' start_script='' setup_script=''
   # The last match wins. The image valkey-bundle has both entrypoints, and only the second one loads its modules.

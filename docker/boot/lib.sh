@@ -24,7 +24,7 @@ HA_PLACEHOLDER_PORT=6378
 # The connections that a large group needs besides its clients: two for each sentinel, one for each replica, and a few
 # for watch.sh and the two pods of redis-ha-handlers.
 HA_CONNECTIONS=32
-# With TLS: the folder in which the kubelet puts the certificate, the key and the CA. Empty: without TLS.
+# The folder in which the kubelet puts the TLS certificate, the key and the CA. Empty if the pod does not use TLS.
 HA_TLS=${REDIS_HA_TLS_FOLDER:-}
 # The folder with the file users.acl. Empty if the pod does not have the annotation `redis-ha.io/users-from`.
 HA_USERS=${REDIS_HA_USERS_FOLDER:-}
@@ -57,7 +57,7 @@ now() { date +%s; }
 # Prints a configuration line. `echo` would interpret backslashes.
 line() { printf '%s\n' "$1"; }
 
-# Short pauses, or 1 s if the image's sleep takes no fractions.
+# Both functions sleep briefly, or for 1 s if the image's `sleep` accepts no fractions.
 nap() { sleep 0.1 2>/dev/null || sleep 1; }
 blink() { sleep 0.02 2>/dev/null || sleep 1; }
 
@@ -72,10 +72,10 @@ done
 HA_PATH=${HA_PATH#:}
 HA_PATH=${HA_PATH%:}
 
-# The full path of a program, never of a wrapper.
+# Prints the full path of a program. Skips the wrappers in bin/shim.
 real_program() { (PATH=$HA_PATH && command -v "$1"); }
 
-# The image's own server: valkey-server if it exists, else redis-server.
+# Prints the path of the image's server: valkey-server if it exists, otherwise redis-server.
 find_server() { real_program valkey-server || real_program redis-server; }
 
 find_cli() { real_program redis-cli || real_program valkey-cli; }
@@ -86,7 +86,8 @@ HA_CLI=$(find_cli) || HA_CLI=
 # They send the pod's certificate if a server requires a client certificate.
 HA_CLI_TLS=
 use_tls() {
-  # Each container has its own file of trusted CAs (tls.sh: trust). HA_PART is `sentinel` in the sentinel's container.
+  # Each container has its own file of trusted CAs (see the function `trust` in tls.sh). HA_PART is `sentinel` in the
+  # sentinel's container.
   authority=$HA_HOME/${HA_PART:-redis}/ca.crt
   [ -r "$authority" ] || authority=$HA_TLS/ca.crt
   HA_CLI_TLS="--tls --cacert $authority --cert $HA_TLS/tls.crt --key $HA_TLS/tls.key"
@@ -141,15 +142,17 @@ quote() {
   esac
 }
 
-# The addresses behind the sentinel Service, without this pod's own.
+# Prints the addresses behind the sentinel Service, except the address of this pod.
 sentinel_addresses() {
   [ -n "${REDIS_HA_SENTINEL_HOST:-}" ] || return 0
   timeout 1 getent ahosts "$REDIS_HA_SENTINEL_HOST" 2>/dev/null | awk -v own="$HA_POD_IP" 'NF && $1 != own && !seen[$1]++ { print $1 }'
 }
 
 # ask_sentinel ADDRESS: prints `EPOCH IP PORT OTHERS ADDRESS QUORUM DOWN_AFTER FAILOVER_TIMEOUT PARALLEL_SYNCS
-# PING_AGE`, or `none ADDRESS` if the sentinel does not monitor this group, or nothing if it does not answer. PING_AGE
-# is the age in ms of the sentinel's oldest PING that the master has not answered.
+# PING_AGE`, or `none ADDRESS` if the sentinel does not monitor this group, or nothing if it does not answer.
+# - IP PORT: the address of the master.
+# - OTHERS: the number of other sentinels that this sentinel knows.
+# - PING_AGE: the age in ms of the sentinel's oldest PING that the master has not answered.
 ask_sentinel() {
   reply=$(cli 1 "$1" "$HA_SENTINEL_PORT" sentinel master "$HA_NAME")
   [ -n "$reply" ] || return 0
@@ -188,7 +191,8 @@ ask_sentinels() {
   }
 }
 
-# The guard (docs/guard.md) temporarily sets Sentinel's down-after-milliseconds to these values (guard-task: report).
+# The guard (docs/guard.md) temporarily sets Sentinel's down-after-milliseconds to these values. See the function
+# `report` in the script guard-task.
 HA_LOST_DOWN_AFTER_MS=501
 HA_BUSY_DOWN_AFTER_MS=30001
 

@@ -7,9 +7,9 @@ check_more_users() {
     die "refused: the annotation redis-ha.io/users-from needs redis-cli or valkey-cli in the image; add one of them to the image, or remove the annotation"
 }
 
-# apply_users: gives the server the users of the file, after the server's start and after each change of the file. Users
-# that are no longer in the file are deleted. Without the file nothing changes, because the Secret may have been deleted
-# by mistake. Sets `pending` to yes if the server does not answer yet, so that watch.sh tries again soon.
+# apply_users: applies users.acl to the server, after the server starts and whenever the file changes. Deletes users
+# that were removed from the file. A missing file changes nothing, because the Secret may have been deleted by mistake.
+# Sets `pending` to yes if the server does not answer yet, so that watch.sh tries again soon.
 apply_users() {
   pending=no
   [ -n "$HA_USERS" ] && [ -r "$HA_USERS/users.acl" ] || return 0
@@ -36,8 +36,8 @@ END
   log "applied $HA_USERS/users.acl"
 }
 
-# delete_former_users: deletes the users that an earlier pass has set, and that the file no longer has. Sets `problem`
-# if the server does not confirm a deletion.
+# delete_former_users: deletes the users that apply_users created earlier and that are no longer in users.acl. Sets
+# `problem` if the server does not confirm a deletion.
 delete_former_users() {
   set -f
   for name in ${former:-}; do
@@ -48,7 +48,8 @@ delete_former_users() {
   set +f
 }
 
-# set_user user NAME RULE…: replaces all rules of one user. If the server refuses a rule, the former rules stay.
+# set_user user NAME RULE…: replaces all rules of one user. The arguments are the words of one line of users.acl. If the
+# server refuses a rule, the user keeps its previous rules.
 set_user() {
   if [ "$1" != user ] || [ $# -lt 3 ]; then
     log "error: a line of $HA_USERS/users.acl does not have the form 'user NAME RULES', and is ignored"

@@ -52,12 +52,12 @@ draft=$folder/.user.conf
 final=$folder/.redis.conf
 rm -f "$draft" "$final" "$folder/started" "$folder/watched"
 : >"$draft" || die "cannot write to $folder as user $(id -u): is the volume mounted read-only?"
-# Tells check_start in bin/redis that the server starts through this wrapper.
+# This marker file tells check_start in bin/redis that the server starts through server.sh.
 : >"$folder/started"
 [ -z "${REDIS_HA_START_CHECK:-}" ] || kill "$REDIS_HA_START_CHECK" 2>/dev/null
 begin_tls
 
-# The user's file, standard input and options, in the order in which the server reads them.
+# Copy the user's configuration to $draft in the order in which Redis reads it: file, standard input, then options.
 input=no
 case ${1:--} in
 -*) ;;

@@ -1,11 +1,12 @@
 # shellcheck shell=sh
-# TLS: the configuration lines of a server or a sentinel, the trusted CAs, and the check for a renewed certificate.
-# The kubelet replaces all files in $HA_TLS at once, some time after the Secret has changed, and not at the same moment
-# in every pod.
+# Configures TLS for a server or a sentinel, maintains the file of trusted CAs, and detects a renewed certificate. The
+# kubelet replaces all files in $HA_TLS at once, some time after the Secret has changed. That delay differs from pod to
+# pod.
 
 HA_OWN=$HA_HOME/${HA_PART:-redis}
 
-# port_lines PORT [AUTH_CLIENTS]: the lines for the port and the certificate. With TLS, the port without TLS is off.
+# port_lines PORT [AUTH_CLIENTS]: prints the configuration lines for the port and the certificate. With TLS, the
+# plaintext port is disabled.
 port_lines() {
   if [ -z "$HA_TLS" ]; then
     echo "port $1"
@@ -20,7 +21,7 @@ port_lines() {
   echo "tls-replication yes"
 }
 
-# Checks the files and the command line tool before each start, with messages that say what to change.
+# Exits with an error if a TLS file is unreadable, or if redis-cli or valkey-cli does not support TLS.
 check_tls() {
   [ -n "$HA_TLS" ] || return 0
   for needed in tls.crt tls.key ca.crt; do
@@ -55,7 +56,7 @@ trust() {
 # A checksum of the files that a server would load if it started now.
 tls_checksum() { cat "$HA_TLS/tls.crt" "$HA_TLS/tls.key" "$HA_OWN/ca.crt" 2>/dev/null | sha1sum; }
 
-# begin_tls: runs before the server starts; `loaded_checksum` is the checksum of the files that the server loads
+# Prepares TLS before the server starts. Sets `loaded_checksum` to the checksum of the files that the server will load.
 begin_tls() {
   [ -n "$HA_TLS" ] || return 0
   check_tls

@@ -8,8 +8,8 @@ HA_DISCOVERY_RULES='resetkeys &* -@all +ping +info +role +client -client|kill -c
 
 hash_of() { printf '%s' "$1" | sha256sum | cut -c 1-64; }
 
-# user_lines RULES: the users of a server or a sentinel, with these rules for `default`. Passwords are written as
-# hashes.
+# user_lines RULES: prints the configuration lines that define the user `default` and the system user, for Redis or
+# Sentinel. RULES are the ACL rules of `default`. Passwords are written as hashes.
 user_lines() {
   line "user default on #$(hash_of "$REDIS_HA_PASSWORD") $1"
   line "user $HA_SYSTEM_USER on #$(hash_of "$HA_SYSTEM_PASSWORD") ~* &* +@all"

@@ -56,7 +56,8 @@ settle() {
   fi
 }
 
-# CONFIG SET with the unchanged path makes the server reload its certificate, key and CA. Open connections stay.
+# Makes the server reload its certificate, key and CA if they have changed. CONFIG SET does this even though the path is
+# the same. Existing connections stay open.
 reload_certificate() {
   renewed || return 0
   reply=$(to_own 5 "$HA_PORT" config set tls-cert-file "$HA_TLS/tls.crt")
@@ -68,9 +69,9 @@ reload_certificate() {
   fi
 }
 
-# hold TEXT: debounces an observation. Sets `held` to the seconds since TEXT last changed. To reset the timer, clear the
-# variable `observation`.
-hold() {
+# time_observation TEXT: sets `held` to the number of seconds since TEXT last changed. A caller can reset the timer by
+# clearing the variable `observation`.
+time_observation() {
   if [ "$observation" != "$1" ]; then
     observation=$1
     observation_since=$(now)
@@ -78,7 +79,8 @@ hold() {
   held=$(($(now) - observation_since))
 }
 
-# ask: asks the sentinels for the master; sets named (`IP PORT`, or empty), epoch, agreeing and voters
+# Asks the sentinels for the master. Sets `answers` to their replies, and `named` to the master's `IP PORT` (empty if
+# they name none). Also sets `epoch`, `agreeing` and `voters` from the output of best_answer.
 ask() {
   answers=$(ask_sentinels)
   # shellcheck disable=SC2046 # five words
@@ -92,7 +94,7 @@ majority() { [ $((agreeing * 2)) -gt "$voters" ]; }
 # must have named that master for 3 s, and it must report the role master. This is a fallback: the handlers or Sentinel
 # nearly always attach the server sooner.
 attach() {
-  hold "named $named"
+  time_observation "named $named"
   [ "$held" -ge 3 ] && majority || return 0
   # shellcheck disable=SC2086 # address and port
   [ "$(role_of $named)" = master ] && printf '%s\n' "$answers" | is_reached $named || return 0
@@ -119,16 +121,17 @@ END
     # The group has data. Sentinel may promote any replica that is up, so none of them may be empty.
     [ $without -eq 0 ]
   else
-    # No replica showed keys. Make sure that the whole group is empty: a replica that is down could have data.
+    # No reachable replica has keys. Require that no replica is down and that this server is empty too. A replica that
+    # is down could have data.
     [ $without -gt 0 ] && [ $absent -eq 0 ] && ! has_keys "$HA_LOCAL" "$HA_PORT"
   fi
 }
 
-# Called when this server has restarted as a replica, and the sentinels still name it as the master. Sentinel alone
-# would fail over after 30 s, or never. So after down-after-milliseconds this function asks one sentinel for a failover.
-# This is a fallback: running handlers repair the group much sooner.
+# Asks one sentinel for a failover if the sentinels still name this restarted replica as the master after
+# down-after-milliseconds. Without this request, Sentinel would fail over only after 30 s, or never. This is a fallback:
+# running handlers repair the group much sooner.
 ask_failover() {
-  hold "own"
+  time_observation "own"
   [ $((held * 1000)) -ge "${REDIS_HA_DOWN_AFTER_MS:-5000}" ] || return 0
   [ $(($(now) - failover_asked)) -ge $((${REDIS_HA_DOWN_AFTER_MS:-5000} / 500 + 1)) ] || return 0
   ask
@@ -168,7 +171,7 @@ watch_server() {
   fi
   while kill -0 "$main" 2>/dev/null; do
     apply_users
-    look
+    act_on_role
     reload_certificate
     if [ "$pending" = yes ] && [ $early -lt 100 ]; then
       # The server does not answer yet, so apply_users could not set the users of applications. Try again soon, because
@@ -194,7 +197,7 @@ end_aof() {
   if [ "$reply" = OK ]; then aof_ends=no; else say "cannot switch the append-only file off: $reply"; fi
 }
 
-look() {
+act_on_role() {
   end_aof
   # shellcheck disable=SC2046 # up to four words
   set -- $(role_of "$HA_LOCAL" "$HA_PORT")

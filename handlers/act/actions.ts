@@ -1,4 +1,4 @@
-/** For each kind of action: the function that runs it, its phase, and when it is retried. Every kind needs a row. */
+/** Defines for each kind of action the function that runs it, its phase and its retry rule. */
 import type { Action } from "../../model/plan.ts";
 import { adopt } from "./adopt.ts";
 import type { ActContext, ActResult } from "./context.ts";
@@ -20,20 +20,23 @@ type ActionOf<K extends Kind> = Extract<Action, { readonly kind: K }>;
 export interface ActionKind<A extends Action> {
   readonly run: (context: ActContext, action: A) => Promise<ActResult>;
   /**
-   * `first`: one by one, before all other actions. `parallel`: after the phase `first`, all at once. `background`: the
-   * round does not wait for the action, which only writes to the API server.
+   * The part of the round in which the action runs:
+   * - "first": these actions run one at a time, before all others.
+   * - "parallel": these actions run next, all at the same time.
+   * - "background": the round does not wait for these actions, which only write to the API server.
    */
   readonly phase: "first" | "parallel" | "background";
   /**
-   * If true, the next round starts immediately after a success, because changed roles need follow-up actions. `route`
-   * and `claim` wait for the watch event of the Service instead. An earlier round could see a stale Service and repeat
-   * the action.
+   * If true, the next round starts immediately after a success, because changed roles need follow-up actions. It is
+   * false for `route` and `claim`: after them, the loop waits for the watch event of the Service. An earlier round
+   * could see a stale Service and repeat the action.
    */
   readonly changesRoles: boolean;
   /**
-   * `next-round`: the action may be retried without a delay. `handover`, `promotion`: a delay follows a failure or a
-   * refusal (group/carry-out.ts). `election`: a delay follows even a success, because a sentinel can accept the command
-   * and still lose the election.
+   * The rule for retrying the action (group/carry-out.ts):
+   * - "next-round": the action may be retried without a delay.
+   * - "handover", "promotion": a delay follows a failure or a refusal.
+   * - "election": a delay follows even a success, because a sentinel can accept the command and lose the election.
    */
   readonly retry: "next-round" | "handover" | "promotion" | "election";
 }

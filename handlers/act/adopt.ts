@@ -1,6 +1,6 @@
 /**
- * Completes an adoption: a Redis of the group (`copy`) takes over from a plain Redis, which runs without redis-ha. The
- * copy already has the data of the plain Redis.
+ * Completes an adoption. A Redis of the group, called the copy, has replicated the data of a plain Redis, which runs
+ * without redis-ha. The copy now replaces the plain Redis as master.
  */
 import type { AdoptAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";

@@ -5,7 +5,7 @@ import type { Link } from "../observe/link.ts";
 
 const TRIES = 4;
 
-/** Tries a command a few times; it must be safe to repeat. Returns false if no try succeeded. */
+/** Sends a command up to TRIES times. The command must be safe to repeat. Returns whether a try succeeded. */
 export async function callWithRetry(link: Link, command: readonly string[]): Promise<boolean> {
   for (let attempt = 0; attempt < TRIES; attempt += 1) {
     try {

@@ -1,4 +1,4 @@
-/** What every action may use. Each round of a group's loop makes a new object. */
+/** Defines the context that every action receives. Each round of a group's loop creates a new context. */
 import type { Kube } from "../../kube/client.ts";
 import type { Service } from "../../kube/types.ts";
 import type { Address, GroupFacts, GroupId, MemberFact } from "../../model/facts.ts";
@@ -36,8 +36,10 @@ export interface ActContext {
 }
 
 /**
- * done: the next round sees the change. refused: a condition is not met, for example because another process of
- * redis-ha or a sentinel is acting. failed: an error, described in `why`.
+ * The result of an action. `outcome` has one of these values:
+ * - "done": the action succeeded, and the next round sees the change.
+ * - "refused": a condition is not met, for example because another process of redis-ha or a sentinel is acting.
+ * - "failed": an error occurred, and `why` describes it.
  */
 export type ActResult =
   | { readonly outcome: "done" }

@@ -56,7 +56,7 @@ export async function promoteCopy(copy: Server, { old, stopwatch, objection }: P
   if (copy.link === undefined || !(await untilEqual(old, copy.link)))
     return { done: false, why: `redis-ha could not confirm within ${TRANSFER.equalMs} ms that ${copy.name} has every write` };
   stopwatch.mark("equal");
-  // Do not put an `await` between this check and the promotion: the pause could end during the wait.
+  // Do not put an `await` between this check and the promotion: the write pause could end during the wait.
   const why = objection();
   if (why !== undefined) return { done: false, why };
   const problem = await makeMaster(copy);

@@ -1,6 +1,6 @@
 /**
- * Disconnects clients from a server that is no longer master, but never before new connections lead to the new master
- * (law 4 in docs/principles.md).
+ * Disconnects clients from a server that is no longer master. This happens only after the master Service routes new
+ * connections to the new master (law 4 in docs/principles.md).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../model/facts.ts";
@@ -26,7 +26,7 @@ interface WaitLimits {
  * Waits until the master Service routes to the new master: first for the EndpointSlices, then briefly for kube-proxy.
  * Returns false on timeout (`withinMs`). Also polls the API server every `askMs`, in case the watch is late.
  * @param to the new master's IP, which must appear in the EndpointSlices
- * @param from the old master's IP, which must disappear, unless both IPs are equal
+ * @param from the old master's IP, which must disappear, unless it equals `to`
  */
 export async function untilRouted(context: ActContext, to: string, from: string, limits: WaitLimits = {}): Promise<boolean> {
   const leads = (addresses: ReadonlySet<string>): boolean => addresses.has(to) && (from === to || !addresses.has(from));
@@ -44,14 +44,14 @@ async function untilAddresses(
     if (remainingMs <= 0) return false;
     const hasMoved = await context.endpoints.until(leads, Math.min(askMs, remainingMs));
     if (!hasMoved && !goesOn()) return false;
-    if (hasMoved || leads(await askedAddresses(context))) break;
+    if (hasMoved || leads(await fetchAddresses(context))) break;
   }
   await sleep(ROUTING.proxyLagMs);
   return true;
 }
 
 /** The addresses behind the master Service, as the API server reports them; empty if it does not answer. */
-async function askedAddresses(context: ActContext): Promise<ReadonlySet<string>> {
+async function fetchAddresses(context: ActContext): Promise<ReadonlySet<string>> {
   const slices = await askSlices(context.kube, context.group.namespace, context.facts.masterService?.name ?? "");
   return servedAddresses(slices ?? []);
 }
@@ -72,8 +72,8 @@ export interface Former {
 /**
  * Ends a change of master for the old master, whose writes are paused: disconnects its clients and lifts the pause.
  * Returns the number of closed connections.
- * @param moved whether the Service leads to the new master. If not, the pause ends now, and the clients are
- *   disconnected when the Service has moved
+ * @param moved whether the Service routes to the new master. If not, the pause ends now, and the clients are
+ *   disconnected later, when the routing has changed
  */
 export async function disconnectAndUnpause(context: ActContext, former: Former, moved: boolean): Promise<number> {
   const unpause = (): Promise<unknown> => callWithRetry(former.link, ["CLIENT", "UNPAUSE"]);
@@ -89,8 +89,8 @@ export async function disconnectAndUnpause(context: ActContext, former: Former, 
 export async function cutLate(context: ActContext, former: Former): Promise<number> {
   const { link, from, to, returned = false } = former;
   const goesOn = newestLoop(link, `late ${returned} ${from === to}`);
-  // Accept any other address, because the master may change again during the wait. If the old and the new master have
-  // the same IP, wait for that IP instead.
+  // Accept any address except `from`, because the master may change again during the wait. If the old and the new
+  // master have the same IP, wait for that IP instead.
   const leads = (addresses: ReadonlySet<string>): boolean =>
     from === to ? addresses.has(to) : addresses.size > 0 && !addresses.has(from);
   return (await untilAddresses(context, leads, { withinMs: ROUTING.waitLateMs, goesOn }))
@@ -99,7 +99,7 @@ export async function cutLate(context: ActContext, former: Former): Promise<numb
 }
 
 /**
- * Closes the connections of clients and subscribers, except our own. Replication continues. Returns the number of
+ * Closes the connections of clients and subscribers, except `link`. Replication continues. Returns the number of
  * closed connections.
  */
 async function killClients(link: Link): Promise<number> {
@@ -160,7 +160,7 @@ export async function cutAfterRouting(context: ActContext, to: string, previous:
   return count > 0;
 }
 
-/** Disconnects the old master's clients. Does so in the background, because it first waits for the Service to move. */
+/** Disconnects the old master's clients. Does so in the background, because it first waits for the new routing. */
 export async function cut(context: ActContext, action: CutAction): Promise<ActResult> {
   context.background(cutAfterRouting(context, action.master.ip, action.previous));
   return DONE;

@@ -5,7 +5,7 @@ import { TRANSFER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
 import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
 
-/** The command that pauses writes for this time. */
+/** Returns the command that pauses writes for `ms` milliseconds. */
 export const pauseFor = (ms: number): readonly string[] => ["CLIENT", "PAUSE", String(ms), "WRITE"];
 
 /** The command that pauses writes for long enough to demote the server. */
@@ -14,13 +14,14 @@ export const PAUSE: readonly string[] = pauseFor(TRANSFER.pauseMs);
 const TRY_AGAIN_MS = 50;
 
 /**
- * The result of a demotion.
- * - master: the server answered, and is still a master.
- * - silent: no answer. The command may have been lost, or may still arrive.
+ * The result of a demotion. The field `end` has one of these values:
+ * - "replica": the server is now a replica.
+ * - "ended": nothing listens at the server's address any more.
+ * - "master": the server is still a master.
+ * - "silent": ROLE got no answer or failed, so the role is unknown. REPLICAOF may have run, or may still run.
  */
 export type Demotion = Demoted | { readonly end: "master" | "silent"; readonly why: string };
 interface Demoted {
-  /** replica: the server reports the role of a replica; ended: nothing listens at its address any more */
   readonly end: "replica" | "ended";
 }
 
@@ -29,7 +30,7 @@ export const isDemoted = (demotion: Demotion): demotion is Demoted => demotion.e
 
 /**
  * Sends REPLICAOF, and retries for up to `withinMs` until ROLE confirms the change or the server has exited. Writes
- * stay paused. Stops early if this process loses the Lease, because the new leader may want that server as master.
+ * stay paused. Stops early if this handlers pod loses the Lease, because the new leader may want that server as master.
  */
 export async function demote(context: ActContext, link: Link, master: Address, withinMs: number): Promise<Demotion> {
   const deadline = performance.now() + withinMs;

@@ -14,22 +14,22 @@ const MOST_RETRIES = 2;
  * The failover state of a sentinel that has started an election, but has not won it yet (sentinel.c,
  * SENTINEL_FAILOVER_STATE_WAIT_START).
  */
-const WAITS = "wait_start";
+const WAIT_START = "wait_start";
 
 /**
- * Whether a sentinel was elected to lead a failover. Asks again while a sentinel is still counting its votes. After the
- * result `false`, a sentinel can still win, unless redis-ha had a majority of the votes before this call.
+ * Returns whether a sentinel was elected to lead a failover. Retries briefly while a sentinel still counts its votes.
+ * The result `false` rules out a later win only if redis-ha had a majority of the votes before this call.
  */
 export async function sentinelWasElected(context: ActContext, sentinels: readonly MemberFact[]): Promise<boolean> {
   for (let retries = 0; ; retries += 1) {
     const states = await Promise.all(sentinels.map((member) => failoverState(context, member)));
-    if (states.some((state) => state !== undefined && state !== WAITS)) return true;
-    if (!states.includes(WAITS) || retries === MOST_RETRIES) return false;
+    if (states.some((state) => state !== undefined && state !== WAIT_START)) return true;
+    if (!states.includes(WAIT_START) || retries === MOST_RETRIES) return false;
     await sleep(FAILOVER.countVotesMs);
   }
 }
 
-/** The state of the failover that a sentinel leads. undefined: it leads none, or does not answer. */
+/** Returns the state of the failover that a sentinel leads, or undefined if it leads none or does not answer. */
 async function failoverState(context: ActContext, member: MemberFact): Promise<string | undefined> {
   const reply = await sentinelLink(context, member)
     ?.call(["SENTINEL", "MASTER", context.links.masterName])

@@ -46,8 +46,8 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
 }
 
 /**
- * Disconnects the clients and lifts the pause. If the server is fenced again before the Service has moved, leaves both
- * steps to the newer call.
+ * Waits until the Service routes to the new master. Then disconnects the fenced server's clients and lifts the pause.
+ * If the wait fails and the server was fenced again meanwhile, the newer call does these two steps instead.
  */
 async function cutFenced(context: ActContext, former: Former): Promise<void> {
   const goesOn = newestLoop(former.link, "fenced");

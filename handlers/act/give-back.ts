@@ -20,7 +20,7 @@ const SOURCE_RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
 /**
  * Points the Service at the workload's pods, and removes redis-ha's status and request annotations. If the user created
  * the Service, also removes the group's label. Returns an error message, or undefined on success.
- * @param deadline a time by performance.now(); no retry starts if the retry could end after this time
+ * @param deadline a performance.now() timestamp; a retry starts only if it will end by this time
  */
 export async function giveBack({ kube, group, facts, leading }: ActContext, deadline: number): Promise<string | undefined> {
   const name = facts.masterService?.name;
@@ -35,7 +35,7 @@ export async function giveBack({ kube, group, facts, leading }: ActContext, dead
       // Read the original settings only once. The patch deletes the annotations that store them, and a patch may have
       // succeeded even if its request timed out.
       original ??= originalOf(service);
-      // The patch sends clients to the Redis that runs without redis-ha. Stop if this process has lost the Lease,
+      // The patch sends clients to the Redis that runs without redis-ha. Stop if this handlers pod has lost the Lease,
       // because a new leader may have made that Redis a replica again.
       if (!leading()) return NOT_LEADING;
       await kube.mergePatch(path, givenBack(service, original, facts.outsiderSelector), { timeoutMs });

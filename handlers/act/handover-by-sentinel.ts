@@ -39,8 +39,8 @@ export async function bySentinel(
   try {
     await link.call(["SENTINEL", "FAILOVER", context.links.masterName], TRANSFER.bySentinelMs.answer);
   } catch (error) {
-    // If Sentinel refused the command, nothing has changed. Without an answer, the failover may have started all the
-    // same, so ask the candidates.
+    // If Sentinel refused the command, nothing has changed. If Sentinel did not answer (LinkError), the failover may
+    // have started, so continue and check whether a candidate becomes master.
     unanswered = messageOf(error);
     if (!(error instanceof LinkError)) return { done: false, why: unanswered };
   }
@@ -63,7 +63,7 @@ export async function bySentinel(
   return { done: true, master, isFinal: true, record: { pod: successor.pod, epoch, reason: REASON.HandedOver }, following };
 }
 
-/** The first candidate that reports the role of a master. Asks at least once, and repeats for `withinMs`. */
+/** Polls the candidates at least once, and for up to `withinMs`. Returns the first one that is a master, if any. */
 async function untilMaster(
   context: ActContext,
   candidates: readonly MemberFact[],

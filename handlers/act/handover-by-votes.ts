@@ -1,6 +1,6 @@
 /**
- * The usual hand-over: win the sentinels' votes for a new epoch, and promote the successor with REPLICAOF NO ONE. Then
- * announce the new master to all sentinels with a Sentinel hello message.
+ * Performs the usual hand-over. redis-ha wins the sentinels' votes for a new epoch, and promotes the successor with
+ * REPLICAOF NO ONE. Then it announces the new master to all sentinels with a Sentinel hello message.
  */
 import type { Address, MemberFact } from "../../model/facts.ts";
 import type { HandoverAction } from "../../model/plan.ts";
@@ -39,8 +39,8 @@ export async function byVotes(
   const why = await extend([successor]);
   if (why !== undefined) return { done: false, why };
   const master = serverOf(context, successor);
-  // On an error, roll back the successor too: the promotion may have worked, with only the reply lost. The rollback
-  // loses no writes, because neither the Service nor a sentinel has sent clients to the successor.
+  // After an error, the promotion may still have succeeded, so `changed` tells the caller to roll the successor back.
+  // The rollback loses no writes, because neither the Service nor a sentinel has sent clients to the successor.
   const problem = await makeMaster(master);
   if (problem !== undefined) return { done: false, why: problem, changed: [master] };
   stopwatch.mark("promoted");

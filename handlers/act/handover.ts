@@ -56,8 +56,8 @@ export async function handover(context: ActContext, action: HandoverAction): Pro
 }
 
 /**
- * Reports the hand-over and stores its timeline. Do not pass a MemberFact to this function: it can wait for minutes,
- * and would keep that large object in memory.
+ * Reports the hand-over and stores its timeline. This function can wait for minutes, and its arguments stay in memory
+ * meanwhile. So it must not take a MemberFact, which can be large.
  */
 async function settle(
   context: ActContext,

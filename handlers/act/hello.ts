@@ -1,7 +1,7 @@
 /**
- * Announces a new master to the sentinels with the hello message that they use among themselves, and checks the result
- * (sentinel.c, sentinelProcessHelloMessage; ADR 0001). A sentinel accepts the master in a hello only if the hello has a
- * higher epoch than the sentinel. So a hello never undoes a newer election.
+ * Announces a new master to the sentinels with Sentinel's own hello message, and checks the result (ADR 0001). A
+ * sentinel accepts the announced master only if the hello's epoch is higher than the sentinel's `config-epoch`
+ * (sentinel.c, sentinelProcessHelloMessage). So a hello never undoes a newer election.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact, Monitored, PeerSeen } from "../../model/facts.ts";

@@ -1,6 +1,6 @@
 /**
- * Measures the steps of a change of master. The last timelines are stored on the master Service, so they survive a
- * restart of redis-ha.
+ * Records the steps of a change of master and their times in a timeline. The most recent timelines are stored on the
+ * master Service, so they survive a restart of redis-ha.
  */
 import type { Kube } from "../../kube/client.ts";
 import { isConflict } from "../../kube/error.ts";

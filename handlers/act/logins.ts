@@ -90,7 +90,7 @@ async function sentinelLogin(
   };
 }
 
-/** Reads the reply of ACL GETUSER, a flat list of names and values. undefined: the reply is something else. */
+/** Parses the reply of ACL GETUSER, a flat list of names and values. Returns undefined for any other reply. */
 function acceptedBy(reply: unknown, groupHashes: readonly string[]): { passwords: readonly string[]; open: boolean } | undefined {
   if (!Array.isArray(reply)) return undefined;
   const words = (name: string): string[] | undefined => {
@@ -114,7 +114,9 @@ export const accept = async ({ link }: LinkedLogin, hashes: readonly string[]): 
 export const refuse = async ({ link }: LinkedLogin, hashes: readonly string[]): Promise<unknown> =>
   await link.call(["ACL", "SETUSER", "default", ...hashes.map((hash) => `!${hash}`)]);
 
-/** Makes a server log in to the others with this password. A Redis keeps its connections; a sentinel connects again. */
+/**
+ * Sets the password with which a server logs in to other servers. A Redis keeps its connections. A sentinel reconnects.
+ */
 export async function use({ link, part }: LinkedLogin, password: string, masterName: string): Promise<void> {
   if (part === "redis") {
     await link.call(["CONFIG", "SET", "masterauth", password]);

@@ -1,6 +1,6 @@
 /**
- * Writes what people and Kubernetes see: role label, deletion cost and readiness gate of the pods, and annotations of
- * the master Service, such as the master record.
+ * Writes the role label, deletion cost and readiness gate of the pods. Also writes annotations of the master Service,
+ * such as the master record.
  */
 
 import { isConflict, isNotFound } from "../../kube/error.ts";
@@ -13,7 +13,7 @@ import { haltText } from "../service/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
 import { recordOf } from "./route-service.ts";
 
-/** When a ReplicaSet scales down, it deletes Ready pods with a low cost first. So the master is deleted last. */
+/** Among Ready pods, a ReplicaSet that scales down deletes those with a low cost first. The master gets a high cost. */
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const COST = { master: "1000", replica: null } as const;
 
@@ -78,7 +78,7 @@ export async function claim(context: ActContext, action: ClaimAction): Promise<A
   return writeRecord(context, recordOf(action.pod, 0, CLAIM_REASON, "", new Date().toISOString()));
 }
 
-/** Writes the record only. The selector stays, because no master is confirmed yet. */
+/** Writes the master record. Does not change the Service's selector, because no master is confirmed yet. */
 export async function restoreRecord(context: ActContext, { pod, address, epoch }: RestoreRecordAction): Promise<ActResult> {
   const since = new Date().toISOString();
   const record =

@@ -15,8 +15,8 @@ export async function firstEqual(
   old: Link,
   candidates: readonly MemberFact[],
 ): Promise<MemberFact | undefined> {
-  // Give the first candidate some time to catch up before accepting another. The list starts with the pod that is most
-  // likely to stay, such as a pod of the newest revision.
+  // Give the first candidate some time to catch up before accepting another. That pod is the least likely to be
+  // replaced soon, for example because it has the newest revision.
   const preferFirstUntil = performance.now() + TRANSFER.equalMs / 3;
   const at = await askUntil(old, linksOf(context, candidates), (equal) => {
     const first = equal.indexOf(true);

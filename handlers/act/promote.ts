@@ -32,7 +32,7 @@ import { isMaster, replicationIdOf, untilAttached } from "./redis.ts";
 import { writeRoute } from "./route-service.ts";
 import { winVotes } from "./votes.ts";
 
-/** How long `settle` waits for the EndpointSlice, to record the time in the timeline. */
+/** The maximum time that `settle` waits for the new master to appear in the EndpointSlice, in ms. */
 const ROUTED_MS = 2000;
 const ASK_AGAIN_MS = 10;
 
@@ -147,7 +147,7 @@ async function finish(context: ActContext, action: PromoteAction, promoted: Prom
     : DONE;
 }
 
-/** What `settle` needs. It has no facts about members, because these can be large and `settle` can take minutes. */
+/** The input of `settle`. It has no MemberFact, because that large object could stay in memory for minutes. */
 interface Settling extends Pick<PromoteAction, "reason" | "message"> {
   readonly old: Address | undefined;
   readonly master: Server;
@@ -156,8 +156,8 @@ interface Settling extends Pick<PromoteAction, "reason" | "message"> {
 }
 
 /**
- * Waits for the EndpointSlice, disconnects clients from the old master (it may be reachable after all), and stores the
- * timeline.
+ * Waits until the EndpointSlice lists the new master, and reports the promotion. Then disconnects the clients of the
+ * old master, if that server is reachable. Finally waits for the replicas to attach, and stores the timeline.
  */
 async function settle(context: ActContext, { reason, message, old, master, replicas, stopwatch }: Settling): Promise<void> {
   await context.endpoints.until((addresses) => addresses.has(master.address.ip), ROUTED_MS);

@@ -68,14 +68,14 @@ export async function isMaster(link: Link | undefined): Promise<boolean> {
 }
 
 /**
- * The server's replication ID (master_replid), for the record on the Service; empty if it does not answer. Each
- * promotion creates a new ID.
+ * Returns the server's replication ID (master_replid) for the master record. Each promotion creates a new ID. Returns
+ * "" if the server does not answer.
  */
 export async function replicationIdOf({ link }: Server): Promise<string> {
   return (await replicationOf(link))?.get("master_replid") ?? "";
 }
 
-/** How long, and how often, to ask whether the replicas follow. */
+/** The timeout and the polling interval of `untilAttached`. */
 const ATTACHED_MS = 10_000;
 const ATTACHED_POLL_MS = 50;
 

@@ -20,8 +20,8 @@ export async function release(context: ActContext, { member, outsider }: Release
   const copy = { name: outsider.pod, address: outsider.address, link };
   const stopwatch = new Stopwatch("handover", "release", old.name);
   /**
-   * Promotes the plain server, and points the Service back to the workload's pods. Both must happen before the old
-   * master is demoted. After the demotion its pod exits, and no rollback is possible.
+   * Promotes the plain server, and points the Service back to the workload's pods. Both steps must finish before the
+   * old master is demoted. After the demotion, the old master's pod exits, and no rollback is possible.
    */
   const promote = async (paused: Paused): Promise<Promoted | NotPromoted> => {
     // An earlier release was interrupted after it had promoted the plain server and given the Service back. Only the

@@ -1,6 +1,6 @@
 /**
- * Reads INFO replication for an action, and returns only a few short fields. The result must be small, because an
- * action may keep it during a long wait, and it does not count against any memory budget.
+ * Reads INFO replication for an action, and returns only a few short fields. The result must be small, because no
+ * memory budget counts it and an action may keep it during a long wait.
  */
 import { copyOf } from "../../model/short.ts";
 import type { Link } from "../observe/link.ts";
@@ -16,13 +16,16 @@ const FIELDS = [
   "slave_repl_offset",
 ] as const;
 const OTHER_LINES = new RegExp(`(?!(${FIELDS.join("|")}):)`, "y");
-/** The longest value, in characters. An ID has 40, and an IP address at most 45. */
+/** The maximum length of a value, in characters. A replication ID has 40, and an IP address has at most 45. */
 const LONGEST = 64;
 
 export type ReplicationField = (typeof FIELDS)[number];
 export type Replication = ReadonlyMap<string, string>;
 
-/** Returns the FIELDS of INFO replication. undefined: there is no link, or no answer within `withinMs`. */
+/**
+ * Returns the FIELDS of INFO replication. Returns undefined if there is no link, or if the command fails or takes
+ * longer than `withinMs`.
+ */
 export async function replicationOf(link: Link | undefined, withinMs?: number): Promise<Replication | undefined> {
   const info = await link?.call(["INFO", "replication"], withinMs).catch(() => undefined);
   if (info === undefined) return undefined;

@@ -8,8 +8,9 @@ import { sentinelWasElected } from "./elected-sentinel.ts";
 import { agrees } from "./hello.ts";
 
 /**
- * Lifts the pause and returns true if the old master stays master. Returns false, and keeps the pause, if Sentinel has
- * chosen or is choosing another master. New writes would be lost when the policy `fence` demotes the old master.
+ * If the old master stays master, tries to lift the pause and returns true. If Sentinel has chosen or is choosing
+ * another master, keeps the pause and returns false. Without the pause, the old master would accept writes and lose
+ * them when the policy `fence` demotes it.
  */
 export async function resume(
   context: ActContext,
@@ -18,7 +19,7 @@ export async function resume(
   endsAt = performance.now() + TRANSFER.pauseMs,
 ): Promise<boolean> {
   const state = await stateOf(context, old.address, sentinels);
-  // Ask the sentinels before each try: another server may become master while the old master does not answer.
+  // Each retry asks the sentinels again: another server may become master while the old master does not answer.
   const lifted = state === "stays" && (await unpause(old.link));
   // Retry in the background while an election runs, or if CLIENT UNPAUSE failed.
   if (!lifted && state !== "replaced" && performance.now() < endsAt && context.leading())
@@ -33,7 +34,7 @@ async function unpause(link: Link): Promise<boolean> {
   );
 }
 
-/** What the sentinels report about the old master now. A sentinel that does not answer is ignored. */
+/** Asks the sentinels whether the old master is still the master. Ignores a sentinel that does not answer. */
 async function stateOf(
   context: ActContext,
   old: Address,

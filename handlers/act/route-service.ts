@@ -1,6 +1,6 @@
 /**
- * Changes the selector of the master Service and writes the master record, in one conditional patch. Repeats the patch
- * until it succeeds, the Service records a newer master, or a limit below is reached.
+ * Changes the selector of the master Service and writes the master record, in one conditional patch. Retries until the
+ * patch succeeds or the Service records a newer master. MOST_FAILURES and ROUTING.patchMs limit the retries.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isConflict, isNotFound, KubeError } from "../../kube/error.ts";
@@ -74,8 +74,8 @@ async function patchUntilTaken(
   const began = new Date().toISOString();
   /** Whether a try had no clear result: the API server may have applied its patch. */
   let unsure = false;
-  // Report the group's first master (bootstrap) if this call wrote its record. The promotion cannot report it reliably,
-  // because the promoting process may exit or lose the Lease before this patch.
+  // `done` emits the notice Bootstrapped if this call recorded the group's first master. The promotion step cannot emit
+  // the notice reliably, because the handlers process that promotes may exit or lose the Lease before this patch.
   const done = (taken: MasterRecord, byThisProcess = unsure): ActResult => {
     if (byThisProcess && taken.reason === REASON.Bootstrapped && taken.since === began)
       say(REASON.Bootstrapped, firstMasterMessage(pod));
@@ -87,7 +87,7 @@ async function patchUntilTaken(
     const before = service.record;
     if (before !== undefined && before.epoch > epoch && before.uid !== pod.uid && attempt > 0)
       return refused(`the Service already records epoch ${before.epoch}`);
-    // The other process of redis-ha, or an earlier try, has moved the Service already. Keep its reason and time.
+    // Another handlers replica, or an earlier try, has already updated the Service. Keep the recorded reason and time.
     if (attempt > 0 && before !== undefined && isRouted(service, group, pod, epoch)) return done(before);
     // Keep `reason` and `since` if this pod is already recorded as master. If the record is only a claim (the pod was
     // chosen as first master), this patch makes it the first real record.
@@ -149,7 +149,7 @@ function isRouted(service: ServiceFact, group: GroupId, pod: PodFact, epoch: num
   return recorded && !isClaim(record) && whyNotRouted(service, group, pod) === undefined;
 }
 
-/** Moves the Service, then disconnects the clients of the old master. */
+/** Points the master Service to the new master, then disconnects the old master's clients in the background. */
 export async function route(context: ActContext, action: RouteAction): Promise<ActResult> {
   const { pod, epoch, reason, replid, previous, since } = action;
   const stopwatch = new Stopwatch("sentinel", reason, previous === undefined ? "" : nameAt(context.facts, previous), since);
@@ -158,16 +158,16 @@ export async function route(context: ActContext, action: RouteAction): Promise<A
     stopwatch.mark("patched");
     stopwatch.timeline.to = pod.name;
     stopwatch.timeline.outcome = result.outcome;
-    context.background(follow(context, pod.ip ?? "", previous, stopwatch));
+    context.background(cutOldClients(context, pod.ip ?? "", previous, stopwatch));
   }
   return result;
 }
 
 /**
- * Disconnects the clients of the old master. Any process of redis-ha may do this, but only the leader stores the
+ * Disconnects the clients of the old master. Any replica of the handlers may do this, but only the leader stores the
  * timeline. Repairing a selector does not change the master, so a repair gets no timeline.
  */
-async function follow(context: ActContext, to: string, previous: Address, stopwatch: Stopwatch): Promise<void> {
+async function cutOldClients(context: ActContext, to: string, previous: Address, stopwatch: Stopwatch): Promise<void> {
   if (await cutAfterRouting(context, to, previous)) stopwatch.mark("cut");
   const repaired = stopwatch.timeline.cause === REASON.SelectorRepaired;
   if (context.leading() && !repaired) context.recordTimeline(stopwatch.timeline);

@@ -55,7 +55,7 @@ export async function monitor(context: ActContext, action: MonitorAction): Promi
 }
 
 /**
- * Makes a sentinel list the other sentinels that watch the same master. Sentinels normally find each other through the
+ * Tells a sentinel about the other sentinels that watch the same master. Sentinels normally find each other through the
  * master, but the master may be down.
  */
 async function meetPeers(context: ActContext, { member, master }: MonitorAction): Promise<void> {
@@ -86,9 +86,9 @@ const PERIOD = { pingPeriodMs: "ping-period", infoPeriodMs: "info-period" } as c
 >;
 
 /**
- * Updates a sentinel's settings and its PING and INFO periods. The settings always include the password, because
- * redis-ha cannot read it back to check it. Setting the password causes a harmless reconnect (sentinel.c,
- * dropInstanceConnections).
+ * Updates a sentinel's settings and its PING and INFO periods, and removes the masters in `action.remove`. Each
+ * SENTINEL SET includes the password, because redis-ha cannot read the password back to check it. Setting the password
+ * causes a harmless reconnect (sentinel.c, dropInstanceConnections).
  */
 export async function setSentinel(context: ActContext, action: SetSentinelAction): Promise<ActResult> {
   const link = sentinelLink(context, action.member);
@@ -123,7 +123,7 @@ function optionsOf(settings: Partial<SentinelSettings>): string[] {
   });
 }
 
-/** How this sentinel logs in to Redis. */
+/** Returns the SENTINEL SET options for the credentials with which this sentinel logs in to Redis. */
 function authentication({ links: { password, own } }: ActContext, { pod }: MemberFact): string[] {
   if (pod.settings.users !== undefined && own !== undefined) return ["auth-user", own.username, "auth-pass", own.password];
   return password === undefined ? [] : ["auth-pass", password];
@@ -184,7 +184,7 @@ export async function sentinelFailover(context: ActContext, action: SentinelFail
 }
 
 /**
- * Stops the process with SHUTDOWN. The kubelet restarts the container, and the sentinel continues with its saved
+ * Stops the sentinel with SHUTDOWN. The kubelet restarts the container, and the sentinel continues with its saved
  * configuration.
  */
 export async function restartSentinel(context: ActContext, action: RestartSentinelAction): Promise<ActResult> {
@@ -200,14 +200,14 @@ export async function restartSentinel(context: ActContext, action: RestartSentin
 }
 
 /**
- * Prevents writing a pod's slot twice. If the watch lags, the pod fact does not show the written slot yet, and the
- * policy repeats the action after `SENTINELS.slotSeenMs`.
+ * The pod facts for which `giveSlot` has written a slot. If the watch lags, a fact does not show the slot yet, and the
+ * policy repeats the action after `SENTINELS.slotSeenMs`. This set prevents a second write.
  */
 const gotSlot = new WeakSet<GiveSlotAction["pod"]>();
 
 /**
- * Writes the slot to the pod, where the sentinel's boot script waits for it (downward API). The patch is conditional,
- * so it does not overwrite a slot that another process of redis-ha has written meanwhile.
+ * Writes the slot to a pod annotation, which the sentinel's boot script reads through the downward API. The patch is
+ * conditional, so it does not overwrite a slot that another process of redis-ha has written meanwhile.
  */
 export async function giveSlot(context: ActContext, action: GiveSlotAction): Promise<ActResult> {
   const { namespace } = context.group;

@@ -19,28 +19,28 @@ import { replicationIdOf } from "./redis.ts";
 import { resume } from "./resume.ts";
 import { writeRoute } from "./route-service.ts";
 
-/** What differs between a hand-over, an adoption and a release. */
+/** The parts of a transfer that differ between a hand-over, an adoption and a release. */
 export interface Transfer {
   readonly old: Server & { readonly link: Link };
   readonly stopwatch: Stopwatch;
-  /** the sentinels that watch the group, and how many are a majority */
+  /** the sentinels that watch the group */
   readonly sentinels: readonly MemberFact[];
   readonly majority: number;
   /** Waits until a replica has every byte of the paused master, and promotes that replica. */
   readonly promote: (paused: Paused) => Promise<Promoted | NotPromoted>;
-  /** How long to repeat the demotion of the old master before the next step, in ms. */
+  /** The maximum time to retry the demotion of the old master before the transfer continues, in ms. */
   readonly demoteMs: number;
 }
 
-/** What a promotion may use while the writes of the old master are paused. */
+/** The argument of `Transfer.promote`, which runs while the writes of the old master are paused. */
 export interface Paused {
   readonly old: Link;
   readonly stopwatch: Stopwatch;
-  /** when the pause began, by performance.now() */
+  /** the value of performance.now() at the start of the pause */
   readonly since: number;
   /**
-   * Returns a reason to abort the promotion: the pause may have expired, or this process has lost the Lease. Returns
-   * undefined if the promotion may continue.
+   * Returns a reason to abort the promotion if the pause may have expired, or if this handlers pod has lost the Lease.
+   * Otherwise returns undefined.
    */
   readonly objection: () => string | undefined;
   /**
@@ -57,7 +57,7 @@ export interface Promoted {
   readonly isFinal: boolean;
   /** true: fewer than a majority of the sentinels have confirmed the new master */
   readonly isUnconfirmed?: boolean;
-  /** what the Service is to record; undefined: the Service has moved already */
+  /** the values for the new master record; undefined if the Service has moved already */
   readonly record?: Pick<RouteAction, "pod" | "epoch" | "reason">;
   /** resolves when REPLICAOF was tried on the other replicas */
   readonly following?: Promise<unknown>;
@@ -165,7 +165,7 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
 }
 
 /**
- * Keeps the first pause within Sentinel's `down-after`, in case this process crashes. A longer pause would make the
+ * Keeps the first pause within Sentinel's `down-after`, in case the handlers crash. A longer pause would make the
  * sentinels elect another master while the Service still points to the old master. `extend` prolongs the pause later.
  */
 const firstPause = ({ facts }: ActContext): readonly string[] =>
@@ -187,8 +187,8 @@ function objectionTo(context: ActContext, since: number): string | undefined {
 }
 
 /**
- * Whether the new master stays master although this process has lost the Lease. True if the Service already points to
- * the new master, or if a majority of the sentinels has accepted it.
+ * Whether the new master stays master although this handlers pod has lost the Lease. True if the Service already points
+ * to the new master, or if a majority of the sentinels has accepted the new master.
  */
 async function isKept(context: ActContext, plan: Transfer, { master, record }: Promoted): Promise<boolean> {
   if (record === undefined) return true;
@@ -202,8 +202,8 @@ interface Failure extends Omit<NotPromoted, "done"> {
 }
 
 /**
- * Undoes a transfer: the changed servers follow the old master again, and its pause is lifted. If one of them does not
- * answer, the policies demote it later. The Service still leads to the old master.
+ * Undoes a transfer: makes the `changed` servers follow the old master again, and lifts the old master's pause. If a
+ * changed server does not answer, the policies demote it later. The Service still leads to the old master.
  */
 async function goBack(
   context: ActContext,
@@ -211,7 +211,7 @@ async function goBack(
   since: number,
   { why, changed = [], wasSentReplicaof = false }: Failure,
 ): Promise<NotTransferred> {
-  // Do not roll back if another process may be the leader by now. The rollback could lift a pause that the new leader
+  // Do not roll back if another handlers pod may lead by now. The rollback could lift a pause that the new leader
   // needs for its own transfer.
   const anotherMayLead = !context.leading() && performance.now() - since > LEADERSHIP.marginMs;
   if (anotherMayLead) return { done: false, result: refused(NOT_LEADING) };

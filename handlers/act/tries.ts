@@ -14,7 +14,7 @@ export class Tries<T> {
   readonly #stopped = new AbortController();
   readonly #earlier: Promise<T>[] = [];
 
-  /** Passed to the requests, to abort the ones that are no longer needed. */
+  /** The caller passes this signal to each request, so that `stop` can abort the pending requests. */
   get signal(): AbortSignal {
     return this.#stopped.signal;
   }
@@ -36,7 +36,7 @@ export class Tries<T> {
         throw new Late(`no answer in ${withinMs} ms`);
       }),
     ]);
-    // A failure of this try must not reject later calls of `add`. So turn it into a promise that never settles.
+    // A failure of this try must not reject later calls of `add`. So the stored promise stays pending if the try fails.
     this.#earlier.push(newest.catch(() => new Promise<T>(() => undefined)));
     return await first.finally(() => timer.abort());
   }

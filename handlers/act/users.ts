@@ -8,10 +8,10 @@ export interface UsersStep {
   /** the container was started with `redis-ha.io/users: separate`, so its configuration defines these ACL users */
   readonly startedSeparate: boolean;
   readonly users: Users;
-  /** the passwords of the system user, the present one first */
+  /** the passwords of redis-ha's own user (`USER.system`); the current password comes first */
   readonly passwords: readonly string[];
   /** whether to make a Redis log in to its master as `USER.replica`; false during an adoption or a release */
-  readonly replicates: boolean;
+  readonly setsMasterUser: boolean;
 }
 
 const setUser = (name: string, rules: string, passwords: readonly string[] = []): string[] => [
@@ -23,7 +23,7 @@ const setUser = (name: string, rules: string, passwords: readonly string[] = [])
  * Returns the commands that set the ACL users of one server, without sending them. The commands are idempotent. They
  * disconnect a client only if they delete its user.
  */
-export function userCommands({ part, startedSeparate, users, passwords, replicates }: UsersStep): string[][] {
+export function userCommands({ part, startedSeparate, users, passwords, setsMasterUser }: UsersStep): string[][] {
   if (!startedSeparate && users === "shared") return [["ACL", "DELUSER", USER.system, USER.replica]];
   const commands = [setUser(USER.system, RULES.system, passwords)];
   if (part === "redis") commands.push(setUser(USER.replica, RULES.replica, passwords.map(replicaPassword)));
@@ -31,12 +31,12 @@ export function userCommands({ part, startedSeparate, users, passwords, replicat
   const limited = part === "redis" ? RULES.application : RULES.discovery;
   commands.push(setUser("default", users === "separate" ? limited : RULES.everything));
   const [password] = passwords;
-  if (part === "redis" && replicates && password !== undefined)
+  if (part === "redis" && setsMasterUser && password !== undefined)
     commands.push(["CONFIG", "SET", "masteruser", USER.replica, "masterauth", replicaPassword(password)]);
   return commands;
 }
 
-/** Rejects with the first error. */
+/** Sets the ACL users of one server. If any commands fail, rejects with the first error. */
 export async function setUsers(link: Link, step: UsersStep): Promise<void> {
   for (const answer of await link.all(userCommands(step))) if (answer instanceof Error) throw answer;
 }

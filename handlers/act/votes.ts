@@ -1,6 +1,7 @@
 /**
- * Wins the sentinels' votes with their own protocol: SENTINEL IS-MASTER-DOWN-BY-ADDR with a candidate's ID asks for a
- * vote (sentinel.c, sentinelVoteLeader). A sentinel that has voted starts no election for 2 × failover-timeout.
+ * Lets the handlers take part in a Sentinel election as a candidate. SENTINEL IS-MASTER-DOWN-BY-ADDR with a candidate's
+ * ID asks for a vote (sentinel.c, sentinelVoteLeader). A sentinel that has voted starts no election for 2 ×
+ * failover-timeout.
  */
 import { randomBytes } from "node:crypto";
 import type { MemberFact } from "../../model/facts.ts";
@@ -15,7 +16,7 @@ export type Election =
 
 const MOST_ATTEMPTS = 4;
 
-/** Asks all sentinels to vote in `epoch`. Tries later epochs if the sentinels have already passed `epoch`. */
+/** Asks all sentinels to vote in `epoch`. Retries with a higher epoch if enough answer but too few grant a vote. */
 export async function winVotes(
   context: ActContext,
   sentinels: readonly MemberFact[],
@@ -35,8 +36,8 @@ export async function winVotes(
     granted = votes(ballots);
     if (granted >= needed) return { won: true, epoch: thisEpoch };
     const answered = ballots.filter((ballot) => ballot !== undefined);
-    // Give up if another election is running. A vote for another candidate shows this only after this loop has raised
-    // the epoch (`ahead`). Before that, the vote is usually left over from an old election.
+    // Give up if a sentinel votes for another candidate after this loop has raised the epoch (`ahead`): another
+    // election is running. In the initial epoch, such a vote is usually left over from an old election.
     const foreign = answered.some((ballot) => ballot.leader !== candidate && ballot.leader !== "*" && ballot.epoch >= thisEpoch);
     if (foreign && ahead) return { won: false, electing: true, granted, epoch: thisEpoch };
     // Too few sentinels answered, so retry in the same epoch. A sentinel whose answer was late repeats its vote.
@@ -54,7 +55,7 @@ export interface Ballot {
   readonly epoch: number;
 }
 
-/** Asks one sentinel for its vote. undefined: it cannot be asked, or does not answer in time. */
+/** Asks one sentinel for its vote. Returns undefined if the sentinel is unavailable or gives no valid reply in time. */
 export async function askVote(
   context: ActContext,
   member: MemberFact,

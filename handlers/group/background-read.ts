@@ -9,7 +9,7 @@ export class BackgroundRead {
     return this.#isRunning;
   }
 
-  /** Counts `read` as running until it has ended. `onError` gets its error. */
+  /** Keeps `isRunning` true until `read` settles. Calls `onError` if `read` rejects. */
   track(read: Promise<unknown>, onError: (error: unknown) => void): void {
     this.#isRunning = true;
     read.catch(onError).finally(() => {

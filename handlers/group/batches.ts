@@ -3,7 +3,10 @@
  * servers at once. The process would read the answers too late, and each timeout would start another round (ADR 0080).
  */
 
-/** The most rounds that start in one iteration. At about 5 ms of CPU time each, they cause no request timeouts. */
+/**
+ * The maximum number of rounds that start in one iteration. A round takes about 5 ms of CPU time, so a batch of this
+ * size causes no request timeouts.
+ */
 const BATCH = 4;
 /**
  * The process is overloaded if an iteration of the event loop takes longer than this. The next batch then has at most
@@ -12,8 +15,8 @@ const BATCH = 4;
 const BEHIND_MS = 50;
 
 /**
- * The most rounds of one namespace in a batch while another namespace waits. Without this limit, a tenant could fill
- * every batch by making all its rounds urgent.
+ * The maximum number of rounds of one namespace in a batch while another namespace waits. Without this limit, a tenant
+ * could fill every batch by making all its rounds urgent.
  */
 const OF_ONE_NAMESPACE = BATCH - 1;
 
@@ -23,16 +26,16 @@ interface Round {
 }
 
 export class Batches {
-  /** by namespace, in the order in which the namespaces take turns */
+  /** the waiting rounds of each namespace, in the order in which the namespaces take turns */
   readonly #waiting = new Map<string, Set<Round>>();
   /** the namespace of each round in the present batch */
   #started: string[] = [];
   #startedAt = 0;
 
   /**
-   * Resolves when the round may start; undefined: it may start at once. Urgent rounds come first, and namespaces take
-   * turns.
-   * @param isUrgent asked for each batch, because a master can fail while the round waits
+   * Returns undefined if the round may start at once. Otherwise returns a promise that resolves when the round may
+   * start. Urgent rounds come first, and namespaces take turns.
+   * @param isUrgent is called again for each batch, because a master can fail while the round waits
    */
   enter(namespace: string, isUrgent: () => boolean): Promise<void> | undefined {
     const mustWait = this.#started.length === BATCH || (this.#waiting.size > 0 && !isUrgent());

@@ -19,7 +19,7 @@ import type { GroupOptions } from "./source.ts";
 export interface CarriedOut {
   /** the actions changed the facts: start another round at once */
   readonly again: boolean;
-  /** what the memory keeps about failures */
+  /** the changes to the group's memory: the retry times and the number of promotions tried */
   readonly memory: Partial<Memory>;
 }
 
@@ -48,8 +48,8 @@ export class CarryOut {
 
   async run(actions: readonly Action[], facts: GroupFacts, before: Memory): Promise<CarriedOut> {
     const context = this.#context();
-    // Rate-limit `recordOnly` routes, which update the master record but not the selector. A malicious master could
-    // trigger such a write in every round by reporting a new replication ID.
+    // Rate-limit `route` actions with `recordOnly`, which update the master record but not the selector. A malicious
+    // master could trigger such a write in every round by reporting a new replication ID.
     const urgent = actions
       .filter(({ kind }) => ACTIONS[kind].phase === "first")
       .filter((action) => action.kind !== "route" || !action.recordOnly || this.#mayWrite());
@@ -121,7 +121,8 @@ export class CarryOut {
       },
       leading: () => source.leading() && source.term() === term,
       say: (reason, message, fields) => {
-        // For a stopped group, only log. A report would recreate the group's metrics, and nothing would remove them.
+        // If the group's loop has stopped, only log. `report` would recreate the group's metrics, and nothing would
+        // remove them.
         if (this.#links.isClosed) this.#notifier.log(reason, message, fields, "warn");
         else this.#notifier.report(reason, message, fields);
       },

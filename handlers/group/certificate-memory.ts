@@ -20,7 +20,7 @@ export class CertificateMemory {
   readonly #onRefused: (() => void) | undefined;
   #hasCertificates = false;
 
-  /** @param onRefused called when a connection does not fit */
+  /** @param onRefused called when a connection would exceed the namespace's memory limit */
   constructor(room: MemoryRoom, namespace: string, onRefused?: () => void) {
     this.#room = room;
     this.#holding = { namespace, used: 0, reserved: 0 };
@@ -36,14 +36,14 @@ export class CertificateMemory {
     if (!this.#room.resize(this.#holding, extraBytes(characters))) return false;
     this.#hasCertificates = characters > 0;
     // Adding 0 bytes recomputes the reservation for connections. It shrinks if the group has no certificates left.
-    return this.addConnections(0);
+    return this.addConnectionBytes(0);
   }
 
   /**
    * Adds `bytes` (may be negative) to the memory of the connections. Returns false if the namespace would exceed its
    * limit. Freed bytes stay reserved while the group has certificates, so that the group can always reconnect.
    */
-  addConnections(bytes: number): boolean {
+  addConnectionBytes(bytes: number): boolean {
     const { used, reserved } = this.#connections;
     const fits = this.#room.resize(this.#connections, used + bytes, false, this.#hasCertificates ? reserved : 0);
     if (!fits) this.#onRefused?.();

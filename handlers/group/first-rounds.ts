@@ -1,17 +1,17 @@
 /**
- * Starts the first rounds of groups, each of which reads Secrets and opens connections. The namespaces take turns, so a
- * tenant with thousands of groups does not delay the others (ADR 0088).
+ * Limits how many groups start at once, because a group's first round reads Secrets and opens connections. The
+ * namespaces take turns, so a tenant with thousands of groups does not delay the others (ADR 0088).
  */
 import { ROUTINE } from "../../model/timing.ts";
 
 type Start = () => void;
 
 export class FirstRounds {
-  /** by namespace, in the order of their turns */
+  /** The callbacks of the waiting groups, by namespace. The first namespace in the map has the next turn. */
   readonly #waiting = new Map<string, Set<Start>>();
   readonly #running = new Map<Start, NodeJS.Timeout>();
 
-  /** Calls `start` when its turn has come. With few groups that is at once. */
+  /** Queues a group, and calls `start` when the group's turn comes. With few groups, there is no wait. */
   add(namespace: string, start: Start): void {
     this.#waiting.set(namespace, (this.#waiting.get(namespace) ?? new Set<Start>()).add(start));
     this.#startNext();

@@ -17,11 +17,14 @@ import type { GroupOptions } from "./source.ts";
 const ALGORITHM = "aes-256-gcm";
 const LENGTH = { key: 32, nonce: 12, tag: 16 } as const;
 
-/** Caps the list by dropping passwords from its middle. Each password that redis-ha tries costs a new connection. */
+/**
+ * Keeps at most `PASSWORDS.most` passwords: the first ones and the last ones. The number is limited because redis-ha
+ * opens a new connection for each password that it tries.
+ */
 export const limited = (passwords: readonly string[]): readonly string[] =>
   passwords.toSpliced(PASSWORDS.most / 2, passwords.length - PASSWORDS.most);
 
-/** Validates a decrypted entry. A tenant can read the encryption key, and so could forge the list. */
+/** Validates a decrypted password. A tenant can read the encryption key, and so could forge the annotation. */
 const isPassword = (one: unknown): one is string => typeof one === "string" && one.length <= PASSWORDS.bytes;
 
 /** Returns the passwords, encrypted, in base64. */

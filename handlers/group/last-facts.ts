@@ -1,4 +1,4 @@
-/** Frees stale data in a group's cached facts, so that no data stays in memory outside the limits (ADR 0083). */
+/** Removes data from a group's cached facts when the namespace's memory budget no longer counts it (ADR 0083). */
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 

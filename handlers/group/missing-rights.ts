@@ -19,8 +19,8 @@ import type { GroupOptions } from "./source.ts";
 const INSTALL_AGAIN = "redis-ha install, or helm upgrade";
 
 /**
- * Returns the notice about a missing right; undefined: the error has another cause. redis-ha may have rights in chosen
- * namespaces only (docs/security.md).
+ * Returns the notice about a missing RBAC right, or undefined if the error has another cause. An administrator can
+ * limit the rights of redis-ha to chosen namespaces (docs/security.md).
  */
 export function missingRight(error: unknown, options: GroupOptions): Notice | undefined {
   if (!lacksRight(error)) return undefined;
@@ -44,7 +44,7 @@ export function grantCommand(namespace: string, handlersNamespace: string): stri
   return `${create} --clusterrole=${GROUPS_ROLE} ${account}`;
 }
 
-/** The name of the Secret that the API server did not let redis-ha read; undefined: the error has another cause. */
+/** Returns the name of the Secret that redis-ha was forbidden to read, or undefined for any other error. */
 export const refusedSecret = (error: unknown): string | undefined =>
   lacksRight(error) ? /secrets "([^"]+)" is forbidden: .* cannot get resource "secrets"/.exec(error.message)?.[1] : undefined;
 

@@ -1,6 +1,7 @@
 /**
- * Reports what happens in a group. Every process of redis-ha finds the same conditions, so only the leader writes
- * Events about conditions. The Event about an action comes from the process that took the action.
+ * Reports what happens in a group. Each replica of the handlers (a "process" in this file) finds the same conditions,
+ * so only the leader writes Events about conditions. The Event about an action normally comes from the process that
+ * took the action.
  */
 import { steadyNow } from "../../model/clock.ts";
 import type { Notice } from "../../model/plan.ts";
@@ -39,8 +40,8 @@ const MOST_REPORTED = 200;
 const RATE = { reports: 100, periodMs: 60_000 } as const;
 
 /**
- * The most objects that get an Event for one report. Without this limit, a group with one workload per pod would cause
- * one Event per pod.
+ * The maximum number of objects that get an Event for one report. Without this limit, a group with one workload per pod
+ * would cause one Event per pod.
  */
 const MOST_INVOLVED = 16;
 
@@ -52,9 +53,9 @@ interface Reported {
 
 export class GroupNotifier {
   readonly #options: Pick<GroupOptions, "reporter" | "log" | "group" | "source" | "output">;
-  /** by reason, and by subject if a reason can apply to several objects at once */
+  /** the conditions that were already reported. The key is the reason, plus the subject if there is one */
   readonly #reported = new Map<string, Reported>();
-  /** the number of reports in the present period */
+  /** the number of reports of each kind in the current period of RATE */
   readonly #counts = new Map<ReportKind, number>();
   #periodEndsAt = Number.NEGATIVE_INFINITY;
 
@@ -71,7 +72,7 @@ export class GroupNotifier {
 
   /**
    * Reports a condition once, and again when its text changes. A process that becomes the leader repeats its warnings.
-   * Only a leader writes their Events, and there may have been no leader the first time.
+   * If there was no leader when a warning first appeared, no process has written its Event yet.
    */
   raise(notice: Notice, subject?: string): void {
     const [reason, message] = [notice.reason, short(notice.message)];
@@ -92,7 +93,7 @@ export class GroupNotifier {
     this.#reported.delete(keyOf(reason, subject));
   }
 
-  /** Reports something that was done. */
+  /** Reports an action. Unlike `raise`, this method does not skip a repeated message. */
   report(reason: Reason, message: string, fields?: Readonly<Record<string, unknown>>): void {
     if (this.#admit(reason)) this.#send(reason, message, !BY_EVERY_PROCESS.has(reason) || this.#options.source.leading(), fields);
   }

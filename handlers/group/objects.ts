@@ -1,4 +1,4 @@
-/** Makes sure that a group's Secret and Services exist and its password is known, before anything else happens. */
+/** Prepares a group for each round: makes sure that its Secret and Services exist, and reads its password. */
 import type { GroupFacts, PodFact, ServiceFact } from "../../model/facts.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -22,9 +22,8 @@ import { GroupTls } from "./tls.ts";
 import { GroupUsers } from "./users.ts";
 
 /**
- * Opens the NetworkPolicy to the whole namespace while a workload leaves redis-ha (the policy `release`). The
- * workload's new pods (outsiders) must copy the data from the group. The setting `labelled` would block them, because
- * they lack the client label.
+ * Opens the NetworkPolicy to the whole namespace while a workload leaves redis-ha. The workload's new pods (outsiders)
+ * must copy the data from the group. `network-policy: labelled` would block them, because they lack the client label.
  */
 function openForOutsiders(settings: GroupSettings): GroupSettings {
   return settings.networkPolicy === "labelled" ? { ...settings, networkPolicy: "namespace" } : settings;
@@ -61,7 +60,7 @@ export class GroupObjects {
     this.#networkPolicy = new Reconciler(options, notifier);
   }
 
-  /** Why nothing can be done for this group; undefined: nothing prevents it. */
+  /** The reason why the handlers cannot manage this group, or undefined if they can. */
   get halted(): Notice | undefined {
     return this.#invalid ?? this.#secret.halted ?? this.#system.halted ?? this.#problem ?? this.#services.halted;
   }
@@ -71,7 +70,7 @@ export class GroupObjects {
     return this.#secret.known;
   }
 
-  /** The logins of redis-ha for pods with separate users, the newest first. */
+  /** The credentials with which redis-ha logs in to pods that have `users: separate`, the newest first. */
   get systemLogins(): readonly UserCredential[] {
     return this.#system.logins;
   }
@@ -95,7 +94,7 @@ export class GroupObjects {
   /**
    * Makes sure that Secret and Services exist and the password is known. Returns whether the round can go on. If not,
    * the reason is reported, and the next round tries again.
-   * @param before the facts of the previous round: if a server refused the password there, the Secret is read again
+   * @param before the facts of the previous round. If they show a refused password, the Secret is read again
    */
   async ensure(pods: readonly PodFact[], settings: GroupSettings, before: GroupFacts | undefined): Promise<boolean> {
     const { group, source, handlersNamespace } = this.#options;

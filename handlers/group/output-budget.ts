@@ -1,6 +1,7 @@
 /**
- * Limits the background writes to the API server and the log lines of one namespace. Hostile servers can cause both in
- * every round, and all namespaces share the log and the API account of redis-ha.
+ * Limits each namespace's background writes to the API server and its reports (Events and log lines). A hostile Redis
+ * or sentinel can cause writes and reports in every round. All namespaces share the log and the API account of
+ * redis-ha.
  */
 import { steadyNow } from "../../model/clock.ts";
 import type { Reason } from "../../model/reasons.ts";

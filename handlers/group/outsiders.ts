@@ -36,7 +36,7 @@ export class Outsiders {
   /**
    * Returns the outsiders, or undefined if the caller must end the round. That happens after `stop`, and after a failed
    * search in a group without a master record.
-   * @param before the facts of the previous round, if the group had no master there
+   * @param before the facts of the previous round if the group has lost its master, otherwise undefined
    */
   async read(pods: readonly PodFact[], before: GroupFacts | undefined): Promise<Found | undefined> {
     const { source } = this.#options;

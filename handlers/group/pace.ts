@@ -3,7 +3,7 @@
  * slow down the others. A full bucket has enough tokens for all rounds of a failover.
  */
 
-/** `atOnce` rounds may follow each other without a pause. One more round is allowed every `everyMs`. */
+/** By default, the bucket holds `atOnce` tokens and gains one token every `everyMs`. A round costs one token. */
 const PACE = { atOnce: 50, everyMs: 50 } as const;
 
 export class Pace {
@@ -14,7 +14,7 @@ export class Pace {
 
   /**
    * @param at now, in ms since 1970
-   * @param everyMs after this time one more round is allowed
+   * @param everyMs the interval at which the bucket gains one token
    * @param atOnce the size of the bucket
    */
   constructor(at: number, everyMs: number = PACE.everyMs, atOnce: number = PACE.atOnce) {

@@ -17,7 +17,7 @@ type Options = Pick<GroupOptions, "group" | "source">;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
 const CONTROL = /[\u0000-\u001f\u007f]/;
 
-/** Why a running group cannot change to this password; undefined: it can. */
+/** Returns a notice if a running group cannot change to the password `value`. Otherwise returns undefined. */
 export function unusable(value: string, options: Options): Notice | undefined {
   const { name, key } = placeOf(options);
   const stays = "The former password stays in use";
@@ -39,7 +39,10 @@ export const notKept = (why: string, options: Options): Notice => ({
   message: `Secret ${placeOf(options).name} has a new password, but redis-ha could not store the former password. The former password stays in use, and redis-ha tries again every few seconds: ${why}`,
 });
 
-/** The notices while a change is not complete: the user's own ACL rules prevent it, or pods must be restarted. */
+/**
+ * Returns the notices about an unfinished password change. Either the user's own ACL rules block the change, or pods
+ * must be restarted.
+ */
 export function noticesOf(plan: PasswordPlan, options: Options): Notice[] {
   const { name, key } = placeOf(options);
   const { namespace } = options.group;
@@ -60,7 +63,7 @@ export function noticesOf(plan: PasswordPlan, options: Options): Notice[] {
   return [{ reason: REASON.PasswordChanging, message }];
 }
 
-/** Reported once, when only the Secret's password is accepted. */
+/** Returns the message for a finished password change. The message is reported once. */
 export const changedTo = (options: Options): string =>
   `the group accepts only the password in Secret ${placeOf(options).name} from now on`;
 

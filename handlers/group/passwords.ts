@@ -1,7 +1,7 @@
 /**
- * The passwords of a group: the password in the Secret, and old passwords that servers may still accept or use. When
- * the Secret changes, this code first stores all passwords on the master Service (ADR 0063). Then it changes the
- * servers step by step (policies/password.ts, ADR 0062).
+ * Tracks the password in a group's Secret, and old passwords that servers may still accept or use. When the Secret
+ * changes, this code first stores all passwords on the master Service (ADR 0063). Then it changes the servers step by
+ * step (policies/password.ts, ADR 0062).
  */
 import { steadyNow } from "../../model/clock.ts";
 import type { MemberFact } from "../../model/facts.ts";
@@ -17,11 +17,11 @@ import { changedTo, noticesOf, notKept, unusable } from "./password-notices.ts";
 import type { GroupOptions } from "./source.ts";
 
 /**
- * How often to read the servers' passwords while a change only waits for containers to restart. After a new connection
- * they are read at once.
+ * The interval for reading the servers' passwords while a password change only waits for containers to restart. A new
+ * connection to a server triggers an immediate read.
  */
 const LOOK_MS = 10_000;
-/** How long to wait after the master Service could not be written. */
+/** The delay before a retry if the passwords could not be stored on the master Service. */
 const KEEP_AGAIN_MS = 5000;
 
 /** The log message of each step. */
@@ -46,21 +46,21 @@ export class GroupPasswords {
   /** the wanted password first, then older passwords with which a container may have been started */
   #all: readonly string[] = [];
   #inUse: string | undefined;
-  /** this process has read the stored passwords since it started or became the leader */
+  /** whether this process has read the stored passwords since it started or became the leader */
   #readKept = false;
   /** whether this process has read the Secret since it became the leader; an earlier read may be stale */
   #hasReadSecret = false;
   #keeping = false;
   #keepNotBefore = 0;
   #lookedAt = 0;
-  /** the last password plan had steps, or postponed them, so the next round reads the logins again */
+  /** true if the last password plan had steps or postponed steps; the next round then reads the passwords again */
   #unfinished = false;
-  /** this process has seen an unfinished password change, and must report its end */
+  /** true if this process has seen an unfinished password change, and has not reported its end yet */
   #changing = false;
   /** why the password in the Secret is not used */
   #problem: Notice | undefined;
   #lastingNotices: readonly Notice[] = [];
-  /** the hash of the auth-pass that this process set, by sentinel connection; auth-pass cannot be read back */
+  /** maps a sentinel connection to the hash of the auth-pass that this process set; Sentinel does not reveal it */
   #given = new WeakMap<object, string>();
 
   constructor(options: GroupOptions, notifier: GroupNotifier) {
@@ -77,7 +77,7 @@ export class GroupPasswords {
     return this.#inUse;
   }
 
-  /** Other passwords that a server may accept from redis-ha. */
+  /** All known passwords except `inUse`. A server may accept one of them when redis-ha logs in. */
   get others(): readonly string[] {
     return this.#all.filter((one) => one !== this.#inUse);
   }
@@ -87,7 +87,10 @@ export class GroupPasswords {
     return this.#problem === undefined ? this.#lastingNotices : [this.#problem];
   }
 
-  /** The last known password of the Secret; undefined: none was stored. Rejects with the API server's errors. */
+  /**
+   * Returns the password that the group should have, without reading the Secret. Returns undefined if none is known.
+   * Rejects if the stored passwords cannot be read from the API server.
+   */
   async last(): Promise<string | undefined> {
     if (!this.#readKept) {
       const kept = await this.#kept.read();

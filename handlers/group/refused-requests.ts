@@ -1,6 +1,6 @@
 /**
- * Refuses users' requests (promote, handover) for a group that is halted because of a missing Secret. Otherwise the
- * requests would stay on the Service.
+ * Refuses users' requests (promote, handover) for a group that is halted because of a missing Secret. A request is an
+ * annotation on the master Service. Without this refusal, the annotation would stay there unanswered.
  */
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";

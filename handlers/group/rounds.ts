@@ -1,6 +1,7 @@
 /**
- * Decides when the rounds of one group run: one at a time, at once after an event, and otherwise from a queue that all
- * groups share (ADR 0080). A group is calm if it is healthy and has had no event or action for `ROUTINE.calmAfterMs`.
+ * Schedules the rounds of one group, and runs only one round at a time. An event starts a round at once. Periodic
+ * rounds usually wait in a queue that all groups share (ADR 0080).
+ * A group is "calm" if it is healthy and has had no event or action for `ROUTINE.calmAfterMs`.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { steadyNow } from "../../model/clock.ts";
@@ -25,12 +26,12 @@ export interface RoundsOptions {
 export class Rounds {
   readonly #options: RoundsOptions;
   readonly #pace = new Pace(steadyNow());
-  /** when the last event came or the last action ran; undefined: the first round waits for its turn */
+  /** The time of the last event or action. Undefined while the group's first round is still queued. */
   #activeAt: number | undefined;
   #isWanted = false;
-  /** when this group last left the shared queue; undefined: the group is in the queue now */
+  /** The time at which this group last left the shared queue. Undefined while the group is in the queue. */
   #waitedUntil: number | undefined = 0;
-  /** an event has come while the group was calm: its master may have failed */
+  /** True if an event arrived while the group was calm. Such an event can mean that the master has failed. */
   #isDisturbed = false;
   #isRunning = false;
   #isStopped = false;
@@ -64,7 +65,7 @@ export class Rounds {
     this.#activeAt = steadyNow();
   }
 
-  /** When this group last waited in the queue, in ms since 1970; the present time if it waits now. */
+  /** The time at which this group last left the queue, in ms since 1970. The current time if it is still queued. */
   get waitedUntil(): number {
     return this.#waitedUntil ?? steadyNow();
   }

@@ -41,12 +41,12 @@ class Queue {
 }
 
 export class Schedule {
-  /** limits how many rounds start at once; applies to every round, even a round that an event starts */
+  /** limits how many rounds start in one iteration of the event loop; also applies to rounds that an event starts */
   readonly batches = new Batches();
   readonly first = new FirstRounds();
   readonly #queues = { calm: new Queue(ROUTINE.everyMs.calm), unsettled: new Queue(ROUTINE.everyMs.unsettled) };
 
-  /** Calls `start` when its turn has come. With few groups that is at once. */
+  /** Queues `start`, and calls it when its turn comes. With few groups, there is no wait. */
   add(queue: keyof typeof ROUTINE.everyMs, start: Start): void {
     this.remove(start);
     this.#queues[queue].add(start);

@@ -1,6 +1,6 @@
 /**
- * The Secret with the group's password: reads it regularly, creates it for a new group, and restores it if it was
- * deleted while the group runs. passwords.ts carries out a change of the password.
+ * Manages the Secret that holds the group's password. Reads the Secret regularly, creates it for a new group, and
+ * restores it if it is deleted while the group runs. passwords.ts carries out a change of the password.
  */
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
@@ -46,7 +46,7 @@ export class GroupSecret {
     return this.#known?.value;
   }
 
-  /** Why nothing can be done for this group; undefined: nothing prevents it. */
+  /** The notice that explains why the Secret halts the group, or undefined if it does not halt the group. */
   get halted(): Notice | undefined {
     return this.#halted;
   }
@@ -66,8 +66,9 @@ export class GroupSecret {
   }
 
   /**
-   * Reads the Secret if that is due. Returns false if there is no password and none may be created. Rejects after any
-   * other failure, for example if the API server does not answer.
+   * Reads the Secret if a read is due. Returns false if the password is missing and redis-ha must not generate one.
+   * Rejects after any other failure, for example if the API server does not answer.
+   * @param denied whether a Redis or a sentinel has refused the login
    */
   async ensure(pods: readonly PodFact[], settings: GroupSettings, denied: boolean): Promise<boolean> {
     const { log, group, source } = this.#options;

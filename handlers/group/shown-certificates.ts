@@ -1,6 +1,6 @@
 /**
- * Checks which certificate each server of a group presents. Opens new connections for this, because an open connection
- * keeps the old certificate. Only reports; the pods load a renewed certificate by themselves (docker/boot/tls.sh).
+ * Checks which certificate each server of a group presents. The check opens new connections, because an open connection
+ * keeps the old certificate. It changes nothing: the pods load a renewed certificate themselves (docker/boot/tls.sh).
  */
 
 import type { GroupCertificate } from "../../certs/group-certificate.ts";
@@ -60,8 +60,8 @@ export class ShownCertificates {
   }
 
   /**
-   * Called when the Secret has changed: the next `look` checks, and reports when all servers present the new
-   * certificate.
+   * Records that the Secret has changed, so that the next call of `look` starts a check. A notice follows once all
+   * servers present the new certificate.
    */
   renewed(): void {
     this.#pendingSince ??= steadyNow();

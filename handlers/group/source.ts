@@ -22,14 +22,14 @@ import type { CertificateMemory } from "./certificate-memory.ts";
 import type { OutputBudget } from "./output-budget.ts";
 import type { Schedule } from "./schedule.ts";
 
-/** What the group's loop reads from the watches. */
+/** Gives a group's loop access to the data of the Kubernetes watches. */
 export interface GroupSource {
   pods(): readonly PodFact[];
   /** whether the pod still has the address in this fact, according to the newest data of the watch */
   addressState(pod: PodFact): AddressState;
   /** a Service of the group; undefined: there is none with this name, or it is not the group's */
   service(name: string): Service | undefined;
-  /** the same Service as `service` returns for this name, as a fact */
+  /** returns the result of `service(name)`, converted to a fact */
   masterService(name: string): ServiceFact | undefined;
   /** the group's earlier master Services, left over from a change of the annotation `master-service` */
   formerMasterServices(): Service[];
@@ -75,7 +75,7 @@ export interface GroupOptions {
   readonly log: Logger;
   /** the namespace of redis-ha */
   readonly handlersNamespace: string;
-  /** set if this process runs as the separate handlers of one namespace: the name of that namespace */
+  /** the namespace that this process manages as separate handlers; undefined for the shared handlers */
   readonly handlersFor?: string | undefined;
   /** limits the CPU time that the group's namespace may use; default: the group shares no budget with other groups */
   readonly cpu?: CpuBudget;
@@ -85,7 +85,7 @@ export interface GroupOptions {
   readonly replies?: () => ReplyMemory;
   /** limits the memory for the group's certificates; default: no limit */
   readonly certificates?: CertificateMemory;
-  /** the TLS process, for the group's namespace; absent: the group cannot use TLS */
+  /** the namespace's access to the child process that handles TLS; absent if the group cannot use TLS */
   readonly tls?: NamespaceTls;
 }
 

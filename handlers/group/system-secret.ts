@@ -1,6 +1,6 @@
 /**
- * The Secret with the password of redis-ha's own user, for groups with `redis-ha.io/users: separate`: creates it,
- * reads it, and restores it if it was deleted.
+ * Manages the Secret that holds the password of redis-ha's own user, for groups with `redis-ha.io/users: separate`.
+ * Creates the Secret, reads it, and restores it if it was deleted.
  */
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
@@ -18,7 +18,7 @@ import type { GroupNotifier } from "./notifier.ts";
 import { secretPeriodMs } from "./schedule.ts";
 import type { GroupOptions } from "./source.ts";
 
-/** The most logins to keep. A tenant can replace the Secret any number of times. */
+/** The maximum number of logins to keep. A tenant can replace the Secret any number of times. */
 const MOST_LOGINS = 16;
 
 export class SystemSecret {
@@ -40,12 +40,12 @@ export class SystemSecret {
     return this.#logins;
   }
 
-  /** Why nothing can be done for this group; undefined: nothing prevents it. */
+  /** The notice that explains why the Secret halts the group, or undefined if it does not halt the group. */
   get halted(): Notice | undefined {
     return this.#halted;
   }
 
-  /** Call this when the group has no pods left. The next `ensure` reads the Secret again, because it may be deleted. */
+  /** Called when the group has no pods left. The Secret is read again for new pods, because it may be gone by then. */
   onEmpty(): void {
     this.#readAt = Number.NEGATIVE_INFINITY;
     this.#halted = undefined;
@@ -54,6 +54,7 @@ export class SystemSecret {
   /**
    * Reads the Secret, and creates it if it is missing. Returns false if the running pods have a password that redis-ha
    * cannot find out. Rejects if the API server does not answer and no password is known.
+   * @param denied whether a Redis or a sentinel has refused the login
    */
   async ensure(pods: readonly PodFact[], denied: boolean): Promise<boolean> {
     const separate = pods.filter(({ settings, ended }) => settings.users !== undefined && !ended);

@@ -25,7 +25,7 @@ import { secretPeriodMs } from "./schedule.ts";
 import { ShownCertificates } from "./shown-certificates.ts";
 import type { GroupOptions } from "./source.ts";
 
-/** How long to cache a Secret after its last pod is gone, in ms. The server of a deleted pod may still run. */
+/** How long to cache a Secret that no pod references any more, in ms. The server of a deleted pod may still run. */
 const UNUSED_MS = 300_000;
 
 /**
@@ -35,8 +35,8 @@ const UNUSED_MS = 300_000;
 const inTurn = fewAtOnce(2);
 
 /**
- * Passed to the notifier, so that HaltedTlsSuspended is reported only once. The notifier forgets notices without a
- * subject after each round.
+ * The subject of the notice HaltedTlsSuspended. The notifier forgets a notice without a subject after each round, and
+ * would then report it again.
  */
 const SUBJECT = "tls";
 
@@ -49,7 +49,7 @@ interface Known {
   readonly former: { readonly authority: string; readonly until: number } | undefined;
 }
 
-/** What is kept about one Secret. Times are in ms, by `steadyNow`; only `known.former.until` is by `Date.now`. */
+/** The cached state of one Secret. Times are in ms from `steadyNow`, but `known.former.until` is from `Date.now`. */
 interface Entry {
   known?: Known;
   /**
@@ -94,7 +94,7 @@ export class GroupTls {
     this.#shown = new ShownCertificates(notifier, options.log);
   }
 
-  /** How to connect to a server that uses the certificate of this Secret; undefined: not known yet. */
+  /** Returns the TLS client for servers that use this Secret's certificate, or undefined if there is none yet. */
   clientFor(secretName: string): TlsClient | undefined {
     return this.#entries.get(secretName)?.client;
   }
@@ -104,13 +104,13 @@ export class GroupTls {
     return secretName === undefined ? undefined : this.#entries.get(secretName)?.known?.certificate;
   }
 
-  /** Why the group gets no TLS connections; undefined: it gets them, or it has no TLS. */
+  /** The notice that explains why TLS is suspended. Undefined if TLS is not suspended, or the group uses no TLS. */
   get halted(): Notice | undefined {
     const message = this.#isUsed ? this.#options.tls?.suspension() : undefined;
     return message === undefined ? undefined : { reason: REASON.HaltedTlsSuspended, message };
   }
 
-  /** Whether the process that holds the TLS connections is unavailable. Healthy servers may then appear to be down. */
+  /** Whether TLS is unavailable for the group, or has only just come back. Healthy servers may then appear down. */
   get isInterrupted(): boolean {
     return this.#isUsed && this.#options.tls?.isInterrupted() === true;
   }
@@ -199,8 +199,8 @@ export class GroupTls {
   }
 
   /**
-   * Gives the entry a client with this identity, and returns the client. undefined: the certificates exceed the memory
-   * that redis-ha allows for the namespace.
+   * Gives the entry a TLS client with this identity, and returns the client. Returns undefined if the certificates
+   * exceed the namespace's memory limit.
    */
   #keepClient(entry: Entry, identity: Identity): TlsClient | undefined {
     if (isDeepStrictEqual(entry.client?.identity, identity)) return entry.client;

@@ -1,5 +1,5 @@
 /**
- * Gives all servers and sentinels the Redis users that the group needs (ADR 0076), and removes these users when no pod
+ * Gives all servers and sentinels the ACL users that the group needs (ADR 0076), and removes these users when no pod
  * has `redis-ha.io/users: separate` any more. Does nothing for a group that never had this annotation.
  */
 import { steadyNow } from "../../model/clock.ts";
@@ -16,7 +16,7 @@ import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
 import type { SystemSecret } from "./system-secret.ts";
 
-/** How long to wait after a failure, and how often the users are set again while the group's state is not `ok`. */
+/** The delay before a server's users are set again. It applies after a failure, and while the group is not `ok`. */
 const AGAIN_MS = 5000;
 
 const MESSAGE = {
@@ -75,7 +75,7 @@ export class GroupUsers {
         if (!isDue(done, users, link, settled)) return done?.users === users;
         const passwords = this.#secret.logins.map(({ password }) => password);
         const startedSeparate = pod.settings.users !== undefined;
-        return await this.#give(link, pod.name, { part, startedSeparate, users, passwords, replicates: !outsiders });
+        return await this.#give(link, pod.name, { part, startedSeparate, users, passwords, setsMasterUser: !outsiders });
       }),
     );
     Promise.all(steps)

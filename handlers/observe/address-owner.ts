@@ -10,9 +10,10 @@ import { ADDRESS } from "../../model/timing.ts";
 import { flatFields } from "./replies.ts";
 
 /**
- * held: the pod has the address.
- * left: the pod has ended, is gone, has no sandbox or has another address.
- * unknown: the handlers' cached copy of the pod is stale.
+ * Whether a pod still has its IP address.
+ * - "held": the pod has the address.
+ * - "left": the pod has ended, is gone, has no sandbox or has another address.
+ * - "unknown": the handlers' cached copy of the pod is stale.
  */
 export type AddressState = "held" | "left" | "unknown";
 
@@ -20,13 +21,13 @@ export type AddressState = "held" | "left" | "unknown";
 export interface AddressOwner {
   /** whether the pod still has the address. Must be current even if a tenant delays the rounds of the group */
   readonly state: () => AddressState;
-  /** the pod UID in the server's boot report; absent: the server has no boot report, for example a sentinel */
+  /** the pod UID that the server's boot report must contain; absent for a server without one, such as a sentinel */
   readonly uid?: string;
 }
 
 /**
- * The AddressOwner for a pod that the handlers list but do not watch. The pod could end unnoticed, so its state becomes
- * "unknown" when the last list is older than ADDRESS.listedMs.
+ * Returns the AddressOwner for a pod that the handlers read with list requests and do not watch. The pod could end
+ * unnoticed, so its state becomes "unknown" when `listedAt` is more than ADDRESS.listedMs ago.
  * @param listedAt returns the start time of the latest list request that returned this pod
  */
 export const listedOwner = (uid: string, listedAt: () => number): AddressOwner => ({

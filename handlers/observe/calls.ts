@@ -67,8 +67,10 @@ const BEFORE_PASSWORD = /^(masterauth|requirepass|auth-pass|sentinel-pass)$/i;
 const ACL_PASSWORD = /^[#!<>]/;
 
 /**
- * Limits the CPU time for redacting one error. `text`: the length of the result. `compared`: how many characters of
- * each password are compared. `secrets`: if a command has more passwords, the whole message is hidden.
+ * These limits bound the CPU time for redacting one error.
+ * - `text`: the maximum length of the result.
+ * - `compared`: the maximum number of characters of each password that are compared.
+ * - `secrets`: the maximum number of passwords. If a command has more, the whole message is hidden.
  */
 const MOST = { text: 512, compared: 64, secrets: 32 } as const;
 const HIDDEN = "(secret)";

@@ -10,8 +10,8 @@ export interface Peer {
 }
 
 /**
- * Receives bytes, which are valid only during the call. Returns how many ms to wait before the next read. Infinity:
- * wait until the socket is resumed.
+ * Receives bytes, which are valid only during the call. Returns the delay in ms before the next read. If it returns
+ * Infinity, reading stops until the socket is resumed.
  */
 export type Receiver = (bytes: Buffer) => number;
 

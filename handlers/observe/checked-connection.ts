@@ -1,6 +1,6 @@
 /**
- * The connection under an ioredis client. It passes on only complete, valid replies to commands that the client has
- * sent. Any other data closes the connection, because it could make ioredis throw an uncaught error (reply-reader.ts).
+ * Checks the data from a server before ioredis reads it. ioredis receives only complete, valid replies that it expects.
+ * Any other data closes the connection, because it could make ioredis throw an uncaught error (reply-reader.ts).
  */
 
 import type { Socket } from "node:net";
@@ -81,6 +81,7 @@ function open(target: Target, client: () => Redis): Socket {
   const reader = new ReplyReader();
   const waitAfter = costLimit();
   const countWaiting = target.memory?.countWaiting();
+  /** the estimated size of the current batch: all replies since the client's command queue was last empty */
   let batchBytes = 0;
   const count = (bytes: number): void => {
     batchBytes += bytes;
@@ -137,8 +138,8 @@ function forClient({ bytes }: Reply, client: Redis): Buffer {
 }
 
 /**
- * Why a well-formed reply is not expected now; undefined: it is expected. In several of these cases ioredis 6.0.0 would
- * throw an error that no caller can catch (DataHandler.js).
+ * Returns the reason why a well-formed reply is unexpected, or undefined if it is expected. Some unexpected replies
+ * would make ioredis 6.0.0 throw an error that no caller can catch (DataHandler.js).
  */
 function problemOf({ bytes, onlyStrings }: Reply, client: Redis): string | undefined {
   if (client.mode === "subscriber")

@@ -4,14 +4,14 @@
  */
 
 /**
- * Matches a stack frame of ioredis' DataHandler. ioredis 6.0.0 rethrows the errors of this class in the next tick
- * (DataHandler.dispatch). The pattern also works in the bundled program, which keeps class names.
+ * Matches a stack frame of the ioredis class DataHandler. If DataHandler throws an error, ioredis 6.0.0 rethrows it in
+ * the next tick (DataHandler.dispatch). The pattern also works in the bundled program, which keeps class names.
  */
 const IN_DATA_HANDLER = /^\s*at (?:async )?DataHandler\./;
 
 /**
- * Whether the part of ioredis that reads replies threw this error. Such an error affects only one connection, which
- * Link replaces. An error thrown in code of redis-ha never counts, even if ioredis called that code.
+ * Whether ioredis threw this error while it read a reply. Such an error affects only one connection, which `Link`
+ * (link.ts) replaces. Returns false for an error thrown in code of redis-ha, even if ioredis called that code.
  */
 export function isClientFault(error: unknown): boolean {
   const first = error instanceof Error ? error.stack?.split("\n").find((line) => /^\s*at /.test(line)) : undefined;

@@ -7,7 +7,12 @@ import { steadyNow } from "../../model/clock.ts";
  */
 export const ATTEMPTS = { atOnce: 1000, everyMs: 4 } as const;
 
-/** "lost": the first attempt after a lost connection. "down": the later attempts. "new": the link was never up. */
+/**
+ * The kind of an attempt to connect:
+ * - "lost": the first attempt after a lost connection.
+ * - "down": each later attempt.
+ * - "new": an attempt of a link that was never up.
+ */
 export type LinkKind = "lost" | "down" | "new";
 
 export class ConnectPace {

@@ -1,15 +1,19 @@
-/** What the error of a connection says about the server. */
+/** Classifies the errors of connections to Redis and Sentinel. */
 import { InvalidReply } from "./reply-reader.ts";
 
 /**
- * refused: nothing listens. timeout: no answer. denied: the server refuses the password, has a foreign certificate, or
- * has no TLS in a group with TLS. invalid: the server sent an invalid reply.
+ * The reason why a connection failed.
+ * - "refused": nothing listens on the port.
+ * - "timeout": the server does not answer, or the error is unknown.
+ * - "denied": the server rejects the credentials, has an untrusted certificate, or has no TLS in a group with TLS.
+ * - "invalid": the server sent an invalid reply.
  */
 export type ConnectionFault = "refused" | "timeout" | "denied" | "invalid";
 
 /**
- * The error codes of a TLS connection (ADR 0102). `process`: the TLS process is not available. `memory`: the namespace
- * has no memory left for another TLS connection.
+ * The error codes that redis-ha defines for TLS connections (ADR 0102).
+ * - `process`: the child process that opens the TLS connections is not available.
+ * - `memory`: the namespace has no memory left for another TLS connection.
  */
 export const TLS_ERROR = { process: "ERR_TLS_PROCESS", memory: "ERR_TLS_MEMORY" } as const;
 
@@ -19,8 +23,8 @@ export function replyMeansUp(error: Error): boolean {
 }
 
 /**
- * Node's codes for a certificate that is not accepted, and for a server without TLS (EPROTO, ERR_SSL_…): the server is
- * not one of the group's.
+ * Matches Node's error codes for a rejected certificate, and for a server without TLS (EPROTO, ERR_SSL_…). The handlers
+ * do not trust such a server as a member of the group.
  */
 const NOT_OURS = /^(CERT_|DEPTH_ZERO_|SELF_SIGNED_|UNABLE_TO_|HOSTNAME_MISMATCH|INVALID_CA|ERR_TLS_CERT_|ERR_SSL_|EPROTO)/;
 /**

@@ -2,9 +2,11 @@
 import { ConnectPace } from "./connect-pace.ts";
 
 /**
- * A token bucket, in ms of CPU time. The size `atOnce` is small, so that a burst cannot make the leader lose its Lease.
- * Each second refills `perSecond`, plus `perConnection` for each open connection; idle groups need less. `most` caps
- * the refill, to leave CPU time for other namespaces.
+ * The parameters of a token bucket, in ms of CPU time. Idle groups use less than the refill.
+ * - `atOnce`: the capacity. It is small, so that a burst of work cannot make the leader lose its Lease.
+ * - `perSecond`: the base refill per second.
+ * - `perConnection`: the additional refill per second for each open connection.
+ * - `most`: the maximum refill per second, which leaves CPU time for other namespaces.
  */
 const CPU_MS = { atOnce: 1000, perSecond: 250, perConnection: 1, most: 700 } as const;
 
@@ -60,7 +62,7 @@ export class CpuBudget {
     return this.connections === 0 && this.waitMs() === 0 && this.#left === CPU_MS.atOnce;
   }
 
-  /** Runs synchronous work, and takes its cost (see `mostSlowdown`) from the budget. Ask `waitMs` first. */
+  /** Runs synchronous work and deducts its cost (see `mostSlowdown`). The caller should check `waitMs` first. */
   charge<T>(work: () => T): T {
     const [before, startedAt] = [this.#clocks.cpu(), this.#clocks.now()];
     try {

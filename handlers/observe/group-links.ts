@@ -1,4 +1,4 @@
-/** All connections of one group. Opens and closes them as pods come and go, and reads all servers into facts. */
+/** Opens and closes the connections (links) to the pods of one group, and reads the facts from their servers. */
 
 import { steadyNow } from "../../model/clock.ts";
 import type { Address, MemberFact, OutsiderFact, PodFact } from "../../model/facts.ts";
@@ -27,8 +27,8 @@ interface Outsider {
   /** the server accepts commands without a password */
   open: boolean;
   /**
-   * when redis-ha began the latest API list request that returned this pod. The time is in an object, so that the link
-   * sees updates
+   * the start time of the latest Kubernetes list request that returned this pod. The link shares this object, so the
+   * link sees each update of `at`
    */
   readonly listed: { at: number };
 }
@@ -95,8 +95,8 @@ export class GroupLinks {
   }
 
   /**
-   * Closes the connections to a removed pod when its Redis no longer answers (`mayAnswer`), when another pod has its
-   * address, or after ORPHAN_MS. Also closes them ORPHAN_MS after a pod has ended.
+   * Closes the connections to a pod that has a new address, or that ended or was removed more than ORPHAN_MS ago. For a
+   * removed pod, closes them earlier if its Redis no longer answers (`mayAnswer`) or another pod has its address.
    */
   closeUnused(pods: readonly PodFact[]): void {
     const before = this.#members.size;
@@ -120,9 +120,9 @@ export class GroupLinks {
   }
 
   /**
-   * Reads all members in parallel. Never rejects. A server that stops answering delays one round, by one time limit at
+   * Reads all members in parallel. Never rejects. A server that stops answering delays one round, by one timeout at
    * most. Later rounds do not wait for it.
-   * @param copiesSettings whether this process copies the master's settings to the replicas
+   * @param copiesSettings whether this process copies the master's Redis configuration to the replicas
    */
   async read(pods: readonly PodFact[], copiesSettings = true): Promise<MemberFact[]> {
     // Skip the settings while no master is connected. They are the longest reply, and a failover does not need them.
@@ -141,7 +141,7 @@ export class GroupLinks {
   }
 
   /**
-   * Reads the outsiders, and opens and closes their links. Rejects if the namespace has no memory for a link.
+   * Reads the outsiders, and opens and closes their links. Rejects if a link exceeds the namespace's memory budget.
    * @param listedAt the start time of the list request that returned these pods
    */
   async readOutsiders(pods: readonly OutsiderPod[], listedAt = steadyNow()): Promise<OutsiderFact[]> {

@@ -38,12 +38,12 @@ export class Link {
   #invalidReply: string | undefined;
   #timer: NodeJS.Timeout | undefined;
   #closed = false;
-  /** detects that the present connection has stopped answering */
+  /** detects that the current connection has stopped answering */
   #silence: SilenceWatch | undefined;
   #everUp = false;
   /**
-   * allows one immediate retry if the server accepts a new connection but closes it without an answer. Reset to true
-   * each time the link comes up
+   * Whether the link may retry at once if the server accepts a new connection but closes it without an answer. The link
+   * gets one such retry each time it comes up.
    */
   #mayTryAgain = false;
   readonly #passwords = new PasswordChoice(() => this.options.passwords?.() ?? []);
@@ -106,7 +106,7 @@ export class Link {
     return callAll(redis, { commands, withinMs, server: this.#label(), onLate: (answer) => this.#silence?.noteLate(answer) });
   }
 
-  /** Reserves memory for the facts about this server. Without room, closes the connection and returns false. */
+  /** Reserves memory for the facts about this server. If that fails, closes the connection and returns false. */
   reserveFacts(kind: ServerKind, bytes: number): boolean {
     if (this.options.memory?.reserveFacts(kind, bytes) !== false) return true;
     this.#invalidReply = NO_MEMORY;
@@ -128,7 +128,7 @@ export class Link {
     this.#redis = undefined;
   }
 
-  /** Makes this the present connection, and watches whether it answers. */
+  /** Makes `redis` the current connection, and watches whether the server answers on it. */
   #use(redis: Redis): void {
     this.#silence?.stop();
     this.#redis = redis;
@@ -183,9 +183,9 @@ export class Link {
     const isAllowed = mayConnect(this.options, password !== undefined, lostForMs);
     const redis = isAllowed ? newClient(this.options, CONNECT_TIMEOUT_MS, password) : undefined;
     if (redis === undefined) {
-      // The link cannot connect now, so report "timeout": the server's state is unknown. But keep an earlier "refused"
-      // for ADDRESS.doubtMs, so that a round can see it; later the server may have restarted. If the pod has lost this
-      // address, "refused" never expires.
+      // The link cannot connect now, so the server's state is unknown ("timeout"). An earlier "refused" stays for
+      // ADDRESS.doubtMs, so that a round can see it. It then expires, because the server may have restarted. It never
+      // expires if the pod has lost this address.
       const isStillTrue = this.forMs < ADDRESS.doubtMs || this.options.owner?.state() === "left";
       this.#lost(this.#state === "refused" && isStillTrue ? "refused" : "timeout");
       return;
@@ -203,23 +203,24 @@ export class Link {
         clearTimeout(handshake);
         if (error === undefined || replyMeansUp(error)) this.#up(redis);
         else if (faultOf(error) === "denied") this.#giveUp(redis, "denied");
-        else redis.disconnect(); // the connection is lost; the handler of "end" reports it
+        else redis.disconnect(); // the connection is lost; the "end" listener reports it
       };
       greet(redis, this.options.owner).then(() => answered(), answered);
     });
     redis.connect().catch(() => {
-      // reported by "error" and "end"
+      // The listeners in `#watch` handle the failure.
     });
   }
 
-  /** Reports the end of the present connection, with its cause. */
+  /** Adds listeners that detect when and why the connection ends, and then reconnect. */
   #watch(redis: Redis, handshake?: NodeJS.Timeout): void {
     let outcome: ConnectionFault = "refused";
     let wasAccepted = true;
     redis.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "ECONNREFUSED") wasAccepted = false;
       // Decide whether this attempt counts toward the backoff for failed handshakes (retry-pause.ts). A failure of the
-      // TLS process does not count, because another namespace may have caused it. This namespace's lack of memory does.
+      // TLS child process does not count, because another namespace may have caused it. The attempt counts if this
+      // namespace has run out of memory.
       if (error.code === TLS_ERROR.process) this.#countsAsHandshake = false;
       if (error.code === TLS_ERROR.memory) this.#countsAsHandshake = true;
       // Keep "invalid" as the cause. Later errors only say that the connection is closed.

@@ -1,4 +1,4 @@
-/** Chooses the password for each connection of a link. */
+/** Chooses the password each time a `Link` connects to its Redis or sentinel. */
 import type { Credential } from "./redis-client.ts";
 
 export class PasswordChoice {
@@ -13,8 +13,8 @@ export class PasswordChoice {
   }
 
   /**
-   * The password of the last connection, unless the server refused it or the group no longer has it. Otherwise the
-   * first password that was not refused.
+   * Returns the password of the previous connection, unless the server refused it or the group no longer has it.
+   * Otherwise returns the first password that was not refused. If all were refused, returns the first password.
    */
   next(): Credential | undefined {
     const all = this.#all();
@@ -23,12 +23,12 @@ export class PasswordChoice {
     return this.last;
   }
 
-  /** Notes that the last password was accepted. */
+  /** Records that the server accepted `last`. */
   accepted(): void {
     this.#refused.clear();
   }
 
-  /** Notes that the last password was refused. Returns whether there is another password to try. */
+  /** Records that the server refused `last`. Returns whether there is another password to try. */
   refused(): boolean {
     if (this.last !== undefined) this.#refused.add(this.last);
     if (this.#all().some((one) => !this.#refused.has(one))) return true;

@@ -19,10 +19,10 @@ export interface Member {
   readonly events: Link | undefined;
   readonly settings: SettingsReader;
   lastRedis: RedisUp | undefined;
-  /** for each server: since when every read has failed; undefined: the last read got an answer */
+  /** the time at which the reads of each server began to fail; undefined if the last read succeeded */
   readonly missedAt: { redis?: number | undefined; sentinel?: number | undefined };
   orphanSince: number | undefined;
-  /** since when its pod has the phase Succeeded or Failed */
+  /** the time at which the pod was first seen in the phase Succeeded or Failed */
   endedSince?: number;
 }
 
@@ -101,7 +101,7 @@ function noteMissed({ missedAt }: Member, part: keyof Member["missedAt"], link: 
   return { ...downFact(link), missedMs: steadyNow() - missedAt[part] };
 }
 
-/** Why a server gave no usable answer. */
+/** Returns a fact that says why a server gave no usable answer. */
 export function downFact(link: Link): SentinelDown {
   const { state, forMs, invalidReply } = link;
   return {

@@ -19,18 +19,19 @@ export type Credential = string | UserCredential;
 
 export interface Endpoint extends Peer {
   /**
-   * returns the passwords that the server may accept, the most likely first. Called for each attempt to connect,
-   * because the password may change. Empty or absent: no password is sent
+   * Returns the passwords that the server may accept, the most likely first. It is called for each connection attempt,
+   * because the password may change. If it is absent or returns [], no password is sent.
    */
   readonly passwords?: () => readonly Credential[];
   /**
-   * returns the TLS connector, or undefined while the certificate is not known; no connection is made then. Called for
-   * each attempt to connect, because certificates are renewed. Absent: no TLS
+   * Returns the TLS connector. It is called for each connection attempt, because certificates are renewed. While the
+   * certificate is not available, it returns undefined and no connection is made. It is absent for a server without
+   * TLS.
    */
   readonly tls?: () => TlsConnector | undefined;
   /** limits the memory for the server's large replies; absent: no limit */
   readonly memory?: ReplyMemory | undefined;
-  /** the pod that should have the address; absent: no checks */
+  /** the pod that should have this address. If absent, the link does not check which pod it has reached */
   readonly owner?: AddressOwner | undefined;
   /** shown in CLIENT LIST */
   readonly name: string;
@@ -48,8 +49,8 @@ const DISCONNECT_MS = 200;
 export const timeLimitMs = ({ tls }: Endpoint, ms: number): number => (tls === undefined ? ms : ms * TLS_FACTOR);
 
 /**
- * Creates a client that is not connected yet. undefined: the server uses TLS, and its certificate is not known yet.
- * @param credential what to log in with; undefined: nothing is sent
+ * Creates a client that is not connected yet. Returns undefined if the endpoint's TLS connector is not available yet.
+ * @param credential the login data. If it is undefined, the client does not log in
  */
 export function newClient(endpoint: Endpoint, connectTimeoutMs: number, credential: Credential | undefined): Redis | undefined {
   const { host, port, cpu, memory, name } = endpoint;

@@ -13,14 +13,14 @@ import { knownFlags } from "./sentinel-flags.ts";
 export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"];
 
 /**
- * Limits for what is kept from replies. `text` fits every real field that redis-ha uses. `id` fits an ID (40
- * characters) or an IP address (45). `infoLines` allows for 10,000 databases, each with one line in INFO.
+ * Limits for what is kept from replies.
+ * - `text`: the length of a value. Every real field that redis-ha uses fits.
+ * - `id`: the length of an ID (40 characters) or an IP address (up to 45).
+ * - `infoLines`: the number of lines in INFO. This is enough for 10,000 databases, which have one line each.
  */
 const MOST = { text: 1024, id: 64, infoLines: 20_000, pairs: 1500, peers: 128, flags: 256, masters: 16 } as const;
 
-/**
- * The text of a scalar reply; empty for a list, an error or any other object (String() of a foreign object may throw).
- */
+/** Returns the text of a scalar reply. Returns "" for arrays, errors and other objects, where String() can throw. */
 function text(reply: unknown): string {
   if (typeof reply === "string") return reply;
   return typeof reply === "number" || typeof reply === "bigint" || typeof reply === "boolean" ? String(reply) : "";
@@ -82,7 +82,7 @@ export function infoFields(reply: unknown, unused?: RegExp): Map<string, string>
   return fields;
 }
 
-/** The beginning of a scalar reply. */
+/** Returns the first `MOST.text` characters of a scalar reply. */
 function limited(reply: unknown): string {
   const whole = text(reply);
   return whole.length <= MOST.text ? whole : copyOf(whole.slice(0, MOST.text));
@@ -137,8 +137,8 @@ function keysOf(fields: ReadonlyMap<string, string>): number {
 }
 
 /**
- * Whether the server refuses writes with MISCONF (server.c, writeCommandsDeniedByDiskError): a snapshot failed and the
- * server is configured to refuse writes then, or its append-only file could not be written.
+ * Whether the server refuses writes with MISCONF (server.c, writeCommandsDeniedByDiskError). It does so after a failed
+ * write to the append-only file. It also does so after a failed snapshot, if the parameters in SAVING demand that.
  */
 function cannotSave(info: ReadonlyMap<string, string>, config: ReadonlyMap<string, string>): boolean {
   const stopsForSnapshots = config.get("stop-writes-on-bgsave-error") === "yes" && (config.get("save") ?? "") !== "";
@@ -165,7 +165,7 @@ function versionOf(fields: ReadonlyMap<string, string>): string {
 const STATISTICS =
   /used_|mem_|allocator_|total_|instantaneous_|active_|current_|expire|evict|event|io_|tracking_|acl_|pubsub|client/y;
 
-/** Converts the replies of INFO (default sections) and CONFIG GET. undefined: the first reply is no INFO. */
+/** Converts the replies of INFO (default sections) and CONFIG GET. Returns undefined if `info` has no field `role`. */
 export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
   const fields = infoFields(info, STATISTICS);
   const role = fields.get("role");

@@ -1,10 +1,14 @@
-/** Counts the replies of one server against its namespace's memory, because facts keep parts of them (ADR 0083). */
+/**
+ * Counts one server's replies against the memory that the handlers allow for the server's namespace (ADR 0083). Parts
+ * of a reply stay in memory, because the facts refer to them.
+ */
 import type { Holding, MemoryRoom } from "../../model/memory-room.ts";
 import { InvalidReply } from "./reply-reader.ts";
 
 /**
- * Sizes in bytes. `usual` is a free allowance for each batch of replies: enough for INFO plus CONFIG GET *, or for a
- * sentinel's list of ten peers. `array`, `element` and `error` are the overhead of each decoded value of that kind.
+ * Sizes in bytes. The first `usual` bytes of each batch of replies are not counted against the namespace.
+ * This free allowance covers INFO plus CONFIG GET *, or a sentinel's list of ten peers.
+ * `array`, `element` and `error` are the overhead of each decoded value of that kind.
  */
 export const REPLY_BYTES = { usual: 48 * 1024, array: 192, element: 16, error: 1024 } as const;
 
@@ -17,7 +21,7 @@ const USUAL_FACTS = { redis: 24 * 1024, sentinel: 8 * 1024 } as const;
 /** The kind of a server. */
 export type ServerKind = keyof typeof USUAL_FACTS;
 
-/** Why a server's connection is closed if its replies or facts do not fit. */
+/** The error message for a connection that is closed because its namespace has no more memory. */
 export const NO_MEMORY = "large replies, for which its namespace has no more memory in redis-ha";
 
 export class ReplyMemory {
@@ -42,7 +46,7 @@ export class ReplyMemory {
     if (!this.#reserve(bytes - this.#free)) throw new InvalidReply(NO_MEMORY);
   }
 
-  /** Like `need`, for the facts, which can be much larger than their replies. Returns whether they fit. */
+  /** Reserves memory for the server's facts, which can be much larger than the replies. Returns whether they fit. */
   reserveFacts(kind: ServerKind, bytes: number): boolean {
     return this.#reserve(bytes - USUAL_FACTS[kind]);
   }

@@ -11,19 +11,19 @@
  */
 export const REPLY_LIMITS = { bytes: 1024 * 1024, elements: 65_536, errors: 128, depth: 4, lineBytes: 4096 } as const;
 
-/** A server sent an invalid reply. The message describes it without using the server's text. */
+/** A server sent an invalid reply. The error message never quotes the server's text. */
 export class InvalidReply extends Error {
   override readonly name = "InvalidReply";
 }
 
 export interface Reply {
-  /** a copy, so it may be kept */
+  /** a copy of the reply's bytes, which the caller may keep */
   readonly bytes: Buffer;
-  /** number of elements in all its arrays together */
+  /** the total number of elements in the reply's arrays */
   readonly elements: number;
   readonly errors: number;
   readonly arrays: number;
-  /** whether it is an array of strings only, like a published message */
+  /** whether the reply is an array of strings only, like a Pub/Sub message */
   readonly onlyStrings: boolean;
 }
 
@@ -34,8 +34,9 @@ const [MINUS, ZERO, NINE] = [code("-"), code("0"), code("9")];
 const NOTHING = Buffer.alloc(0);
 
 /**
- * Limits the buffers for incomplete replies, because many pods of one tenant could stall large replies at once. `all`:
- * the total bytes for this process. `free`: buffers up to this size, enough for usual replies, are exempt.
+ * Limits the buffers for incomplete replies, because many pods of one tenant could stall large replies at once.
+ * - `all` is the maximum number of bytes in the buffers of all readers together.
+ * - `free` is the size up to which a buffer is not counted. Usual replies fit in this size.
  */
 const UNFINISHED = { free: 64 * 1024, all: 32 * 1024 * 1024 } as const;
 let unfinished = 0;
@@ -108,7 +109,7 @@ export class ReplyReader {
     this.#end += chunk.length;
   }
 
-  /** Checks the next string, number or array header. false: its end has not arrived. */
+  /** Checks the next string, number or array header. Returns false if the value has not fully arrived. */
   #step(): boolean {
     if (this.#bulk !== undefined) {
       const end = this.#at + this.#bulk;

@@ -1,8 +1,8 @@
-/** How long a link waits before it connects again. */
+/** Computes the backoff before the handlers reconnect to a Redis or Sentinel. */
 
 /**
- * The pauses between attempts to connect, in ms. After the loss of a connection that was up for a while, the first
- * attempt is immediate. The last pause repeats until the link is closed.
+ * The pauses between attempts to connect, in ms. If the lost connection was up for at least `GOOD_MS.lost`, the first
+ * attempt is immediate. The last pause repeats for all further attempts.
  */
 const RETRY_MS = [0, 20, 50, 100, 200, 200, 500];
 /** The pauses after invalid replies, longer each time. */
@@ -21,7 +21,7 @@ const step = (steps: readonly number[], at: number): number => steps[Math.min(at
 export class RetryPause {
   /** attempts since the server last answered */
   #attempts = 0;
-  /** how many connections were lost in a row, counted from the last connection that was up for a while */
+  /** how many connections were lost in a row; a connection that lasted `GOOD_MS.lost` restarts the count */
   #losses = 0;
   #invalidTimes = 0;
   /** number of TLS handshakes in a row that led to no lasting connection */

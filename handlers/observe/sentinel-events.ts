@@ -1,5 +1,5 @@
 /**
- * Subscribes to all events of one sentinel. Each event starts a round (docs/architecture.md, "The loop of a group").
+ * Subscribes to all events of one sentinel. Each event wakes the loop (docs/architecture.md, "The loop of a group").
  * redis-ha keeps only two values from the events: the server that is being promoted, and the highest epoch
  * (sentinel-hints.ts).
  */
@@ -36,7 +36,7 @@ export function epochOf(event: SentinelEvent): number | undefined {
   return text === undefined || !Number.isSafeInteger(epoch) || epoch < 0 ? undefined : epoch;
 }
 
-/** Opens a connection with PSUBSCRIBE * and subscribes again after every reconnect. Close it with close(). */
+/** Opens a connection, and sends PSUBSCRIBE * each time it connects. The caller must close the returned link. */
 export function listen({
   onEvent,
   ...options

@@ -19,7 +19,7 @@ export class SentinelHints {
     if (event.channel === "+switch-master" || event.channel.startsWith("-failover-abort")) this.#hint = undefined;
   }
 
-  /** @param at the current time, in ms since 1970 */
+  /** @param at the current time of `steadyNow`, in ms since 1970 */
   hint(at: number): PromotionHint | undefined {
     if (this.#hint !== undefined && at - this.#hint.at > FAILOVER.hintMs) this.#hint = undefined;
     return this.#hint === undefined ? undefined : { address: this.#hint.address, ageMs: at - this.#hint.at };

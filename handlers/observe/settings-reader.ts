@@ -18,7 +18,12 @@ const PERIOD_MS = { master: 1000, replica: 10_000 } as const;
  */
 const REPLICA_ROUNDS = 10;
 
-/** No real server reaches these limits. A hostile server may send anything. */
+/**
+ * These limits protect against a hostile server. No real server reaches them.
+ * - `settings`: the number of stored settings.
+ * - `name`, `text`: the length of a setting's name and of its value.
+ * - `refused`: the number of settings that the server refuses to change.
+ */
 const MOST = { settings: 1000, name: 100, text: 1000, refused: 100 } as const;
 
 interface Kept {
@@ -56,7 +61,7 @@ export class SettingsReader {
     return isOld || last.runId !== this.#runId;
   }
 
-  /** Stores the reply to ALL_SETTINGS from the process with this run ID. */
+  /** Stores the reply to ALL_SETTINGS from the Redis server with this run ID. */
   take(reply: unknown, runId: string): void {
     if (!Array.isArray(reply)) return;
     const shared = [...flatFields(reply)].filter(

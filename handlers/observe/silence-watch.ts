@@ -21,7 +21,7 @@ export interface SilenceOptions {
 /** Watches one connection until `stop`. */
 export class SilenceWatch {
   readonly #options: SilenceOptions;
-  /** number of commands whose time limit is over without an answer */
+  /** the number of commands that have timed out and still have no answer */
   #unanswered = 0;
   #since = 0;
   #stopped = false;
@@ -34,7 +34,7 @@ export class SilenceWatch {
     this.#options = options;
   }
 
-  /** Since when the answer to a command has been late, in ms since 1970; undefined: the connection answers. */
+  /** The time at which the connection became silent, in ms since 1970. Undefined if no answer is overdue. */
   get since(): number | undefined {
     return this.#unanswered > 0 ? this.#since : undefined;
   }
@@ -69,8 +69,8 @@ export class SilenceWatch {
   }
 
   /**
-   * Opens a second connection, and retries until either connection answers. The link uses the connection that answers
-   * first. A refused attempt is not reported: if the server has ended, the first connection fails too.
+   * Opens a second connection, and retries until either connection answers. Calls `onReplace` if the second connection
+   * answers first. Does not report a refused attempt: if the server has ended, the first connection fails too.
    */
   #trySecond(): void {
     const { endpoint, password, onReplace } = this.#options;

@@ -43,19 +43,17 @@ export interface AbandonedOptions {
 
 const EVERY_MS = 5000;
 const WITHOUT_PODS_MS = 10_000;
-/**
- * PAGE: how many pods one request lists. MOST_OUTSIDERS: listing stops after this many outsiders. Both are small,
- * because a tenant can make each pod a megabyte large.
- */
+/** The number of pods that one request lists. It is small, because a tenant's pod can be a megabyte in size. */
 const PAGE = 10;
+/** No further page is requested after this many outsiders were found. */
 const MOST_OUTSIDERS = 50;
 
-/** Cached, because each check reads all Services, and a tenant can create thousands. */
+/** Parses a Service's master record. The result is cached, because each check may read thousands of Services. */
 const recordOf = readOnce(masterRecord);
 
 type Labels = Readonly<Record<string, string>>;
 
-/** The part of an outsider that is kept while the other pods are listed. */
+/** The fields of an outsider that `giveBack` needs. The full pod object is not kept in memory. */
 interface ListedOutsider {
   readonly name: string | undefined;
   readonly address: Address | undefined;
@@ -117,27 +115,27 @@ function listedOutsider(pod: Pod, listedAt: number): ListedOutsider {
 export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<void> } {
   const { kube, log, leading } = options;
   const stopping = new AbortController();
-  /** by UID of the Service: since when its group has no pod */
-  const aloneSince = new Map<string, number>();
+  /** for each Service UID: the time at which a check first found the group without pods */
+  const abandonedSince = new Map<string, number>();
 
-  /** Services whose selector still names a pod of their group, although the group has no pods any more. */
-  function alone(): Service[] {
+  /** Returns the Services whose selector still names a pod of their group, although the group has no pods. */
+  function abandoned(): Service[] {
     const keyOf = ({ metadata }: Service | Pod): string => `${metadata?.namespace}/${metadata?.labels?.[LABEL.cluster]}`;
     // Ignore pods that have ended. An evicted pod can stay in the API indefinitely, but never runs again.
     const living = [...options.pods()].filter(({ status }) => status?.phase !== "Failed" && status?.phase !== "Succeeded");
     const withPods = new Set(living.map(keyOf));
     return [...options.services()].filter((service) => {
       const record = recordOf(service);
-      const leads = record !== undefined && !isClaim(record) && service.spec?.selector?.[LABEL.instance] !== undefined;
-      return leads && !withPods.has(keyOf(service));
+      const selectsMaster = record !== undefined && !isClaim(record) && service.spec?.selector?.[LABEL.instance] !== undefined;
+      return selectsMaster && !withPods.has(keyOf(service));
     });
   }
 
   async function round(): Promise<void> {
     const now = performance.now();
-    const found = alone();
+    const found = abandoned();
     const uids = new Set(found.map(uidOf));
-    for (const uid of aloneSince.keys()) if (!uids.has(uid)) aloneSince.delete(uid);
+    for (const uid of abandonedSince.keys()) if (!uids.has(uid)) abandonedSince.delete(uid);
     // Check the namespaces in parallel, so that pods that do not answer delay only their own namespace.
     const byNamespace = Map.groupBy(found, ({ metadata }) => metadata?.namespace);
     await Promise.all(
@@ -148,8 +146,8 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   }
 
   async function look(service: Service, now: number): Promise<void> {
-    const since = aloneSince.get(uidOf(service)) ?? now;
-    aloneSince.set(uidOf(service), since);
+    const since = abandonedSince.get(uidOf(service)) ?? now;
+    abandonedSince.set(uidOf(service), since);
     if (now - since < (options.withoutPodsMs ?? WITHOUT_PODS_MS) || stopping.signal.aborted || !leading()) return;
     await giveBack(service).catch((error: unknown) => {
       if (!isConflict(error) && !isNotFound(error))
@@ -208,7 +206,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   async function run(): Promise<void> {
     while (!stopping.signal.aborted) {
       if (leading()) await round();
-      else aloneSince.clear();
+      else abandonedSince.clear();
       await sleep(options.everyMs ?? EVERY_MS, undefined, { signal: stopping.signal, ref: false }).catch(() => undefined);
     }
   }

@@ -8,8 +8,8 @@ import { budgetName, LABEL, MANAGED_BY, sentinelBudgetName } from "../../model/n
 import type { BudgetFacts, BudgetPart } from "./disruption-budget.ts";
 
 /**
- * Controllers for which Kubernetes can compute the expected number of pods. A budget that selects other pods may allow
- * no eviction at all (pkg/controller/disruption, getExpectedScale).
+ * Controllers for which Kubernetes can compute the expected number of pods. If a budget selects a pod without such a
+ * controller, the budget may allow no eviction at all (Kubernetes: pkg/controller/disruption, getExpectedScale).
  */
 const SCALED: readonly string[] = ["ReplicaSet", "ReplicationController", "StatefulSet"];
 

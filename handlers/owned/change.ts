@@ -1,5 +1,6 @@
 /**
- * A change that brings an object of a group to its desired state. Pure functions return it, `reconcile.ts` writes it.
+ * Describes a change that brings a Kubernetes object of a group to its desired state. Pure functions compute the
+ * change, and `reconcile.ts` sends it to the API server.
  */
 import type { ServiceFact } from "../../model/facts.ts";
 import type { Notice } from "../../model/plan.ts";

@@ -1,4 +1,4 @@
-/** The PodDisruptionBudgets of a group: when redis-ha keeps one, and what is in it (ADR 0035). Pure. */
+/** Decides which PodDisruptionBudgets a group needs, and builds their specs (ADR 0035). Has no side effects. */
 import type { ServiceFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -9,12 +9,16 @@ import { same } from "./same.ts";
 
 const PACE: Pace = { done: 2000, conflict: 2000, failed: 60_000 };
 /**
- * Debounce: a change is written only after it has been needed for this long. Otherwise a group of one pod would get a
- * budget during a rolling update, when it briefly has two pods.
+ * The debounce delay for the plans "make" and "retire" (without `atOnce`). Without this delay, a group of one pod would
+ * get a budget during a rolling update, when it briefly has two pods.
  */
 const STEADY_MS = 5000;
 
-/** `redis`: the pods with a Redis. `sentinels`: the pods that run only a sentinel (role sentinel). */
+/**
+ * The pods that a budget covers:
+ * - "redis": the pods that run Redis.
+ * - "sentinels": the pods that run only a sentinel (role sentinel).
+ */
 export type BudgetPart = "redis" | "sentinels";
 
 export interface BudgetFacts {
@@ -34,7 +38,7 @@ export interface BudgetFacts {
     | {
         readonly resourceVersion: string;
         readonly spec: object;
-        /** it selects no pod */
+        /** whether the budget has no selector, and so selects no pod */
         readonly retired: boolean;
         /** how many pods the workloads want, as counted by Kubernetes; undefined: not counted yet */
         readonly expected: number | undefined;
@@ -50,7 +54,7 @@ export type BudgetPlan =
   | { readonly act: "retire"; readonly atOnce: boolean; readonly why: string };
 
 /** A budget needs at least two pods. */
-const LEAST = 2;
+const MIN_PODS = 2;
 /** A group of three sentinels can fail over with one sentinel missing, but not with two. */
 const SENTINELS_AT_A_TIME = 1;
 
@@ -69,7 +73,7 @@ export function budgetSpec({ part }: Pick<BudgetFacts, "part">, cluster: string,
 export function planBudget(facts: BudgetFacts, { cluster, disruptionBudget }: GroupSettings): BudgetPlan {
   const { managed, pods, ready, ofUsers, taken, unscaled } = facts;
   if (managed === undefined || managed.retired) {
-    const wanted = disruptionBudget !== "none" && ready >= LEAST && unscaled.length === 0 && ofUsers.length === 0 && !taken;
+    const wanted = disruptionBudget !== "none" && ready >= MIN_PODS && unscaled.length === 0 && ofUsers.length === 0 && !taken;
     return wanted ? { act: "make", maxUnavailable: atATime(facts, disruptionBudget) } : { act: "nothing" };
   }
   const retire = (why: string, atOnce: boolean): BudgetPlan => ({ act: "retire", atOnce, why });
@@ -84,8 +88,8 @@ export function planBudget(facts: BudgetFacts, { cluster, disruptionBudget }: Gr
       false,
     );
   // Use the desired number of pods, not the actual number, so that the budget stays while an evicted pod is replaced.
-  if (pods === 0 || (managed.expected !== undefined && managed.expected < LEAST))
-    return retire(`fewer than ${LEAST} pods are wanted, and a single pod that is not Ready could not be evicted`, false);
+  if (pods === 0 || (managed.expected !== undefined && managed.expected < MIN_PODS))
+    return retire(`fewer than ${MIN_PODS} pods are wanted, and a single pod that is not Ready could not be evicted`, false);
   const maxUnavailable = atATime(facts, disruptionBudget);
   const right = same(managed.spec, budgetSpec(facts, cluster, maxUnavailable));
   return right ? { act: "nothing" } : { act: "repair", maxUnavailable };
@@ -93,7 +97,7 @@ export function planBudget(facts: BudgetFacts, { cluster, disruptionBudget }: Gr
 
 const atATime = ({ part }: BudgetFacts, wanted: number): number => (part === "redis" ? wanted : SENTINELS_AT_A_TIME);
 
-/** The changes that the budgets need; undefined without a master Service, which owns them. */
+/** Returns the changes that the budgets need. Returns undefined if their owner, the master Service, is missing. */
 export function budgetChanges(
   budgets: readonly BudgetFacts[],
   settings: GroupSettings,

@@ -11,8 +11,8 @@ import type { Change, Pace } from "./change.ts";
 const PACE: Pace = { done: 2000, conflict: 2000, failed: 60_000 };
 
 /**
- * The externalTrafficPolicy. With Cluster, every node accepts connections. With Local, each change of master would wait
- * for a load balancer's health checks.
+ * The Service's externalTrafficPolicy. With the value "Cluster", every node accepts connections. With "Local", clients
+ * would have to wait for the load balancer's health checks after each change of master.
  */
 const TRAFFIC_POLICY = "Cluster";
 
@@ -53,8 +53,8 @@ export function exposureChanges(service: ServiceFact | undefined, settings: Grou
       write: { patch: { metadata: { annotations: { [MARK.exposed]: exposed } }, spec } },
       pace: PACE,
       done: { reason: REASON.ServiceTypeChanged, message },
-      // Report a refusal as an Event, so that users see why the Service gets no external address. For example, a quota
-      // is exceeded or no node port is free.
+      // The API server can refuse the patch, for example if a quota is exceeded or no node port is free. Report that as
+      // an Event, so that users see why the Service gets no external address.
       refused: {
         reason: REASON.ServiceTypeRefused,
         message: `the type of Service ${name} could not be changed; tried again every minute`,

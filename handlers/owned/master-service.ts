@@ -1,6 +1,6 @@
 /**
- * Finds which Service is, or may become, the master Service of a group (ADR 0064). Pure. redis-ha never writes to the
- * Service of another group or application.
+ * Finds which Service is, or may become, the master Service of a group (ADR 0064). These functions have no side
+ * effects. redis-ha never writes to the Service of another group or application.
  */
 import type { Service } from "../../kube/types.ts";
 import type { GroupId, PodFact } from "../../model/facts.ts";
@@ -17,7 +17,7 @@ export function masterServiceNames({ cluster }: GroupId, { masterService }: Grou
 }
 
 /** Only this many labels of a selector are compared with each pod, because a selector can have thousands. */
-const MOST_LABELS = 16;
+const MAX_COMPARED_LABELS = 16;
 
 const ANOTHER = `name another Service in ${ANNOTATION.masterService}, or remove the annotation`;
 
@@ -41,7 +41,7 @@ export interface Asked {
   readonly endpointsByHand: boolean;
 }
 
-/** Why a Service cannot become the master Service of the group, and what to do; undefined: it can. */
+/** Returns why a Service cannot become the group's master Service, with a remedy. Returns undefined if it can. */
 export function objection({ group, service, byAnnotation, pods, endpointsByHand }: Asked): string | undefined {
   const { name = "", namespace } = service.metadata ?? {};
   const owner = ownerOf(service);
@@ -61,9 +61,11 @@ export function objection({ group, service, byAnnotation, pods, endpointsByHand 
 }
 
 /**
- * Whether the group has permission to use the Service. The Service must be marked with the group's name, have a pod of
- * the group in its master record, or have been created by redis-ha. A matching selector is not enough: a user with no
- * rights on the Service could label pods to match it.
+ * Whether the group has permission to use the Service. A selector that merely matches its pods is not enough: a user
+ * with no rights on the Service could label pods to match it. One of these conditions must hold:
+ * - The Service has the group's name under `redis-ha.io/cluster`, in its annotations, labels or selector.
+ * - Its master record names a pod of the group.
+ * - It has the default name and redis-ha's `managed-by` label.
  */
 function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGroup" | "endpointsByHand">): boolean {
   const { annotations, labels } = service.metadata ?? {};
@@ -80,7 +82,7 @@ function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGr
 export function awaitsConsent(asked: Asked): boolean {
   const { service, pods, selectsGroup } = asked;
   if (consents(asked) || ownerOf(service) !== undefined || pods.some(({ inSync }) => inSync === true)) return false;
-  const selector = Object.entries(service.spec?.selector ?? {}).slice(0, MOST_LABELS);
+  const selector = Object.entries(service.spec?.selector ?? {}).slice(0, MAX_COMPARED_LABELS);
   return leadsToPort(service, pods) && selector.some(([key, value]) => selectsGroup({ [key]: value }));
 }
 

@@ -29,11 +29,11 @@ type Port = { readonly protocol: "TCP" | "UDP"; readonly port: number; readonly 
 
 /** What is known about the NetworkPolicies of the group's namespace. */
 export interface NetworkPolicyFacts {
-  /** the policy that redis-ha made for the group; undefined: none, or not listed yet */
+  /** the policy that redis-ha made for the group; undefined if there is none, or if `unknown` is set */
   readonly managed: NetworkPolicy | undefined;
-  /** the policies are not listed yet, or they exceed the namespace's memory or CPU budget in redis-ha */
+  /** set if the policies are not loaded yet, or if they exceed the namespace's memory or CPU budget in redis-ha */
   readonly unknown?: true;
-  /** another policy has the name that redis-ha would use */
+  /** true if another policy has the name that redis-ha would use */
   readonly taken: boolean;
   /**
    * whether another ingress policy selects a pod of the group. Kubernetes then denies all traffic to the pod that no
@@ -43,8 +43,9 @@ export interface NetworkPolicyFacts {
 }
 
 /**
- * @param policies keyed by `NAMESPACE/NAME`; undefined: not listed yet. Must include every policy that may select the
- * group's pods or that has the name `networkPolicyName(cluster)`
+ * Finds the group's own policy, and the other policies that affect the group.
+ * @param policies keyed by `NAMESPACE/NAME`; undefined if they are not known. The map must include every policy that
+ * may select the group's pods or that has the name `networkPolicyName(cluster)`
  */
 export function networkPolicyFacts(
   { namespace, cluster }: GroupId,
@@ -128,7 +129,8 @@ export function networkPolicySpec(
 }
 
 /**
- * The change that the policy needs, if any; undefined: the policies or the owning master Service are not known.
+ * Returns the change that the policy needs, or an empty array if there is nothing to write. Returns undefined if the
+ * policies or the master Service (`owner`) are not known.
  */
 export function networkPolicyChanges(
   { managed, taken, unknown, isolated }: NetworkPolicyFacts,

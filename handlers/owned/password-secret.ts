@@ -14,15 +14,16 @@ export interface SecretPlace {
   readonly key: string;
 }
 
-/** Where a group's password is stored; undefined with auth: none. */
+/** Returns the name and key of the Secret with a group's password, or undefined for `auth: none`. */
 export function secretOf(group: GroupId, { auth }: GroupSettings): SecretPlace | undefined {
   if (auth.kind === "none") return undefined;
   return auth.kind === "secret" ? { name: auth.name, key: auth.key } : { name: secretName(group.cluster), key: SECRET_KEY };
 }
 
 /**
- * `bytes`: the length limit of a password. `most`: how many passwords redis-ha remembers for a group, because servers
- * may still use former ones. With these limits the list fits into one annotation (group/kept-passwords.ts).
+ * These limits let all passwords of a group fit into one annotation (group/kept-passwords.ts).
+ * - `bytes`: the maximum length of a password.
+ * - `most`: the maximum number of passwords that redis-ha remembers. Servers may still use former passwords.
  */
 export const PASSWORDS = { bytes: 1024, most: 16 } as const;
 
@@ -52,7 +53,7 @@ export async function readPassword(kube: Kube, group: GroupId, { name, key }: Se
   return Buffer.from(value, "base64").toString("utf8");
 }
 
-/** Letters and digits only, because people use the password in configuration files, URLs and shell commands. */
+/** Generates a password. It has only letters and digits, so it is safe in configuration files, URLs and shells. */
 export const newPassword = (): string => randomBytes(24).toString("base64url").replaceAll(/[-_]/g, "x");
 
 /**

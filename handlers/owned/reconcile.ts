@@ -14,8 +14,8 @@ export class Reconciler {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
   /**
-   * The objects that need a change, by name. `since` is when the wait for `steadyMs` began; each write restarts it. The
-   * change itself is not stored, because its patch would use memory outside of any budget.
+   * The objects that need a change, by name. `since` is the start of the debounce wait (`Change.steadyMs`). Each write
+   * restarts that wait. The change itself is not stored, because no memory budget would count its patch.
    */
   readonly #needs = new Map<string, { readonly refusedAs: Reason | undefined; readonly since: number }>();
   readonly #notBefore = new Map<string, number>();
@@ -26,8 +26,8 @@ export class Reconciler {
   }
 
   /**
-   * Starts the writes that are due. Does nothing in a process that does not lead.
-   * @param changes all changes that are needed now; undefined: not known in this round
+   * Starts the writes that are due. Does nothing if this replica of the handlers does not hold the Lease.
+   * @param changes all changes that are needed now; undefined if they are not known in this round
    */
   keep(changes: readonly Change[] | undefined): void {
     if (changes === undefined || !this.#options.source.leading()) return;

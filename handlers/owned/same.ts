@@ -1,4 +1,4 @@
-/** Whether two parts of an object are equal, ignoring the order of their keys: the API server may change it. */
+/** Whether two JSON values are equal. The order of keys is ignored, because the API server may reorder them. */
 export const same = (one: unknown, other: unknown): boolean => canonical(one) === canonical(other);
 
 function canonical(value: unknown): string {

@@ -1,7 +1,7 @@
 /**
- * Repairs what another program changed in the group's Services. Pure. Keeps harmless changes (ADR 0064): extra ports,
- * labels, annotations, and any type except ExternalName. The policy `route` repairs the selector of the master
- * Service.
+ * Computes the patches that undo another program's changes to the group's Services. Harmless changes stay (ADR 0064):
+ * extra ports, labels, annotations, and any type except ExternalName. The policy `route` repairs the selector of the
+ * master Service. The code is pure.
  */
 import type { Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
@@ -17,10 +17,10 @@ import { type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 
 const PACE: Pace = { done: 1000, conflict: 0, failed: 10_000 };
 
-/** The most former master Services to change in one round. A tenant can create thousands of them. */
+/** The maximum number of former master Services to change in one round. A tenant can create thousands of them. */
 const MOST_FORMER = 8;
 
-/** Whether the selector is so large that the watch cache may have truncated it. If so, it is not repaired. */
+/** Whether the selector is so large that the watch cache may have truncated it. Such a selector is not repaired. */
 const hasHugeSelector = ({ spec }: Service): boolean => Object.keys(spec?.selector ?? {}).length > MOST_IN_SERVICE;
 
 /** The changes that the Services of a group need. */
@@ -60,7 +60,7 @@ function follow(master: Service | undefined, cluster: string, formerMasterServic
     });
 }
 
-/** @param withSelector false: selector and publishNotReadyAddresses are left to the policy `route` */
+/** @param withSelector if false, the selector and publishNotReadyAddresses are left to the policy `route` */
 function repair(service: Service | undefined, { spec: wanted }: ServiceSpec, withSelector: boolean): Change | undefined {
   if (service === undefined) return undefined;
   const { metadata, spec = {} } = service;

@@ -1,4 +1,4 @@
-/** The three Services that redis-ha makes for a group. Pure. */
+/** Builds the specs of the three Services that redis-ha creates for a group. Has no side effects. */
 import { masterSelector } from "../../model/master-selector.ts";
 import { LABEL, masterServiceName, replicasServiceName, SENTINEL_PORT, sentinelServiceName } from "../../model/names.ts";
 
@@ -27,8 +27,8 @@ export function serviceSpecs(cluster: string, port: number): Record<"master" | "
   return {
     master: {
       name: masterServiceName(cluster),
-      // "none-yet" selects no pod until there is a master. With an empty selector, Kubernetes would not manage the
-      // endpoints.
+      // The instance "none-yet" matches no pod. The handlers replace it when the group has a master. The selector
+      // cannot be empty, because Kubernetes would then not manage the endpoints.
       spec: { selector: masterSelector(cluster, "none-yet"), ports: [redis], publishNotReadyAddresses: true },
     },
     replicas: {

@@ -47,7 +47,7 @@ export class GroupServices {
 
   /**
    * Why the group has no master Service, and what a person can do. undefined: the group has a master Service or is
-   * about to get one, or this process is not the leader.
+   * about to get one, or this handlers process is not the leader.
    */
   get halted(): Notice | undefined {
     return this.#options.source.leading() ? this.#halted : undefined;
@@ -70,7 +70,7 @@ export class GroupServices {
     this.#repairs.keep(serviceRepairs(source, pods, settings));
   }
 
-  /** Reports if the type or ports of the master Service do not lead to Redis. Checks only a taken-over Service. */
+  /** Raises a notice if redis-ha took over this Service, and its type or ports keep clients from reaching Redis. */
   #checkTakenOver(service: Service | undefined, pods: Pods): void {
     const { name = "", annotations } = service?.metadata ?? {};
     if (service === undefined || annotations?.[MARK.originalSelector] === undefined) return;
@@ -83,7 +83,10 @@ export class GroupServices {
       );
   }
 
-  /** Reports that a Service was taken over. Does nothing until the watch has the Service, which the Event refers to. */
+  /**
+   * Reports that redis-ha took over a Service. Does nothing until the Service is in the watch cache, because the Event
+   * refers to that object.
+   */
   tellTakenOver(): void {
     const name = this.#takenOver;
     if (name === undefined || this.#options.source.service(name) === undefined) return;
@@ -138,7 +141,10 @@ export class GroupServices {
     return await takeOver(kube, group, { name, byAnnotation, pods, selectsGroup: source.selectsPod, former });
   }
 
-  /** Called when the group has a master Service with this name. Reports if the annotation names another Service. */
+  /**
+   * Clears `halted`, because the group now has the master Service `name`. Raises a notice if the annotation
+   * `master-service` names another Service that the group could not use.
+   */
   #found(name: string, settings: GroupSettings): void {
     const { masterService } = settings;
     if (this.#halted !== undefined)

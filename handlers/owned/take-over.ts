@@ -42,16 +42,16 @@ export interface TakeOverRequest {
 }
 
 /**
- * taken: the Service now has the group's label, and will appear in the watch.
- * retry: try again in the next round. The watch is stale, the Service changed meanwhile, or a read failed.
- * refused: why the group may not use the Service. If `waits` is true, the group creates no other master Service.
+ * - "taken": the Service now has the group's label, and will appear in the watch.
+ * - "retry": the next round must try again. The watch is stale, the Service changed meanwhile, or a read failed.
+ * - `{ refused }`: the reason why the group may not use the Service. With `waits`, it creates no other master Service.
  */
 export type TakeOverResult = "taken" | "retry" | { readonly refused: string; readonly waits?: boolean };
 
 /**
- * Makes an existing Service the master Service of the group, if that is allowed: adds the group's label, and stores the
- * selector to restore it later. The policy `route` changes the selector when there is a master. The write is
- * conditional, so if two groups try at the same time, only one gets the Service.
+ * Makes an existing Service the group's master Service, if that is allowed. Adds the group's label and saves the
+ * original selector in an annotation. The policy `route` changes the selector later, when there is a master. The patch
+ * includes the resourceVersion, so if two groups try at the same time, only one gets the Service.
  */
 export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverRequest): Promise<TakeOverResult> {
   const { name, byAnnotation } = wanted;
@@ -75,7 +75,7 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverReque
   }
 }
 
-/** All that `takeOver` needs from the Service. undefined: the group has the Service already. */
+/** Returns the patch for the take-over and any reasons to refuse it; undefined if the group already has the Service. */
 function planTakeOver(service: Service, group: GroupId, { byAnnotation, pods, selectsGroup, former }: TakeOverRequest) {
   if (isOwn(service, group)) return undefined;
   const asked = { group, service, byAnnotation, pods, selectsGroup, endpointsByHand: false };
@@ -91,7 +91,7 @@ function planTakeOver(service: Service, group: GroupId, { byAnnotation, pods, se
   };
 }
 
-/** The annotations with the present and the earlier masters. */
+/** Copies the master record and the history of masters from the annotations of the former master Service. */
 function recordAnnotations(former: Service | undefined): Record<string, string> {
   const { [MARK.master]: master, [MARK.history]: history } = former?.metadata?.annotations ?? {};
   return {

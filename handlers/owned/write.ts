@@ -58,7 +58,7 @@ export async function writeChange(
     }
     const { spec, version, owner } = write;
     if (version === undefined) return await createObject(kube, group, kind, name, { spec }, owner);
-    // Not a merge patch: it would keep parts of the old selector.
+    // Use a JSON patch, because a merge patch would keep parts of the old selector.
     await kube.jsonPatch(path, [
       { op: "replace", path: "/metadata/resourceVersion", value: version },
       { op: "replace", path: "/spec", value: spec },

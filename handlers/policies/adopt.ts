@@ -1,7 +1,7 @@
 /**
- * Adoption: a user adds `redis-ha.io/cluster` to a workload that runs a plain Redis (without redis-ha). The new pod
- * copies the data and takes over without loss. Its readiness gate keeps the roll-out from deleting the old pod earlier.
- * Release is the reverse, after the user removes the annotation.
+ * An adoption starts when a user adds `redis-ha.io/cluster` to a workload that runs a plain Redis (without redis-ha).
+ * The new pod copies the data and takes over without loss. Until then, its readiness gate keeps the roll-out from
+ * deleting the old pod. A release does the reverse after the user removes the annotation.
  */
 import type { GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from "../../model/facts.ts";
 import {
@@ -23,8 +23,8 @@ import { toChoose } from "./promote-on-request.ts";
 import { pendingHandover, proxiesAreReady } from "./proxies.ts";
 
 /**
- * The message of `bootstrap` and `recover` while they wait for the list of outsiders. An outsider is a pod of the same
- * workload that runs a plain Redis, and it may have data.
+ * The policies `bootstrap` and `recover` report this message until the handlers have looked for outsiders. An outsider
+ * is a pod of the same workload that runs a plain Redis, and it may have data.
  */
 export const CHECKS_OUTSIDERS = "no pod of the group has data. redis-ha checks whether a pod that runs without redis-ha has data";
 
@@ -118,16 +118,16 @@ export function hasOwnData({ outsiders }: Pick<GroupFacts, "outsiders">, redis: 
 }
 
 /**
- * Finds the outsider to copy the data from: the oldest outsider that is a master or does not answer. Falls back to the
- * oldest plain replica that has data but has lost its master. An interrupted adoption or release can leave only
- * replicas.
+ * Finds the outsider to copy the data from: the oldest outsider that is a master or whose role is unknown. An
+ * interrupted adoption or release can leave only replicas. The result is then the oldest outsider that has data but has
+ * lost its master.
  */
 function predecessor({ outsiders, members, masterService }: GroupFacts): OutsiderFact | undefined {
   const masters = outsiders.filter(({ redis }) => redis.state !== "up" || redis.role === "master");
   const ofGroup = ({ master }: RedisUp): boolean => members.some((member) => sameAddress(master, addressOf(member)));
   // Ignore the link state if the replica follows the group's last master: after a node failure, Redis reports the link
-  // as up until `repl-timeout`. A sync from a pod of the group also counts as a lost master, because that pod may have
-  // restarted empty.
+  // as up until `repl-timeout`. A replica that is syncing from a pod of the group also counts as having lost its
+  // master, because that pod may have restarted empty.
   const hasLostMaster = (redis: RedisUp): boolean =>
     redis.master?.ip === masterService?.record?.ip || (!redis.linkUp && (!redis.syncing || ofGroup(redis)));
   const replicas = outsiders.filter(({ redis }) => redis.state === "up" && redis.keys > 0 && hasLostMaster(redis));

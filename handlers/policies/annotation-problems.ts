@@ -105,8 +105,8 @@ function differences(one: GroupSettings, other: GroupSettings): string[] {
 }
 
 /**
- * The annotation for a setting. The keys of ANNOTATION lack the suffix that some settings have: `downAfterMs` becomes
- * `downAfter`, and `tlsSecret` becomes `tls`.
+ * Returns the name of the annotation for a setting. The lookup in ANNOTATION drops the setting's suffix: `downAfterMs`
+ * becomes `downAfter`, and `tlsSecret` becomes `tls`.
  */
 function annotationOf(key: string): string {
   const names: Readonly<Record<string, string>> = ANNOTATION;

@@ -1,4 +1,4 @@
-/** Makes replicas follow the confirmed master, and keeps run-time parameters such as min-replicas-to-write. */
+/** Makes replicas follow the confirmed master, and enforces run-time parameters such as min-replicas-to-write. */
 import type { Address, GroupFacts, MemberFact, RedisUp, SentinelFact } from "../../model/facts.ts";
 import {
   addressOf,
@@ -40,8 +40,8 @@ export const attach: Policy = ({ facts, found, memory }): Step => {
 
 /**
  * Whether a recent partition may separate the master from the majority of the sentinels. If so, the master must get no
- * new replica: it would meet min-replicas-to-write and accept writes again. A failover on the other side of the
- * partition would discard those writes (ADR 0099).
+ * new replica. With that replica, the master would meet min-replicas-to-write and accept writes again. A failover on
+ * the other side of the partition would discard those writes (ADR 0099).
  */
 function mayBeCutOff(facts: GroupFacts, master: Address): boolean {
   const sentinels = livingSentinels(facts).map(({ sentinel }) => ({ sentinel, apartMs: apartForMs(sentinel, master) }));
@@ -90,8 +90,8 @@ function counts(member: MemberFact, master: MemberFact): boolean {
   const { pod, redis } = member;
   if (pod.orphan) return false;
   if (redis?.state === "up") return member === master || !pod.terminating;
-  // Find out whether this Redis has ever answered. `redis.last` covers only this process, which may have started during
-  // a partition. The readiness gate (`inSync`) also covers earlier processes, because only the handlers set it.
+  // `redis.last` shows that this Redis has answered the running handlers process. But the handlers may have restarted
+  // during a partition. The readiness condition (`inSync`) survives such a restart, and only the handlers set it.
   const answered = redis?.last !== undefined || pod.inSync === true;
   // Count even a terminating pod if its Redis times out. That Redis may be a master behind a partition, so
   // min-replicas-to-write must not drop to 0.
@@ -103,7 +103,7 @@ function staysReplica(member: MemberFact, master: RedisMember): boolean {
   const { pod, redis } = member;
   if (pod.terminating || pod.orphan) return false;
   // A lost connection does not mean that the replica is gone. After a change of master, another redis-ha process may
-  // run `CLIENT KILL` on the replica, which also disconnects this process.
+  // run `CLIENT KILL` on the replica, which also disconnects this redis-ha process.
   if (redis?.state === "unknown") return true;
   const own = ownRedis(member);
   const seen = master.redis.replicas.find(({ ip, online }) => online && ip === pod.ip);
@@ -119,18 +119,18 @@ const follows = (redis: RedisUp, master: RedisMember): boolean =>
 function nextMinReplicas(
   facts: GroupFacts,
   master: RedisMember,
-  present: number,
+  current: number,
   wanted: number,
   smallerSince: number | undefined,
 ): number {
   const inSync = redisUp(facts).filter(({ redis }) => follows(redis, master) && redis.linkUp);
-  if (wanted > present) return inSync.length >= wanted ? wanted : present;
+  if (wanted > current) return inSync.length >= wanted ? wanted : current;
   // Never lower the value during a possible failover, because pods behind a partition may look deleted.
-  if (wanted === present || mayBeReplaced(facts)) return present;
+  if (wanted === current || mayBeReplaced(facts)) return current;
   if (facts.at - (smallerSince ?? facts.at) >= ROLL_OUT.replacedMs) return wanted;
-  // The group shrank only recently. For now, lower the value no further than to the number of remaining replicas.
+  // The group shrank only recently. For now, do not lower the value below the number of remaining replicas.
   const staying = redisMembers(facts).filter((member) => staysReplica(member, master));
-  return Math.max(wanted, Math.min(present, staying.length));
+  return Math.max(wanted, Math.min(current, staying.length));
 }
 
 /** The smallest group size for which `minReplicasFor` returns this number. */
@@ -139,10 +139,10 @@ const sizeFor = (minReplicas: number): number => 2 * minReplicas + 1;
 export const configure: Policy = ({ facts, found, memory }): Step => {
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
   const counted = redisMembers(facts).filter((member) => counts(member, found.member)).length;
-  const present = Number(found.redis.parameters[MIN_REPLICAS] ?? 0);
+  const current = Number(found.redis.parameters[MIN_REPLICAS] ?? 0);
   const bySize = minReplicasFor(counted, {});
-  const smallerSince = bySize < present ? (memory.smallerSince ?? facts.at) : undefined;
-  const next = nextMinReplicas(facts, found, present, bySize, smallerSince);
+  const smallerSince = bySize < current ? (memory.smallerSince ?? facts.at) : undefined;
+  const next = nextMinReplicas(facts, found, current, bySize, smallerSince);
   const size = next === bySize ? counted : sizeFor(next);
   const actions: Action[] = [];
   for (const one of redisUp(facts)) {

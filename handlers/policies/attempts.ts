@@ -17,7 +17,10 @@ const BY_ASKING = 2;
 /** After this many tries the sequence starts again. */
 const TRIES = BY_VOTES + BY_ASKING;
 
-/** @param tried number of promotions tried since the group last had a master */
+/**
+ * Returns the method for the next try.
+ * @param tried number of promotions tried since the group last had a master
+ */
 export function wayOf(tried: number, settings: Pick<GroupSettings, "promotion">): Way {
   return settings.promotion === "sentinel" || tried % TRIES >= BY_VOTES ? "ask" : "votes";
 }

@@ -18,9 +18,9 @@ import { hasUnloadedFiles, isLateWithKeys, rankForRecovery, unloadedFilesMessage
 import { readyWhileWaiting } from "./recover.ts";
 
 /**
- * Begins when the Service has no master record and no sentinel names a master. The first step records the chosen pod
- * with a conditional write (a claim). The second step promotes that pod. Both steps can be repeated, so a new leader
- * that finds a claim continues with the promotion.
+ * The bootstrap begins when the Service has no master record and no sentinel names a master. The first step records the
+ * chosen pod with a conditional write (a claim). The second step promotes that pod. Both steps can be repeated, so a
+ * new leader of the handlers that finds a claim continues with the promotion.
  */
 export const bootstrap: Policy = (context): Step => {
   const { facts, found, memory } = context;

@@ -5,8 +5,8 @@ import type { Action } from "../../model/plan.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 
 /**
- * One round updates at most this many replicas, with this many settings each. Later rounds copy the rest. The limits
- * protect against a hostile master with a megabyte of settings and hundreds of replicas.
+ * The maximum number of replicas that one round updates, and of settings per replica. Later rounds copy the rest. The
+ * limits protect against a hostile master with a megabyte of settings and hundreds of replicas.
  */
 const MOST = { replicas: 16, settings: 32 } as const;
 

@@ -40,8 +40,8 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
 }
 
 /**
- * Tracks since when enough servers answer to choose a master: a majority of the sentinels and one Redis (ADR 0073). A
- * short gap in the answers does not reset the start time, because a server may just be slow.
+ * Choosing a master needs answers from a majority of the sentinels and from one Redis (ADR 0073). This function tracks
+ * when these answers began. A short gap does not reset that time, because a server may just be slow.
  */
 function ableToChooseNow(facts: GroupFacts, { ableToChoose }: Memory): Memory["ableToChoose"] {
   if (!majorityAnswers(facts) || redisUp(facts).length === 0)

@@ -13,7 +13,8 @@ export const endpoints: Policy = ({ facts, found, memory }): Step => {
   const service = facts.masterService;
   const followed: Step = { actions: [], memory: { endpointsLate: undefined } };
   if (found.kind !== "confirmed" || service === undefined || found.member.pod.orphan) return followed;
-  // An ExternalName Service has no endpoints to check. `ServiceUnusable` or `ServiceRepaired` reports the wrong type.
+  // An ExternalName Service has no endpoints to check. Its wrong type is reported elsewhere, by the notice
+  // `ServiceUnusable` or `ServiceRepaired`.
   if (service.type === "ExternalName") return followed;
   const { uid, name } = found.member.pod;
   if (whyNotRouted(service, facts.group, found.member.pod) !== undefined || facts.endpoints.includes(uid)) return followed;

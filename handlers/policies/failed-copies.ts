@@ -7,8 +7,8 @@ import { REASON } from "../../model/reasons.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 
 /**
- * Report a replica only after this many failed full syncs. A replica retries every second. A few failures are normal
- * during a network problem or a change in the group.
+ * The policy reports a replica only after this many failed full syncs. A replica retries every second. A few failures
+ * are normal during a network problem or a change in the group.
  */
 const MIN_FAILURES = 10;
 
@@ -19,7 +19,7 @@ export const failedCopies: Policy = ({ facts, found, memory }) => {
     ({ redis }) => redis.role === "replica" && sameAddress(redis.master, found.address) && !redis.linkUp,
   );
   const before = memory.fullSyncCounts?.master === runId ? memory.fullSyncCounts.baseline : undefined;
-  // Remember the master's `sync_full` counter when a replica's link goes down. Later syncs are counted from there.
+  // A replica's baseline is the master's `sync_full` counter from the first round that saw the replica's link down.
   const baseline = new Map(waiting.map(({ member: { pod } }) => [pod.uid, before?.get(pod.uid) ?? fullSyncs]));
   // All replicas increase the same counter, so multiply the threshold by the number of waiting replicas.
   const enough = MIN_FAILURES * waiting.length;

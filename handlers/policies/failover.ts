@@ -119,7 +119,7 @@ function electedBySentinel({ facts, found, memory }: Context): Step | undefined 
   const message = `Sentinel elected ${nameOf(elected.member)} in epoch ${epoch}`;
   const reason = REASON.FailoverBySentinel;
   const pod = elected.member.pod;
-  // Without the Lease, or with `promotion: sentinel`, this process may not announce a master. Only move the Service.
+  // The handlers may not announce a master without the Lease, or with `promotion: sentinel`. Only update the Service.
   if (!facts.leading || facts.settings.promotion === "sentinel") {
     const { replid } = elected.redis;
     const routed = facts.masterService?.selector[LABEL.instance] === pod.instance;
@@ -172,8 +172,8 @@ function unproven({ facts, memory }: Context, member: MemberFact | undefined, ip
 }
 
 /**
- * Reports that too few sentinels can vote. Asks for no votes, because each try raises the epoch and delays the
- * sentinels' own election. Meanwhile the policy `sentinels` makes new sentinels watch the master, so that they can
+ * Reports that too few sentinels can vote. A vote request would only raise the epoch and delay the sentinels' own
+ * election, so none is sent. Meanwhile the policy `sentinels` makes new sentinels monitor the master, which lets them
  * vote.
  */
 function tooFewVoters(problem: string, watching: number, needed: number): Step {

@@ -19,8 +19,8 @@ import { NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
  * Demotes a server only if a majority of the sentinels answers. On the minority side of a partition, the wrong server
- * may look like the master. Never demotes a server that Sentinel may be promoting: Sentinel can take 1 s to report it
- * as the new master (sentinel.c, sentinelRefreshInstanceInfo).
+ * may look like the master. Never demotes a server that Sentinel may be promoting, because Sentinel can take 1 s to
+ * notice that the promotion has succeeded (sentinel.c, sentinelRefreshInstanceInfo).
  */
 export const fence: Policy = ({ facts, found }): Step => {
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
@@ -29,7 +29,7 @@ export const fence: Policy = ({ facts, found }): Step => {
   const elected = others.find(({ member }) => sameAddress(facts.hint?.address, addressOf(member)));
   if (elected?.redis.replid2 === found.redis.replid) return pauseReplaced(found.member, elected.member);
   const isElecting = sentinelElecting(facts) || elected !== undefined;
-  // During an election, demote only the former master. A promoted server keeps its former master's ID as `replid2`.
+  // During an election, demote only the former master. Its `replid` equals the `replid2` of the confirmed master.
   const second = isElecting ? others.filter(({ redis }) => redis.replid === found.redis.replid2) : others;
   if (!majorityAllows(facts, found.address) || second.length === 0) return { actions: [], state: "degraded", stop: true };
   const message = (member: MemberFact): string =>
@@ -51,8 +51,8 @@ export const fence: Policy = ({ facts, found }): Step => {
 };
 
 /**
- * Whether enough sentinels answer to demote a second master. Sentinels in TILT mode count too, because they still
- * accept a new configuration. They count only if all of them name the confirmed master and none leads a failover.
+ * Whether enough sentinels answer to demote a second master. Sentinels in TILT mode still accept a new configuration.
+ * So they count too, if every sentinel in TILT mode names the confirmed master and leads no failover.
  */
 function majorityAllows(facts: GroupFacts, confirmed: Address): boolean {
   const inTilt = sentinelsInTilt(facts);

@@ -1,14 +1,15 @@
 /**
  * Finds the master: the address that is reported with the highest epoch. The master is confirmed if the server at that
- * address also has the role `master`. Pure.
+ * address also has the role `master`. The functions have no side effects.
  */
 import type { Address, GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../model/facts.ts";
 import { lastAnswer, majority, memberAt, missedAnswer, monitoring, ownRedis, redisUp, sameAddress } from "../../model/members.ts";
 
 /**
- * confirmed: a sentinel or the master record names an address, and the server there reports the role of a master.
- * named: the server at that address does not answer, reports another role or is loading.
- * none: no sentinel or record names a master.
+ * The result of `findMaster`. `kind` is one of:
+ * - "confirmed": a sentinel or the master record names an address, and the server there reports the role `master`.
+ * - "named": an address is named, but the server there does not answer, reports another role or is loading.
+ * - "none": no sentinel or record names a master.
  */
 export type FoundMaster =
   | {
@@ -28,8 +29,8 @@ interface NamedAddress {
 }
 
 /**
- * Returns the master's address according to each sentinel. Adds the address from the master record as a fallback: if no
- * majority of the sentinels watches the group, or if the sentinels missed a promotion.
+ * Returns the master's address according to each sentinel. Adds the address from the master record if fewer than a
+ * majority of the sentinels report a master, or if the sentinels missed a promotion.
  */
 function mastersNamed(facts: GroupFacts): NamedAddress[] {
   const named: NamedAddress[] = monitoring(facts).map(({ master }) => ({ address: master.address, epoch: master.configEpoch }));

@@ -26,8 +26,8 @@ import { pendingHandover, proxiesAreReady } from "./proxies.ts";
 import { handoverCandidates, lacksData, priorityOf, rank } from "./successor.ts";
 
 /**
- * Returns a user's hand-over request from the master Service. Ignores the request if the Service's record has another
- * master. The cached Service may then be stale, and the request may already have been carried out.
+ * Returns a user's hand-over request from the master Service. Ignores the request if the master record names a pod
+ * other than the confirmed master. The cached Service may then be stale, and show a request that was already handled.
  */
 function request({ facts, found }: Context): string | undefined {
   const service = facts.masterService;
@@ -35,8 +35,8 @@ function request({ facts, found }: Context): string | undefined {
 }
 
 /**
- * Why the master should be replaced; undefined: it may stay. Keep each text the same from round to round: a new text
- * restarts the wait for kube-proxy (`pendingHandover` in proxies.ts).
+ * Returns the reason to replace the master, or undefined if it may stay. The text must not vary between rounds, because
+ * a new text restarts the wait for kube-proxy (`pendingHandover` in proxies.ts).
  */
 function cause(context: Context): string | undefined {
   const { found } = context;

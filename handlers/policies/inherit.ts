@@ -1,5 +1,6 @@
 /**
- * Finishes what the previous leader may have left undone: lifts pauses, and disconnects the clients of a former master.
+ * Finishes work that the previous leader of the handlers may have left undone. This policy unpauses the Redis servers
+ * and disconnects the clients of a former master.
  */
 import {
   lastAnswer,
@@ -14,7 +15,7 @@ import type { Action } from "../../model/plan.ts";
 import { LEADERSHIP } from "../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
-/** Runs once each time this process becomes the leader, as soon as a master is confirmed. */
+/** Acts once each time this handlers replica becomes the leader. Waits until a confirmed master is safe to unpause. */
 export const inherit: Policy = (context): Step => {
   const { facts, found, memory } = context;
   if (found.kind !== "confirmed" || !facts.leading || memory.leadingSince === memory.inheritedFor) return NOTHING;
@@ -26,7 +27,7 @@ export const inherit: Policy = (context): Step => {
   if (found.member.pod.terminating) return NOTHING;
   // Wait if a server is briefly unreachable. This policy runs only once, and would otherwise skip that server.
   if (facts.members.some((member) => missedAnswer(member.redis) && lastAnswer(member) !== undefined)) return NOTHING;
-  // A second master keeps its pause: `fence` demotes it.
+  // If another server also acts as a master, leave it paused. The policy `fence` demotes that server.
   const paused = redisUp(facts).filter(({ member, redis }) => member === found.member || redis.role === "replica");
   const actions: Action[] = paused.map(({ member }) => ({ kind: "unpause", member }));
   const former = formerMaster(context);

@@ -9,8 +9,8 @@ import { waitsForProxies } from "./proxies.ts";
 export const CAUGHT_UP_BYTES = 1024 * 1024;
 
 /**
- * The value for the readiness gate. true: the master, or a replica that is connected and has caught up. undefined: not
- * known now, so the gate stays as it is.
+ * Returns the value for the readiness gate. The value is true for the master, and for a connected replica that has
+ * caught up. Returns undefined if the state is unknown; the gate then stays unchanged.
  */
 export function inSync({ found }: Context, member: MemberFact): boolean | undefined {
   const { redis } = member;
@@ -22,7 +22,7 @@ export function inSync({ found }: Context, member: MemberFact): boolean | undefi
   return follows && found.redis.offset - redis.offset < CAUGHT_UP_BYTES;
 }
 
-/** Updates labels and readiness gates, on the leader only. */
+/** Plans updates of role labels and readiness gates. Does nothing unless this process holds the Lease. */
 export const marks: Policy = (context): Step => {
   const { facts, found } = context;
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
@@ -34,8 +34,8 @@ export const marks: Policy = (context): Step => {
     const newRole = member.pod.roleLabel === role ? undefined : role;
     const newSync = synced === undefined || synced === member.pod.inSync ? undefined : synced;
     const isNewReplica = role === "replica" && (member.pod.roleLabel === undefined || member.pod.inSync !== true);
-    // Do not mark a new replica just before a hand-over. The mark would change EndpointSlices and trigger a sync of
-    // kube-proxy. Its syncs are rate-limited, so the switch to the new master would come 1 s late (ADR 0016).
+    // Do not update a new replica's pod just before a hand-over. The update would change EndpointSlices and make
+    // kube-proxy sync. kube-proxy rate-limits its syncs, so the switch to the new master would be 1 s late (ADR 0016).
     if (isNewReplica && waitsForProxies(context)) continue;
     if (newRole !== undefined || newSync !== undefined)
       actions.push({ kind: "mark-pod", pod: member.pod, role: newRole, inSync: newSync });

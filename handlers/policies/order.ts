@@ -1,6 +1,6 @@
 /**
- * All policies, in two lists. Only the order of the first list matters. After a change, run `npm run docs:policies`,
- * which writes the tables in docs/architecture.md.
+ * Lists all policies. The order matters only in MASTER_POLICIES. After you change this file, run
+ * `npm run docs:policies` to update the tables in docs/architecture.md.
  */
 import { adopt, release } from "./adopt.ts";
 import { annotationProblems } from "./annotation-problems.ts";
@@ -30,15 +30,15 @@ interface Entry {
   readonly does: string;
 }
 
-/** A policy that takes part in the decision which server is master. */
+/** A policy that helps to decide which server is the master. */
 export interface MasterPolicy extends Entry {
   /** why it has this place in the order */
   readonly why: string;
 }
 
-/** A policy that brings servers, sentinels and pods in line with the decision, or reports problems. */
+/** A policy that keeps servers, sentinels and pods correctly configured, or reports problems. */
 export interface UpkeepPolicy extends Entry {
-  /** false: skip this policy if an earlier policy returned `stop`, because the facts are about to change */
+  /** If false, the policy is skipped after a master policy returns `stop`, because the facts are about to change. */
   readonly everyRound: boolean;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Decides the next steps of a password change in a running group (ADR 0062). Pure. The steps depend only on the current
- * state of the servers, so redis-ha can restart at any point. All passwords are given as SHA-256 hashes, as
- * `ACL GETUSER` shows them.
+ * Decides the next steps of a password change in a running group, without side effects (ADR 0062). The steps depend
+ * only on the current state of the servers, so the handlers can restart at any point. All passwords are given as
+ * SHA-256 hashes, as `ACL GETUSER` shows them.
  */
 import type { Login } from "../../model/login.ts";
 
@@ -53,8 +53,8 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   const usedByAll = complete && acceptedByAll(wanted) && asDefault.every(({ uses }) => uses === wanted);
   const needed = others.filter((one) => !usedByAll || logins.some(({ startedWith }) => startedWith === one));
   const unneeded = others.filter((one) => !needed.includes(one));
-  // Never restore a revoked password. `others` could contain one, because that list is stored on the Service, where a
-  // user can roll it back. So add an old password only if a server still accepts it or was started with it.
+  // Add an old password only if a server still accepts it or was started with it. `others` may contain a revoked
+  // password, because that list is stored on the Service, where a user can roll it back.
   const present = needed.filter((one) => logins.some(({ accepts, startedWith }) => accepts.includes(one) || startedWith === one));
   const managed = logins.filter(({ userDecides }) => !userDecides);
   const steps: PasswordStep<L>[] = [];

@@ -13,7 +13,7 @@ export interface Context {
 export interface Step {
   readonly actions: readonly Action[];
   readonly notices?: readonly Notice[];
-  /** the state of the group; the first policy that returns one decides it */
+  /** the state of the group; if several policies return a state, the plan uses the first */
   readonly state?: Plan["state"];
   /**
    * true: skip the remaining policies, except those marked `everyRound` in order.ts. Set it if the actions will change

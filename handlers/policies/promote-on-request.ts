@@ -1,6 +1,6 @@
 /**
- * Promotes the pod that a person names with `redis-ha.io/promote: <pod>` on the master Service, in any state without a
- * master. The request is then removed.
+ * Handles the annotation `redis-ha.io/promote: <pod>`, which a user sets on the master Service. If the group has no
+ * confirmed master, this policy promotes that pod and removes the annotation.
  */
 import type { GroupFacts } from "../../model/facts.ts";
 import { highestEpoch, lastAnswer, missedAnswer, nameOf, redisMembers, redisUp, sentinelsUp } from "../../model/members.ts";
@@ -10,7 +10,7 @@ import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
-/** The command with which a person chooses a master, for messages. */
+/** Returns the kubectl command that requests a promotion. Messages suggest this command to the user. */
 export const toChoose = ({ group, masterService }: GroupFacts, pod = "POD"): string =>
   shell`kubectl -n ${group.namespace} annotate service ${masterService?.name ?? ""} ${REQUEST.promote}=${pod}`;
 

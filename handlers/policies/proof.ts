@@ -1,7 +1,7 @@
 /**
- * Decides whether the sentinels' current master may be replaced, and why: its process has ended, a majority of the
- * sentinels reports it as down, or it has handed over (docs/architecture.md, "The master's process dies"). Pure.
- * A timeout that only redis-ha sees is not enough.
+ * Decides whether the master that the sentinels name may be replaced (docs/architecture.md, "The master's process
+ * dies"). It may be replaced if its process has ended, if a majority of the sentinels reports it as down, or if it has
+ * handed over. A timeout that only redis-ha sees is not enough. The functions are pure.
  */
 import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
 import {
@@ -16,7 +16,7 @@ import {
 } from "../../model/members.ts";
 
 /**
- * Returns why another server may replace the master at `address`, for messages; undefined: not proven.
+ * Returns a text that says why another server may replace the master at `address`, or undefined without proof.
  * @param member the pod at that address, if there is one
  * @param begun servers whose promotion has begun but is not finished, see begunPromotions
  */
@@ -30,9 +30,9 @@ export function reasonToReplace(
 }
 
 /**
- * Returns the proof that the master's process is dead, as text for messages; undefined: there is no proof. Strong
- * evidence, such as a restarted process, is enough by itself. Weak evidence, such as a refused connection or a missing
- * pod, needs a second sign: a replica has lost its link or was promoted.
+ * Returns a text with the proof that the master's process is dead, or undefined without proof. Strong evidence, such as
+ * a restarted process, is enough by itself. Weak evidence, such as a refused connection or a missing pod, needs a
+ * second sign: a replica has lost its link or was promoted.
  * @param begun servers whose promotion has begun but is not finished, see begunPromotions
  */
 function proofOfDeath(
@@ -43,7 +43,7 @@ function proofOfDeath(
 ): string | undefined {
   const followers = redisUp(facts).filter(({ redis }) => redis.role === "replica" && sameAddress(redis.master, address));
   const lost = followers.find(({ redis }) => !redis.linkUp)?.member.pod.name;
-  // An unfinished promotion also indicates that the master is dead, because the handler that began it had proof.
+  // An unfinished promotion is also a sign, because redis-ha had proof when it began that promotion.
   const promoted = begun[0]?.member.pod.name;
   const secondSign =
     lost !== undefined
@@ -89,8 +89,9 @@ function isFollowingMember(facts: GroupFacts, master: { ip: string; port: number
 
 /**
  * Returns the servers whose promotion was interrupted, for example because redis-ha ended right after REPLICAOF NO ONE.
- * `failover` finishes that promotion. A master without the lost master's replication ID (`replid`) does not count: it
+ * The policy `failover` finishes that promotion. A master without the lost master's replication ID does not count: it
  * is an old master that came back.
+ * @param replid the replication ID of the lost master. If it is "", the IDs are not compared
  */
 export function begunPromotions(facts: GroupFacts, replid: string): RedisMember[] {
   return redisUp(facts).filter(

@@ -1,6 +1,6 @@
 /**
  * Delays a planned change of master until kube-proxy is idle (ADR 0016). kube-proxy rate-limits its syncs, so a busy
- * kube-proxy would route clients to the new master late. Pure.
+ * kube-proxy would route clients to the new master late. These functions are pure.
  */
 import type { PodFact } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
@@ -8,8 +8,8 @@ import { PROXIES } from "../../model/timing.ts";
 import type { Context } from "./policy.ts";
 
 /**
- * Returns the cause of the pending hand-over, and the time at which its wait began. The wait restarts if the cause
- * changes, for example from a cordon to an eviction.
+ * Returns the cause of the pending hand-over, and the time at which the hand-over began to wait. The wait restarts if
+ * the cause changes, for example from a cordon to an eviction.
  */
 export function pendingHandover(
   memory: Pick<Memory, "handoverWanted">,
@@ -21,7 +21,7 @@ export function pendingHandover(
 
 /**
  * Whether a planned change of master may begin. A delay is safe, because the old master still serves clients.
- * @param leaving the old master's pod, which may be about to end; undefined: no pod is ending (an adoption)
+ * @param leaving the old master's pod; undefined in an adoption, where the old master is not a member of the group
  * @param since when the change was first wanted, in ms since 1970
  */
 export function proxiesAreReady(

@@ -1,5 +1,6 @@
 /**
- * Reports a lost quorum of sentinels. Removes the annotation `halted` from the Service when there is a master again.
+ * Reports when the sentinels lose or regain their quorum. Removes the annotation `halted` from the master Service when
+ * the group has a confirmed master again.
  */
 import { majority, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";

@@ -2,14 +2,14 @@
 import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
 import { missedAnswer, monitoring, type RedisMember, redisUp } from "../../model/members.ts";
 
-/** Whether this is the last confirmed master's pod, or has its volume. */
+/** Whether the server runs in the last confirmed master's pod, or uses that pod's volume. */
 export function isLastMaster({ member }: RedisMember, record: MasterRecord): boolean {
   return member.pod.uid === record.uid || (record.volume !== undefined && member.pod.volume === record.volume);
 }
 
 /**
- * Returns the master record to use for the ranking. The record is stale if Sentinel has failed over since it was
- * written. In that case, clears its pod UID and volume, so that the ranking does not prefer the replaced master.
+ * Returns the master record to use for the ranking. If Sentinel has failed over since the record was written, the
+ * result has no pod UID and no volume. The ranking then does not prefer the replaced master.
  */
 export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterRecord {
   const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
@@ -22,7 +22,7 @@ export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterR
   return { ...rest, uid: "", replid: isContinued ? replid : "" };
 }
 
-/** When a data file was last modified before the server started, in ms since 1970. 0: there was no file. */
+/** Returns the last modification time of the data files at server start, in ms since 1970; 0 if there was no file. */
 export function fileTime({ redis }: RedisMember): number {
   return Math.max(redis.report?.rdbModifiedAt ?? 0, redis.report?.aofModifiedAt ?? 0);
 }
@@ -57,27 +57,28 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
   const hasLastData = (one: RedisMember): boolean =>
     record !== undefined && isLastMaster(one, record) && !isFromBefore(one, record);
   const snapshot = record && nodes.find((one) => hasLastData(one) && comparable(one, record));
-  const besideSnapshot = ({ redis }: RedisMember): boolean => redis.replid !== "" && redis.replid === snapshot?.redis.replid;
+  const hasSnapshotId = ({ redis }: RedisMember): boolean => redis.replid !== "" && redis.replid === snapshot?.redis.replid;
   const behind = (one: RedisMember): readonly RedisMember[] => nodes.filter((other) => isAheadOf(one, other));
   const grade = (one: RedisMember): readonly number[] => [
-    // a server with keys
+    // Prefer a server that has keys.
     one.redis.keys > 0 ? 1 : 0,
-    // a master with the recorded replication ID: its promotion was begun, but not finished
+    // Prefer a master with the recorded replication ID. Its promotion began, but did not finish.
     one.redis.role === "master" && ofHistory(one, record) ? 1 : 0,
-    // the last master, if it restarted from an append-only file: its replication ID is new, so offsets do not help
+    // Prefer the last master if it restarted from an append-only file. Its replication ID is new, so its offset cannot
+    // be compared.
     record !== undefined && isLastMaster(one, record) && !comparable(one, record) ? 1 : 0,
     offsetInHistory(one, record),
-    // the higher offset among the restarted last master and the servers with its replication ID. A replica can win
-    // here: it may have saved at shutdown, while the master was killed and has an older snapshot
-    besideSnapshot(one) ? one.redis.offset : 0,
-    // the last master, unless its snapshot is from before its promotion
+    // Among the servers with the restarted last master's replication ID, prefer the higher offset. A replica can win
+    // here: it may have saved at shutdown, while the master was killed and has an older snapshot.
+    hasSnapshotId(one) ? one.redis.offset : 0,
+    // Prefer the last master, unless its snapshot is from before its promotion.
     hasLastData(one) ? 1 : 0,
-    // the newest data file. If A is ahead of B by offset, A's files count as at least as new as B's
+    // Prefer the newest data file. If A is ahead of B by offset, A's files count as at least as new as B's.
     Math.max(fileTime(one), ...behind(one).map(fileTime)),
-    // the number of servers that it is ahead of
+    // Prefer the server that is ahead of more servers by offset.
     behind(one).length,
     one.redis.keys,
-    // a pod that is not being deleted
+    // Prefer a pod that is not being deleted.
     one.member.pod.terminating ? 0 : 1,
   ];
   return [...nodes].sort((a, b) => {
@@ -92,9 +93,9 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
 }
 
 /**
- * Whether the server's data can be compared with the last master's data. With the recorded replication ID, the offset
- * decides. A snapshot with another ID predates the last master's promotion. An append-only file stores no replication
- * ID, so it cannot be compared.
+ * Whether the server's data can be compared with the last master's data. This is true if the server has the recorded
+ * replication ID, because the offsets then decide. It is also true for a snapshot with another ID, which predates the
+ * last master's promotion. It is false for data from an append-only file, which stores no replication ID.
  */
 function comparable(one: RedisMember, record: MasterRecord): boolean {
   return ofHistory(one, record) || one.redis.report?.appendonly === false;
@@ -122,8 +123,8 @@ function ofHistory({ redis }: RedisMember, record: MasterRecord | undefined): bo
 }
 
 /**
- * Why `rankForRecovery` put this server first, for the Event. The text must not change from round to round, or it is
- * reported again.
+ * Returns the Event text that explains why `rankForRecovery` put this server first. The text must be the same in every
+ * round, because a changed text is reported again.
  */
 export function whyChosen(chosen: RedisMember, record: MasterRecord | undefined): string {
   const time = fileTime(chosen);

@@ -187,11 +187,11 @@ const lastVolume = ({ volume = "", pod }: MasterRecord): string => `volume ${vol
 
 /** The members after an outage. */
 interface Found {
-  /** members whose own Redis answers */
+  /** members whose Redis answers; an answer from another pod at the same address does not count */
   readonly up: readonly RedisMember[];
   /** members of `up` that are the last master's pod or have its volume */
   readonly lasts: readonly RedisMember[];
-  /** members whose own Redis does not answer */
+  /** the other Redis members, except orphans */
   readonly missing: readonly MemberFact[];
   readonly record: MasterRecord;
 }
@@ -246,8 +246,8 @@ function silentMaster({ facts, found }: Context, record: MasterRecord): MemberFa
 
 /** Asks a person to confirm that the unreachable last master is gone. */
 function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFact): Step {
-  // Report nothing if too few sentinels answer, because this process may be the one that is cut off. Also report
-  // nothing if sentinels watch the master, because `failover` reports that case.
+  // Report nothing if too few sentinels answer, because this handlers pod may itself be cut off. Also report nothing if
+  // sentinels watch the master, because the policy `failover` reports that case.
   if (!majorityAnswers(facts) || (found.kind === "named" && votingSentinels(facts, found.address).length > 0)) return NOTHING;
   if (lostForMs(facts, memory.lostAt) < RECOVERY.reportMs) return NOTHING;
   const { name } = silent.pod;

@@ -153,7 +153,7 @@ function watchLostMaster(
   { address: named, epoch }: { readonly address: Address; readonly epoch: number },
 ): Action[] {
   const record = facts.masterService?.record;
-  // Do not spread a master whose epoch is older than the record's. It may come from a stale configuration file.
+  // Ignore a master whose epoch is older than the record's. Its address may come from a stale configuration file.
   if (record === undefined || isClaim(record) || epoch < record.epoch) return [];
   if (!monitoring(facts).some(({ master }) => sameAddress(master.address, named))) return [];
   // Send the newer epoch to outdated sentinels. After an outage their peers cannot, because the addresses have changed.
@@ -205,7 +205,7 @@ function differing(has: Monitored, wanted: SentinelSettings): Partial<SentinelSe
   };
 }
 
-/** The most dead peers to track in a group. Further dead peers are tracked after resets have shortened the list. */
+/** The maximum number of dead peers to track in a group. The rest are tracked after resets have removed some. */
 const MOST_DEAD = 500;
 
 interface DeadEntry {
@@ -232,9 +232,9 @@ export function deadEntries(facts: GroupFacts): DeadEntry[] {
 }
 
 /**
- * Resets sentinels that list dead peers, because Sentinel counts every peer that it has ever seen as a voter
- * (sentinel.c, sentinelGetLeader). A sentinel cannot fail over right after a reset. So only one is reset at a time, and
- * only while all sentinels agree on a healthy master (`sentinelsAgree`).
+ * Resets sentinels that list dead peers, because Sentinel still counts those peers as voters (sentinel.c,
+ * sentinelGetLeader). A sentinel cannot run a failover right after a reset. So this policy resets one sentinel at a
+ * time, and only while all sentinels agree on a healthy master (`sentinelsAgree`).
  */
 export const forget: Policy = (context): Step => {
   const { facts, found, memory } = context;

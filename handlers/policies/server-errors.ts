@@ -1,4 +1,4 @@
-/** Reports what is wrong with a single server: it ends right after its start, or it cannot save. Changes nothing. */
+/** Reports servers that exit right after their start or cannot save their data. This policy plans no actions. */
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { missedAnswer, redisUp } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";
@@ -11,7 +11,10 @@ export const serverErrors: Policy = ({ facts }) => {
   return notices.length === 0 ? NOTHING : { actions: [], notices };
 };
 
-/** Whether to report the last error of a pod's container. If the server answers, the error is from an earlier start. */
+/**
+ * Whether to report the last error of a pod's container. If the server answers, the error is from an earlier start. If
+ * the server has been silent only briefly, the error counts only if the container has ended.
+ */
 function errorMatters({ pod, redis, sentinel }: MemberFact): boolean {
   const server = pod.hasRedis ? redis : sentinel;
   if (pod.terminating || pod.orphan || server?.state === "up") return false;

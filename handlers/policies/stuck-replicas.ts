@@ -7,7 +7,10 @@ import { addressOf, mayBeReplaced, memberAt, type RedisMember, redisUp, sameAddr
 import type { Memory } from "../../model/memory.ts";
 import { REPLICATION } from "../../model/timing.ts";
 
-/** Returns the replicas that must connect again, and the next value of `unlistedSince`. */
+/**
+ * Returns the replicas that must reconnect. Also returns `unlistedSince` for the next round: the time since which each
+ * other waiting replica has been missing from the master's INFO.
+ */
 export function stuckReplicas(
   facts: GroupFacts,
   master: RedisMember,

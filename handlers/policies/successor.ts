@@ -18,15 +18,14 @@ import { isAheadOf } from "./rank-for-recovery.ts";
 
 /**
  * The offset that INFO shows for a replica that cannot continue replication from any master, for example after a failed
- * copy (replication.c, genRedisInfoString).
+ * full sync (replication.c, genRedisInfoString).
  */
 const NO_OFFSET = 1;
 
 /**
- * Whether a replica still has the lost master's data: the same replication history, and a valid offset. A replica that
- * is syncing counts: it keeps its old data until it loads the copy, and its offset says how fresh that data is (ADR
- * 0056).
- * @param replid the replication ID of the lost master; "": not known, so any history counts
+ * Whether a replica still has the lost master's data: the same replication history, and a valid offset. This can also
+ * be true during a full sync, because the replica keeps its old data and offset until it loads the snapshot (ADR 0056).
+ * @param replid the replication ID of the lost master. If it is "" (unknown), any history is accepted
  */
 export function hasMastersData(one: RedisMember, replid: string): boolean {
   const { redis } = one;
@@ -56,9 +55,10 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
 }
 
 /**
- * Returns the unreachable servers that a failover should still wait for, because they may have the newest data. They
- * are promotable replicas, or a former master, which has all writes right after a hand-over. `lost` is the failed
- * master. The failover waits neither for that master nor for a server that refuses connections.
+ * Returns the unreachable servers that a failover should still wait for, because they may have the newest data. Such a
+ * server is a promotable replica or a former master. Right after a hand-over, the former master has all writes. The
+ * failover does not wait for a server that refuses connections.
+ * @param lost the failed master; the failover does not wait for it
  */
 export function silentCandidates(facts: GroupFacts, replid: string, memory: Memory, lost: MemberFact | undefined): MemberFact[] {
   const lostFor = lostForMs(facts, memory.lostAt);
@@ -99,7 +99,10 @@ function isEligible(one: RedisMember, replid: string): boolean {
 /** The default of replica-priority in Redis. */
 const DEFAULT_PRIORITY = 100;
 
-/** The priority of a replica, from its annotation or else from the user's configuration. 0: it must not be promoted. */
+/**
+ * Returns a replica's priority from the pod's annotation, or else from the user's Redis configuration. A replica with
+ * priority 0 must not be promoted.
+ */
 export function priorityOf(member: MemberFact): number {
   return member.pod.settings.priority ?? lastAnswer(member)?.report?.priority ?? DEFAULT_PRIORITY;
 }

@@ -1,5 +1,6 @@
 /**
- * The addresses behind the master Service, from its EndpointSlices. Lets an action wait until the Service has moved.
+ * Reads the addresses behind the master Service from its EndpointSlices. An action can wait until these addresses
+ * change, for example to the address of a new master.
  */
 
 import type { Kube } from "../../kube/client.ts";
@@ -12,7 +13,7 @@ import { sizeOf } from "../../model/size.ts";
 /** How long to wait for each answer of the API server. */
 const ASK_MS = 1500;
 const PAGE = 100;
-/** Stop reading when the slices take this many bytes: about 500 endpoints. A master Service has one endpoint. */
+/** `askSlices` stops after this many bytes, or about 500 endpoints. A master Service normally has one endpoint. */
 const MOST_BYTES = 256 * 1024;
 
 /** Strips an EndpointSlice down to the fields that say which pods are behind the Service. */
@@ -20,8 +21,8 @@ export const usedOfSlice = (slice: EndpointSlice): EndpointSlice =>
   pick(slice, { metadata: METADATA, endpoints: { addresses: true, conditions: { ready: true }, targetRef: { uid: true } } });
 
 /**
- * Reads the EndpointSlices of a Service from the API server, in case the watch is silent. Returns undefined if the
- * request fails.
+ * Reads the EndpointSlices of a Service directly from the API server, because the watch may be late. Returns undefined
+ * if the request fails.
  */
 export async function askSlices(kube: Kube, namespace: string, service: string): Promise<readonly EndpointSlice[] | undefined> {
   const query = { labelSelector: `kubernetes.io/service-name=${service}` };
@@ -53,7 +54,7 @@ export function servedAddresses(slices: readonly EndpointSlice[]): ReadonlySet<s
 }
 
 export interface Endpoints {
-  /** the addresses behind the master Service, from the EndpointSlice watch; undefined before the first slice */
+  /** the addresses behind the master Service; undefined if the watch has no EndpointSlice for that Service */
   addresses(): ReadonlySet<string> | undefined;
   /** UIDs of the pods behind the master Service */
   pods(): readonly string[];

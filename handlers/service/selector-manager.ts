@@ -2,13 +2,13 @@
 import type { Service } from "../../kube/types.ts";
 import { MANAGED_BY } from "../../model/names.ts";
 
-/** How many characters of a program's name a message shows. Programs choose their names, of up to 128 characters. */
+/** The maximum length of a program's name in a message. A program chooses its own name, of up to 128 characters. */
 const LONGEST_NAME = 60;
 
 /**
- * The program that wrote the present `spec.selector`, such as kubectl-patch or helm; undefined: redis-ha, or not known.
- * The whole selector is one field with one owner (`+mapType=atomic`, k8s.io/api/core/v1/types.go, ServiceSpec). A
- * program that removed the selector owns nothing and is not found.
+ * Returns the program that wrote the current `spec.selector`, such as helm. Returns undefined if redis-ha wrote it or
+ * the writer is unknown. The whole selector is one managed field (`+mapType=atomic`, k8s.io/api/core/v1/types.go,
+ * ServiceSpec). A program that removed the selector does not own that field, so it is not found.
  */
 export function selectorManager({ metadata }: Service): string | undefined {
   const writers = (metadata?.managedFields ?? []).filter(

@@ -1,4 +1,4 @@
-/** Converts a Service of the API server into a fact. Pure. An invalid record counts as absent. */
+/** Converts a Service into a `ServiceFact`, without side effects. An invalid master record counts as absent. */
 
 import type { Service } from "../../kube/types.ts";
 import type { GroupId, MasterRecord, ServiceFact } from "../../model/facts.ts";
@@ -52,11 +52,11 @@ export function serviceFact(service: Service): ServiceFact | undefined {
   };
 }
 
-/** The master record of a Service; undefined: it is missing or invalid. */
+/** Returns the master record of a Service, or undefined if the record is missing or invalid. */
 export const masterRecord = ({ metadata }: Service): MasterRecord | undefined =>
   asRecord(parse(metadata?.annotations?.[MARK.master]?.slice(0, LONGEST.record)));
 
-/** The type of the Service, who chose it, and the address outside the cluster. */
+/** Returns the Service's current type, the type that redis-ha set (if any), and the addresses for external clients. */
 function exposure({ metadata, spec, status }: Service): Pick<ServiceFact, "type" | "managedType" | "outside"> {
   const { type = "ClusterIP", ports = [] } = spec ?? {};
   const byUs = metadata?.annotations?.[MARK.exposed];
@@ -111,8 +111,8 @@ const ID = /^[\w.:-]{0,253}$/;
 const REASON_WORD = /^[A-Z][A-Za-z]{0,63}$/;
 
 /**
- * Reads a master record. undefined: a required field is missing or malformed, for example because a person has edited
- * the record. A malformed `volume` or `replid` is left out.
+ * Reads a master record. Returns undefined if a required field is missing or malformed, for example after a manual
+ * edit. A malformed `volume` or `replid` is left out.
  */
 export function asRecord(value: unknown): MasterRecord | undefined {
   if (typeof value !== "object" || value === null) return undefined;
@@ -142,9 +142,7 @@ export function asRecord(value: unknown): MasterRecord | undefined {
   };
 }
 
-/**
- * The group to which a Service belongs; undefined: none. If the label was removed, the selector still names the group.
- */
+/** Returns the name of the Service's group, if any. Falls back to the selector if the group's label was removed. */
 export const ownerOf = ({ metadata, spec }: Service): string | undefined =>
   metadata?.labels?.[LABEL.cluster] ?? spec?.selector?.[LABEL.cluster];
 

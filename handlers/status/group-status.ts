@@ -1,6 +1,6 @@
 /**
- * The full status of one group, computed from its `GroupView`. Pure. Metrics, page and command line show this status,
- * so they cannot disagree.
+ * Computes the full status of one group from its `GroupView`, without side effects. The metrics, the web page and the
+ * command line all show this status, so they cannot disagree.
  */
 import type { GroupFacts, MasterRecord } from "../../model/facts.ts";
 import { redisUp } from "../../model/members.ts";
@@ -62,8 +62,10 @@ export function groupStatus(seen: Seen): GroupStatus {
 const textOf = ({ reason, message }: Notice): string => `${reason}: ${message}`;
 
 /**
- * Returns why the group is halted. A problem that keeps this process from managing the group comes first. Next comes
- * the annotation on the master Service, which all processes see. The fallback is this round's notice.
+ * Returns why the group is halted. Uses the first of these sources that exists:
+ * 1. a problem that keeps this handlers pod from managing the group
+ * 2. the annotation on the master Service, which all handlers pods see
+ * 3. a notice of this round
  */
 function haltedOf(seen: Seen): string | undefined {
   if (seen.halted !== undefined && isBlocked(seen)) return textOf(seen.halted);
@@ -73,7 +75,7 @@ function haltedOf(seen: Seen): string | undefined {
 
 /**
  * Converts the notices to status notes, and adds the reason for a halt (`why`) if it is missing. Only the leader's plan
- * has a notice about the halt, but the other processes must show the reason too.
+ * has a notice about the halt, but the other handlers pods must show the reason too.
  */
 function notesOf({ halted, plan }: Seen, why: string | undefined): Note[] {
   const notices = [...(halted === undefined ? [] : [halted]), ...(plan?.notices ?? [])];
@@ -114,5 +116,5 @@ function candidatesOf(facts: GroupFacts): Candidate[] {
   }));
 }
 
-/** Sorted by name, so that the order does not change with the master. */
+/** Compares members by pod name, so that their order stays the same when the master changes. */
 const byName = (a: { readonly pod: string }, b: { readonly pod: string }): number => (a.pod < b.pod ? -1 : a.pod > b.pod ? 1 : 0);

@@ -1,6 +1,6 @@
 /**
- * The state of a group and its main numbers, computed from its `GroupView`. Pure. The master and the needed majority
- * come from the functions that the policies use.
+ * Computes the state, the member counts and the lag of a group from its `GroupView`. Uses the same functions as the
+ * policies to find the master and the needed majority. Pure.
  */
 import type { GroupFacts } from "../../model/facts.ts";
 import { majority, monitoring, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
@@ -49,15 +49,15 @@ export function groupSummary(seen: Seen): GroupSummary {
 }
 
 /**
- * A group is halted if redis-ha cannot manage it at all, or if the leader has halted it. The other processes of
- * redis-ha read the leader's decision from the master Service.
+ * A group is halted if redis-ha cannot manage it at all, or if the leader (the Lease holder) has halted it. The other
+ * pods of the handlers read the leader's decision from the master Service.
  */
 function stateOf(seen: Seen, facts: GroupFacts, found: FoundMaster): GroupState {
   const byLeader = !facts.leading && facts.masterService?.halted !== undefined && found.kind !== "confirmed";
   return isBlocked(seen) || byLeader ? "halted" : (seen.plan?.state ?? "unknown");
 }
 
-/** Leaves out `since` while the record on the Service names the old master, or is only a claim. */
+/** Returns the confirmed master. Omits `since` unless the master record names that pod and is not a claim. */
 function masterOf({ masterService }: GroupFacts, found: FoundMaster): Pick<GroupSummary, "master" | "since"> {
   if (found.kind !== "confirmed") return {};
   const { name, uid } = found.member.pod;

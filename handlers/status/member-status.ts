@@ -1,4 +1,4 @@
-/** The status of one pod of a group. Pure. */
+/** Computes the status of one pod of a group. The functions have no side effects. */
 import type { Address, GroupFacts, MemberFact, RedisDown, SentinelDown } from "../../model/facts.ts";
 import { addressOf, memberAt, ownRedis, sameAddress } from "../../model/members.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
@@ -10,13 +10,13 @@ interface Lag {
   readonly lagSeconds: number;
 }
 
-/** Returns the lag of a replica. undefined: there is no confirmed master, or it does not list the replica as online. */
+/** Returns the lag of a replica, or undefined unless a confirmed master lists the replica as online. */
 export function lagOf(member: MemberFact, found: FoundMaster): Lag | undefined {
   if (found.kind !== "confirmed") return undefined;
   const seen = found.redis.replicas.find((replica) => replica.online && sameAddress(addressOf(member), replica));
   if (seen === undefined) return undefined;
-  // The replica's own offset is usually newer, because it reports to the master only once a second. The master's value
-  // is the fallback if the replica does not answer.
+  // The master's copy of the offset is usually older, because a replica reports its offset only once a second. That
+  // copy is the fallback if the replica does not answer.
   const offset = Math.max(seen.offset, ownRedis(member)?.offset ?? 0);
   // The two servers were read at slightly different moments, so a replica can seem to be ahead.
   return { lagBytes: Math.max(0, found.redis.offset - offset), lagSeconds: seen.lagS };
@@ -83,6 +83,6 @@ function downOf(fact: RedisDown | SentinelDown | { readonly state: "up" } | unde
     : { state: fact.state, since: at - fact.forMs };
 }
 
-/** The pod with this address, else the address itself. */
+/** Returns the name of the pod with this address, or "ip:port" if no member has the address. */
 const podOrAddress = (facts: GroupFacts, address: Address): string =>
   memberAt(facts, address)?.pod.name ?? `${address.ip}:${address.port}`;

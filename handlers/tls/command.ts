@@ -1,4 +1,4 @@
-/** How the handlers start their TLS process: they run their own program again, with one argument. */
+/** Defines the command that starts the TLS process. The handlers run their own program again, with one argument. */
 import { join } from "node:path";
 
 export const TLS_ARGUMENT = "tls-process";

@@ -33,7 +33,7 @@ export class ConnectQueue {
     this.#turns.set(namespace, list);
   }
 
-  /** Starts the oldest link of the next namespace. */
+  /** Takes the next namespace in turn, and connects its link that has waited longest. */
   startNext(): void {
     const [namespace, list] = this.#turns.entries().next().value ?? [];
     const waiting = list?.shift();

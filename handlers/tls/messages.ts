@@ -11,7 +11,7 @@ export interface TlsMaterial {
   readonly authority: string;
 }
 
-/** What a client needs to verify the servers of a group, and to present its own certificate. */
+/** The certificates, key and names with which a client verifies a group's servers and authenticates itself. */
 export interface Identity {
   readonly material: TlsMaterial;
   /** a server's certificate must be valid for one of these names */
@@ -41,8 +41,8 @@ export interface Inspect {
 }
 
 /**
- * What the handlers do with a connection. After sending a limited amount of data, the TLS process stops reading and
- * reports `paused`. The handlers then send `more` to make it read again.
+ * A command from the handlers for one connection. The TLS process forwards a limited amount of the server's data, then
+ * stops reading and reports `paused`. The command `more` resumes the reading.
  */
 export type Command =
   | { readonly kind: "write"; readonly id: number; readonly base64: string }
@@ -75,7 +75,10 @@ export type Answer = { readonly id: number } & (
   | { readonly kind: "inspected"; readonly result?: InspectedCertificate | undefined }
 );
 
-/** Written before and after each piece of work for a namespace. `rss` is the memory of the process in bytes. */
+/**
+ * The TLS process sends a marker before and after each piece of work for a namespace. `rss` is the resident memory of
+ * the TLS process, in bytes.
+ */
 export type Marker =
   | { readonly kind: "enter"; readonly namespace: string; readonly rss: number }
   | { readonly kind: "leave"; readonly rss: number };

@@ -1,4 +1,4 @@
-/** What the groups of one namespace can ask of the TLS process. */
+/** Gives the groups of one namespace access to the TLS process, a child process of the handlers. */
 import type { Socket } from "node:net";
 import { MOST_BASE64, memoryOfPem } from "../../certs/costs.ts";
 import type { InspectedCertificate } from "../../certs/group-certificate.ts";
@@ -15,7 +15,7 @@ const FINGERPRINT_MS = 1000;
 /** The memory of a connection in the TLS process, without the certificates of its server. */
 const CONNECTION_BYTES = 64 * 1024;
 
-/** The last ID of an identity, a connection or an inspection. */
+/** The most recently assigned ID. Identities, connections and inspections share this counter. */
 let lastId = 0;
 
 export class NamespaceTls {
@@ -27,7 +27,10 @@ export class NamespaceTls {
     this.#namespace = namespace;
   }
 
-  /** Runs `inspectGroupCertificate`. undefined: the process is not available, or the namespace has no CPU time left. */
+  /**
+   * Runs `inspectGroupCertificate` in the TLS process. Returns undefined if that process is not available, or if the
+   * namespace has used up its CPU budget.
+   */
   inspect(secret: Inspect["data"], names: readonly string[], nowMs: number): Promise<InspectedCertificate | undefined> {
     const namespace = this.#namespace;
     // Truncate each file, because a Secret can hold 1 MiB. Keep one character more than the limit, so that the TLS
@@ -47,7 +50,7 @@ export class NamespaceTls {
     return new TlsClient(this.#supervisor, this.#namespace, identity, memory);
   }
 
-  /** Why the namespace gets no TLS work now, for an Event; undefined: it is not suspended. */
+  /** Returns an Event message that says why TLS is suspended for the namespace; undefined: TLS is not suspended. */
   suspension(): string | undefined {
     const found = this.#supervisor.suspensionOf(this.#namespace);
     return (
@@ -108,7 +111,7 @@ export class TlsClient implements TlsConnector {
   release(): void {
     const { authority, certificate = "" } = this.identity.material;
     const bytes = memoryOfPem(authority.length + certificate.length);
-    if (this.#sockets.size > 0 && this.#memory?.addConnections(bytes) !== false) this.#keptBytes += bytes;
+    if (this.#sockets.size > 0 && this.#memory?.addConnectionBytes(bytes) !== false) this.#keptBytes += bytes;
     else for (const socket of this.#sockets) socket.failForMemory();
     const process = this.#supervisor.running;
     if (process?.loaded.delete(this.#id)) process.send({ kind: "unload", id: this.#id });
@@ -134,7 +137,7 @@ export class TlsClient implements TlsConnector {
   #closed(socket: RemoteSocket): void {
     this.#sockets.delete(socket);
     if (this.#sockets.size > 0 || this.#keptBytes === 0) return;
-    this.#memory?.addConnections(-this.#keptBytes);
+    this.#memory?.addConnectionBytes(-this.#keptBytes);
     this.#keptBytes = 0;
   }
 }

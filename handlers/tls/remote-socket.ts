@@ -1,4 +1,7 @@
-/** The handlers' side of a TLS connection: a plain stream with the parts of a socket that ioredis uses. */
+/**
+ * A child process, the TLS process, holds the TLS connections of the handlers. RemoteSocket represents one such
+ * connection in the main process. It is a stream with the socket methods that ioredis uses.
+ */
 import { Duplex } from "node:stream";
 import { type Receiver, SHORTEST_WAIT_MS } from "../observe/charged-socket.ts";
 import { TLS_ERROR } from "../observe/connection-error.ts";
@@ -15,7 +18,7 @@ const NO_MEMORY = { message: "the namespace has no memory for another TLS connec
 /** Counts the memory that the connections of a group need in the TLS process. */
 export interface ConnectionMemory {
   /** Adds these bytes, or frees them if negative. Returns false, and changes nothing, if the namespace has no room. */
-  addConnections(bytes: number): boolean;
+  addConnectionBytes(bytes: number): boolean;
 }
 
 interface Options {
@@ -31,7 +34,7 @@ export class RemoteSocket extends Duplex {
   /** While this is true, ioredis writes nothing. So the password is not sent before the certificate is verified. */
   connecting = true;
   readonly #options: Options;
-  /** the undelivered answers, oldest first; WINDOW in child/tls-connection.ts limits their total size */
+  /** unhandled messages from the TLS process, oldest first; WINDOW in child/tls-connection.ts limits their size */
   readonly #queue: Answer[] = [];
   #pause: NodeJS.Timeout | undefined;
   #timeout: NodeJS.Timeout | undefined;
@@ -46,7 +49,7 @@ export class RemoteSocket extends Duplex {
 
   /** Reserves memory until the connection ends. Returns false if the namespace has no room. */
   reserve(bytes: number): boolean {
-    const fits = this.#options.memory?.addConnections(bytes) !== false;
+    const fits = this.#options.memory?.addConnectionBytes(bytes) !== false;
     if (fits) this.#reserved += bytes;
     return fits;
   }
@@ -56,7 +59,7 @@ export class RemoteSocket extends Duplex {
     this.destroy(Object.assign(new Error(), NO_MEMORY));
   }
 
-  /** Takes an answer of the TLS process. undefined: the process is not available. */
+  /** Receives a message from the TLS process. The caller passes undefined if that process is not available. */
   hear(answer: Answer | undefined): void {
     if (this.destroyed) return;
     if (answer === undefined) this.destroy(Object.assign(new Error(), INTERRUPTED));
@@ -69,7 +72,7 @@ export class RemoteSocket extends Duplex {
     }
   }
 
-  /** Calls `onTimeout` after this time, unless this method is called again. */
+  /** Cancels the previous timeout. If `onTimeout` is given, calls it after `ms`. */
   setTimeout(ms: number, onTimeout?: () => void): void {
     clearTimeout(this.#timeout);
     if (onTimeout !== undefined) this.#timeout = setTimeout(onTimeout, ms);
@@ -98,7 +101,7 @@ export class RemoteSocket extends Duplex {
     clearTimeout(this.#timeout);
     this.#queue.length = 0;
     this.#options.cpu.connections -= 1;
-    this.#options.memory?.addConnections(-this.#reserved);
+    this.#options.memory?.addConnectionBytes(-this.#reserved);
     this.#options.send({ kind: "destroy", id: this.#options.id });
     done(error);
   }
@@ -116,7 +119,7 @@ export class RemoteSocket extends Duplex {
     }
   }
 
-  /** Returns how many ms to wait before the next answer. */
+  /** Handles one message from the TLS process. Returns how many ms to wait before handling the next one. */
   #handle(answer: Answer): number {
     const { id, cpu, receive, send } = this.#options;
     if (answer.kind === "data") return cpu.charge(() => receive(Buffer.from(answer.base64, "base64")));

@@ -1,4 +1,7 @@
-/** Starts the TLS process when it is needed, and suspends TLS for a namespace that made it fail (ADR 0102). */
+/**
+ * Starts the TLS process on demand. That child process holds the TLS connections of the handlers. If a namespace makes
+ * the process fail, the supervisor suspends TLS for that namespace (ADR 0102).
+ */
 import { steadyNow } from "../../model/clock.ts";
 import { tlsArguments } from "./command.ts";
 import { ConnectQueue } from "./connect-queue.ts";
@@ -18,7 +21,7 @@ export interface SupervisorOptions {
   /** called when a namespace has used up its CPU time in the TLS process */
   readonly onOverBudget: (namespace: string) => void;
   readonly onFailure: (message: string, fields: Readonly<Record<string, unknown>>) => void;
-  /** the arguments of Node; default: `tlsArguments` */
+  /** the command-line arguments of the TLS process; default: `tlsArguments` */
   readonly args?: readonly string[];
 }
 
@@ -42,20 +45,23 @@ export class TlsSupervisor {
     this.#options = options;
   }
 
-  /** The process, if one runs. */
+  /** The TLS process, if one runs. */
   get running(): TlsProcess | undefined {
     return this.#process;
   }
 
   /**
-   * Returns the process, and starts it if necessary. undefined: the namespace is suspended, or no process can start
-   * now.
+   * Returns the TLS process, and starts it if necessary. Returns undefined if the namespace is suspended, or if the
+   * process cannot start now.
    */
   processFor(namespace: string): TlsProcess | undefined {
     return this.suspensionOf(namespace) === undefined ? this.#started() : undefined;
   }
 
-  /** Calls `start` when the process has time for another handshake. The namespaces take turns. */
+  /**
+   * Calls `start` when the TLS process has time for another handshake. The namespaces take turns. For a suspended
+   * namespace, `start` is called at once.
+   */
   inTurn(namespace: string, start: () => void): void {
     if (this.suspensionOf(namespace) !== undefined) {
       start();
@@ -102,7 +108,7 @@ export class TlsSupervisor {
     return this.#process?.isAnswering === false || steadyNow() < endedAt + RECONNECT_MS;
   }
 
-  /** The time of the last failure, or the end of the namespace's suspension if that is later. */
+  /** The time at which the TLS process last failed, or the end of the namespace's suspension if that is later. */
   #interruptedAt(namespace: string): number {
     return Math.max(this.#failedAt, this.#suspensions.get(namespace)?.until ?? 0);
   }

@@ -1,4 +1,4 @@
-/** One TLS process, from its start to its end: sends requests, delivers the answers, and kills it after a fault. */
+/** Manages one child process for TLS. Sends it requests, delivers its answers, and kills the process after a fault. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { NODE_OPTIONS } from "./command.ts";
 import { type Answer, encode, type Report, type Request, readMessages } from "./messages.ts";
@@ -7,12 +7,15 @@ import { CHECK_MS, type Fault, Watchdog } from "./watchdog.ts";
 
 /** A process without connections and requests is ended after this many checks: one minute. */
 const IDLE_CHECKS = 60_000 / CHECK_MS;
-/** How much of the end of stderr is kept for the log. */
+/** The number of characters from the end of stderr that are kept for the log. */
 const STDERR_CHARACTERS = 2000;
-/** An administrator or the kernel sends these signals. So do not blame the namespace whose work was running. */
+/** These signals come from an administrator or the kernel, so no namespace is blamed for the exit. */
 const FROM_OUTSIDE: ReadonlySet<string | null> = new Set(["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"]);
 
-/** Receives the answers to one request. undefined: the TLS process has ended; the server may still be healthy. */
+/**
+ * Receives the answers to one request. Receives undefined if the TLS process has ended. The Redis or Sentinel server
+ * may still be healthy in that case.
+ */
 export type Listener = (answer: Answer | undefined) => void;
 
 export interface ProcessFailure {
@@ -26,7 +29,7 @@ interface Options {
   readonly args: readonly string[];
   readonly onOverBudget: (namespace: string) => void;
   readonly onPong: () => void;
-  /** called once, before the listeners learn of the end; undefined: the process was idle */
+  /** called once, before the listeners learn of the end; `failure` is undefined if `stop` ended the process */
   readonly onEnd: (failure: ProcessFailure | undefined) => void;
 }
 
@@ -85,7 +88,7 @@ export class TlsProcess {
     this.#awaitsPong = true;
   }
 
-  /** Ends the process without a report. */
+  /** Ends the TLS process, and calls `onEnd` without a failure. */
   readonly stop = (): void => this.#end(undefined);
 
   #receive(message: Report): void {
@@ -120,9 +123,9 @@ export class TlsProcess {
       step: FROM_OUTSIDE.has(signal) ? undefined : last,
     };
     const { what, step, isPast } = this.#fault ?? crash;
-    // Blame a namespace only if its step (its piece of work) was still running at the exit. The watchdog reads messages
-    // with a delay, so it may have suspected a step that had already finished. A fault with `isPast` is always blamed
-    // on its step, because the TLS process measured that step itself.
+    // A step is a piece of work for one namespace. The watchdog reads messages with a delay and may suspect the wrong
+    // step, so blame a step only if it was still running at the exit. The exception is `isPast`: the TLS process itself
+    // measured that the finished step used too much memory.
     this.#end({ what, blamed: isPast || step === last ? step?.namespace : undefined, stderr: this.#stderr });
   }
 

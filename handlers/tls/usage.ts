@@ -1,4 +1,7 @@
-/** Reads the CPU time and the memory of the TLS process from /proc. That also works while the process is blocked. */
+/**
+ * Reads the CPU time and the memory of the child process that handles TLS. The values come from /proc, so they are
+ * available even while that process is blocked.
+ */
 import { readFileSync } from "node:fs";
 
 export interface Usage {

@@ -7,6 +7,10 @@ export const CHECK_MS = 50;
 /**
  * Thresholds for how long the TLS process may send no message. The unit is calls of `check`, not ms, so that a
  * suspended machine does not cause a timeout.
+ * - `ping`: the handlers send a ping
+ * - `late`: the process no longer counts as answering
+ * - `blocked`: the process is killed if it has used `STEP.cpuMs` of CPU time meanwhile
+ * - `stopped`: the process is killed if it has used no CPU time meanwhile
  */
 const CHECKS = { ping: 2, late: 5, blocked: 10, stopped: 60 } as const;
 /** The limits of one step: a synchronous piece of work for a namespace. A handshake needs 5 ms and under 1 MiB. */
@@ -14,7 +18,7 @@ const STEP = { cpuMs: 1000, bytes: 32 * 1024 * 1024 } as const;
 
 export interface Step {
   readonly namespace: string;
-  /** the memory of the process when the step began */
+  /** the resident memory of the TLS process when the step began, in bytes */
   readonly rss: number;
 }
 
@@ -47,7 +51,7 @@ export class Watchdog {
     return this.#silent >= CHECKS.late;
   }
 
-  /** Notes a message from the process. Returns a fault if a step has ended with too much memory. */
+  /** Records a message from the TLS process. Returns a fault if the message ends a step that added too much memory. */
   heard(message: Report): Fault | undefined {
     this.isReady = true;
     this.#silent = this.#stopped = 0;

@@ -1,4 +1,4 @@
-/** Tells from the watch of pods whether a pod still has its address. */
+/** Uses the cache of the pod watch to check whether a pod still has its IP address. */
 import type { Pod } from "../../kube/types.ts";
 import type { ObjectWatch } from "../../kube/watch.ts";
 import type { PodFact } from "../../model/facts.ts";

@@ -7,8 +7,9 @@ import type { Pod, ReplicaSet } from "../../kube/types.ts";
 import { LONGEST_NAME } from "../../model/names.ts";
 
 /**
- * A group without pods is forgotten after this time. `deleted`: its Services or its Deployments are gone too. `empty`:
- * they still exist, so pods may come back.
+ * A group without pods is forgotten after this time.
+ * - `deleted` applies if the group's Services or its Deployments are gone too.
+ * - `empty` applies otherwise, because pods may come back.
  */
 const FORGET_MS = { deleted: 5000, empty: 600_000 } as const;
 /** How often to check whether the Deployments of a group without pods still exist. */
@@ -17,7 +18,7 @@ const ASK_MS = 15_000;
 interface Known {
   /** the ReplicaSets of the group's last pods; undefined: not known, or a pod had no ReplicaSet as its owner */
   replicaSets: readonly string[] | undefined;
-  /** since when it has no pod, in ms since 1970 */
+  /** when the group was first seen without pods, in ms since 1970 */
   emptySince: number | undefined;
   askedAt: number;
   workloadGone: boolean;

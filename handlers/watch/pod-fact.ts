@@ -7,8 +7,8 @@ import { parseSettings } from "../../model/settings.ts";
 import { admittedSettings, groupOf, withFixedSettings } from "./pod-spec.ts";
 
 /**
- * The fact about a member of a group; undefined: the pod is not injected, or its labels name another group now.
- * `nodeGoing` is always false here, because a pod does not show it. group-source.ts sets it from the nodes.
+ * Returns the fact about a member. Returns undefined if the pod is not injected, or its labels now name another group.
+ * `nodeGoing` is always false here. group-source.ts sets it from the Node objects.
  * @param forbidden annotations that this installation does not allow
  */
 export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | undefined {
@@ -20,7 +20,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
   const isInvalid = errors.length > Object.keys(annotations).filter((key) => forbidden?.has(key)).length;
   const settings = isInvalid ? admittedSettings(pod) : annotated;
   const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
-  // Find the container by the name that the webhook recorded. Another injector may have wrapped its command since.
+  // Prefer the container name that the webhook recorded. Another injector may have changed the container's command.
   const redis =
     containers.find((container) => container.name === settings.container) ??
     containers.find((container) => container.command?.[0] === INJECTED.redisCommand);

@@ -8,8 +8,8 @@ import { ANNOTATION, ENV, INJECTED, LABEL, SECRET_KEY, secretName } from "../../
 import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 
 /**
- * The group for which the webhook injected this pod. undefined: the webhook did not inject it, or its labels name
- * another group. Such a pod must not get the group's password. Pure.
+ * Returns the group for which the webhook injected this pod. Returns undefined if the pod was not injected, or if its
+ * labels name another group. Such a pod must not get the group's password. Pure.
  */
 export function groupOf(pod: Pod): string | undefined {
   const { [LABEL.cluster]: cluster, [LABEL.instance]: instance } = pod.metadata?.labels ?? {};
@@ -31,7 +31,7 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
     pod.spec?.volumes?.find(({ name }) => name === volume)?.secret?.secretName;
   const [tlsSecret, usersFromSecret] = [secretOf(INJECTED.tlsVolume), secretOf(INJECTED.usersVolume)];
   // Ignore a custom master name in a pod without a password. A user could choose another group's name, and so make
-  // redis-ha reconfigure that group's sentinels. Only different passwords prevent this.
+  // redis-ha reconfigure that group's sentinels. That attack fails only if the two groups have different passwords.
   const chosen = variables(pod).find(({ name }) => name === ENV.chosenMasterName)?.value ?? "";
   const masterName = auth.kind === "none" ? undefined : sentinelMasterName(chosen);
   return {
@@ -50,8 +50,8 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
 export const IN_SPEC = ["cluster", "role", "port", "priority"] as const;
 
 /**
- * The settings of a pod from its variables, ignoring its annotations. Settings outside IN_SPEC get their defaults.
- * Pure.
+ * Reads a pod's settings from its environment variables, and ignores its annotations. Settings that are not listed in
+ * IN_SPEC get their defaults. Pure.
  */
 export function admittedSettings(pod: Pod): GroupSettings {
   const given = IN_SPEC.flatMap((key) => {

@@ -5,7 +5,7 @@
  */
 import { PROXIES } from "../../model/timing.ts";
 
-/** A model of kube-proxy's sync loop, assuming a fixed duration for each sync. All times are in ms, by one clock. */
+/** Models kube-proxy's sync loop with a fixed duration for each sync. All times are in ms and use the same clock. */
 interface Runner {
   /** the duration of a sync and of the wait after it */
   readonly periodMs: number;
@@ -17,7 +17,7 @@ interface Runner {
 /** The real duration of a sync is unknown, so the schedule has one model for each duration in PROXIES.syncMs. */
 export type ProxySchedule = readonly Runner[];
 
-/** Without any information, assume that kube-proxy has just begun a sync. */
+/** Returns the initial schedule. It assumes that kube-proxy began a sync at the time `at`. */
 export const unknownSchedule = (at: number): ProxySchedule =>
   PROXIES.syncMs.map((syncMs) => began({ periodMs: PROXIES.minSyncMs + syncMs, busyUntil: at, deferred: false }, at));
 
@@ -31,7 +31,7 @@ export function afterChange(schedule: ProxySchedule, at: number): ProxySchedule 
   });
 }
 
-/** The time from which kube-proxy applies a change at once, if nothing else changes before. */
+/** Returns the earliest time at which kube-proxy applies a change without delay, if no other change comes first. */
 export function freeAt(schedule: ProxySchedule): number {
   const ends = schedule.map(({ busyUntil, deferred, periodMs }) => (deferred ? busyUntil + periodMs : busyUntil));
   return Math.max(...ends) + PROXIES.lagMs;

@@ -1,6 +1,6 @@
 /**
- * Watches the changes that make every kube-proxy of the cluster busy: changes of the EndpointSlices of all Services
- * that are not headless.
+ * Watches the EndpointSlices of all Services that are not headless. Each change to these EndpointSlices makes every
+ * kube-proxy of the cluster busy.
  */
 
 import type { Kube } from "../../kube/client.ts";
@@ -13,7 +13,7 @@ import type { Logger } from "../../report/log.ts";
 import { afterChange, freeAt, unknownSchedule } from "./proxy-schedule.ts";
 
 export interface ProxyWatch {
-  /** in how many ms kube-proxy will be free to apply a change without delay; 0: it is free */
+  /** Estimates the time until kube-proxy can apply a change without delay, in ms. Returns 0 if it can do so now. */
   freeInMs(): number;
   stop(): void;
 }
@@ -22,8 +22,8 @@ export interface ProxyWatch {
 const NOT_HEADLESS = "!service.kubernetes.io/headless";
 
 /**
- * @param namespace set if only this namespace may be watched. Then changes in other namespaces, which also make the
- * proxies busy, are missed
+ * @param namespace limits the watch to one namespace. The watch then misses changes in other namespaces, although they
+ * also make kube-proxy busy
  */
 export function watchProxies(options: {
   kube: Kube;

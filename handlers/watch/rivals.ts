@@ -1,6 +1,6 @@
 /**
- * Finds the other groups in a namespace that might use the same master Service. A group matches if the Service has that
- * group's default master Service name, or if a pod of that group names the Service in an annotation. Pure.
+ * Finds the other groups in a namespace that might use a given Service as their master Service. A group can refer to
+ * the Service by its default name or in a pod annotation. Pure.
  */
 import type { Pod } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";

@@ -5,10 +5,10 @@ import type { ObjectWatch } from "../../kube/watch.ts";
 import { sizeOf } from "../../model/size.ts";
 
 const SECRET = /^\/api\/v1\/namespaces\/([^/]+)\/secrets\/([^/]+)$/;
-/** A larger Secret is not cached: a tenant can make each Secret a megabyte large. */
-const MOST_BYTES = 16 * 1024;
-/** The limit for all cached Secrets together. The oldest ones leave the cache, and are requested again. */
-const ALL_BYTES = 8 * 1024 * 1024;
+/** The maximum size of a cached Secret. A tenant can create Secrets of a megabyte each. */
+const MAX_BYTES = 16 * 1024;
+/** The maximum total size of the cache. Above this size, the oldest Secrets are evicted. */
+const MAX_CACHE_BYTES = 8 * 1024 * 1024;
 /** The cache is not used if the watch has been silent for this long. A working watch gets a bookmark every minute. */
 const SILENT_MS = 65_000;
 
@@ -43,13 +43,13 @@ export function withSecretCache(
     if (watched === undefined) return await kube.get<T>(path, options);
     const secret = await kube.get<KubeObject>(path, options);
     const size = sizeOf(secret);
-    if (secret.metadata?.resourceVersion !== watched.metadata?.resourceVersion || size > MOST_BYTES) return secret as T;
+    if (secret.metadata?.resourceVersion !== watched.metadata?.resourceVersion || size > MAX_BYTES) return secret as T;
     // A concurrent request may have cached this Secret meanwhile. Remove that entry, so that its bytes count only once.
     forget(path);
     kept.set(path, { watched, secret, term: now });
     bytes += size;
     for (const oldest of kept.keys()) {
-      if (bytes <= ALL_BYTES) break;
+      if (bytes <= MAX_CACHE_BYTES) break;
       forget(oldest);
     }
     return secret as T;

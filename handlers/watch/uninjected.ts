@@ -26,7 +26,7 @@ export interface UninjectedOptions {
   readonly leading: () => boolean;
   /** `of` returns the known workloads of these pods, and looks up unknown workloads in the background */
   readonly workloads: { of(pods: readonly Pod[]): ObjectRef[] };
-  /** default 30 s */
+  /** the minimum pause between two checks; default 30 s */
   readonly everyMs?: number;
 }
 
@@ -41,15 +41,15 @@ const EVERY_MS = 30_000;
 const AGAIN_MS = 1_800_000;
 /** How long to wait while the workloads are looked up. */
 const LOOKUP_MS = 1000;
-/** The most pods to report in one round: a whole cluster may have been restarted without redis-ha. */
+/** The maximum number of pods that one check reports. All pods of a cluster may have restarted without redis-ha. */
 const MOST_REPORTS = 50;
 
-/** The pods that ask to be in a group but never passed the webhook. Pure. */
+/** Returns the pods that ask to be in a group but were not injected. Skips terminating pods. Pure. */
 export function findUninjected<P extends Pick<Pod, "metadata">>(pods: readonly P[]): P[] {
   return pods.filter(({ metadata }) => {
     const { annotations = {}, labels = {} } = metadata ?? {};
     const asks = annotations[ANNOTATION.cluster] !== undefined || labels[LABEL.cluster] !== undefined;
-    // Every pod that passed the webhook has the instance label.
+    // Every injected pod has the instance label.
     return asks && labels[LABEL.instance] === undefined && metadata?.deletionTimestamp === undefined;
   });
 }
@@ -69,7 +69,10 @@ export function uninjectedMessage(pod: Pick<Pod, "metadata">): string {
   ].join(" ");
 }
 
-/** Checks regularly while this process leads. stop() resolves when the last check has ended. */
+/**
+ * Regularly looks for uninjected pods while this replica of the handlers is the leader. stop() resolves when the last
+ * check has ended.
+ */
 export function watchUninjected(options: UninjectedOptions): { stop(): Promise<void> } {
   const { kube, metrics, log, leading } = options;
   const everyMs = options.everyMs ?? EVERY_MS;
@@ -79,7 +82,7 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
   /** when each pod was last reported, by UID */
   const reported = new Map<string, number>();
 
-  /** Returns how many ms the reading took. */
+  /** Lists and reports the uninjected pods. Returns how long the listing took, in ms. */
   async function round(): Promise<number> {
     const startedAt = performance.now();
     const due: Pod[] = [];

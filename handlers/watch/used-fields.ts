@@ -48,7 +48,10 @@ const VARIABLES: ReadonlySet<string> = new Set([
   ENV.systemPassword,
 ]);
 
-/** Keeps only the environment variables that pod-spec.ts reads, so that users' values do not stay in memory. */
+/**
+ * Shrinks a pod to the fields in POD. Keeps only the environment variables that pod-spec.ts reads, so that the values
+ * of the user's variables do not stay in memory.
+ */
 export function usedOfPod(whole: Pod): Pod {
   const pod = pick(whole, POD);
   for (const container of [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])])
@@ -56,7 +59,10 @@ export function usedOfPod(whole: Pod): Pod {
   return pod;
 }
 
-/** The most ports, and the most selector keys, in a Service. The limit keeps facts and patches small. */
+/**
+ * The maximum number of ports that the handlers support in a Service. The same limit applies to its selector keys.
+ * The limit keeps facts and patches small.
+ */
 export const MOST_IN_SERVICE = 100;
 const OF_MANAGER = { manager: true, time: true, fieldsV1: { "f:spec": { "f:selector": {} } } as object } as const;
 

@@ -1,4 +1,7 @@
-/** Keeps invalid settings from taking effect (ADR 0091). The webhook cannot refuse them on a running pod. Pure. */
+/**
+ * Keeps invalid settings from taking effect (ADR 0091). The webhook cannot refuse an invalid annotation that is set on
+ * a running pod. Pure.
+ */
 import type { PodFact } from "../../model/facts.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -12,7 +15,7 @@ export function withLastValid(pod: PodFact, before: readonly PodFact[]): PodFact
   return last === undefined ? pod : { ...pod, settings: last.settings, settingsInvalid: false };
 }
 
-/** The pod whose settings count for the group: the newest Redis pod, if possible with valid settings. */
+/** Returns the pod that provides the group's settings: the newest Redis pod, preferably one with valid settings. */
 export function settingsPod(pods: readonly PodFact[]): PodFact | undefined {
   const redis = pods.filter(({ hasRedis, terminating }) => hasRedis && !terminating);
   const sorted = (redis.length > 0 ? redis : pods).toSorted((a, b) => b.createdAt - a.createdAt || (a.name < b.name ? -1 : 1));

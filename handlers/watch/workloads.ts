@@ -24,10 +24,13 @@ type Labels = Readonly<Record<string, string>>;
  */
 const MOST = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: LONGEST_NAME, selector: 8192 } as const;
 
-/** The most different selectors among the Deployments of one group. Each selector needs its own list of pods. */
+/** The maximum number of distinct selectors among a group's Deployments. Each selector needs its own list request. */
 const MOST_SELECTORS = 32;
 
-/** Pods are listed in small pages, because each can be a megabyte large. The pause leaves time for other groups. */
+/**
+ * Pods are listed in small pages, because one pod can be as large as a megabyte. The pause between pages leaves time
+ * for other groups.
+ */
 const PAGE = { size: 10, pauseMs: 100 } as const;
 
 /** A Pending outsider counts as starting only for this long after its creation, because it may never start. */
@@ -59,9 +62,9 @@ interface Owner {
 
 export class WorkloadRefs {
   readonly #kube: Kube;
-  /** by `NAMESPACE/UID` of a ReplicaSet: the lookup of its Deployment, which gives undefined if there is none */
+  /** maps a ReplicaSet's `NAMESPACE/UID` to the lookup of its Deployment. The result is undefined if it has none */
   readonly #deployments = new Map<string, Promise<Owner | undefined>>();
-  /** by `NAMESPACE/UID` of a ReplicaSet: its Deployment, after a lookup has found it */
+  /** maps a ReplicaSet's `NAMESPACE/UID` to its Deployment, after a lookup has found the Deployment */
   readonly #known = new Map<string, Owner>();
   /** the estimated memory of `#known` */
   #bytes = 0;
@@ -94,9 +97,10 @@ export class WorkloadRefs {
 
   /**
    * Returns the running outsiders in the Deployments of `pods`. Also searches with the selector that `service` had
-   * before redis-ha changed it. Rejects if the API server does not answer, because an empty list would mean "no
-   * outsiders".
+   * before redis-ha changed it.
    * @param signal aborts the search, even while it is queued behind the searches of other groups
+   * @throws if the API server does not answer, or if the selectors exceed a limit. An empty result would wrongly mean
+   *   "no outsiders"
    */
   outsiders(pods: readonly Pod[], service: Service | undefined, signal = new AbortController().signal): Promise<OutsiderPods> {
     const namespace = pods[0]?.metadata?.namespace;

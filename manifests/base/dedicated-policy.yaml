@@ -89,7 +89,7 @@ spec:
         .join(',')).join(',')) +
         (has(object.spec.resourceClaims) ? ['resourceClaims'] : []))
         .join(',').split(',').filter(field, field != '')
-    # Check the number, not only the PriorityClass. The webhook could change spec.priority after the last run of the
+    # Check spec.priority, not only priorityClassName. The webhook could change spec.priority after the last run of the
     # Priority admission plugin.
     - name: priority
       expression: object.spec.?priority.orValue(0)

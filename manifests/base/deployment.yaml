@@ -32,9 +32,9 @@ spec:
     spec:
       serviceAccountName: redis-ha-webhook
       priorityClassName: redis-ha
-      # Otherwise Kubernetes sets an environment variable for each Service, such as REDIS_HA_WEBHOOK_PORT.
+      # Service links would add an environment variable for each Service, such as REDIS_HA_WEBHOOK_PORT.
       enableServiceLinks: false
-      # Covers 5 s of preStop, 2 s of answering after SIGTERM (--drain-ms), and the requests in progress.
+      # This period covers 5 s of preStop, 2 s of answering after SIGTERM (--drain-ms), and the requests in progress.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -96,7 +96,7 @@ spec:
               sleep:
                 seconds: 5
           resources:
-            # No CPU limit, because a throttled process delays a failover.
+            # No CPU limit, because a throttled webhook delays the creation of pods.
             requests:
               cpu: 200m
               memory: 96Mi

@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: redis-ha
 spec:
   maxUnavailable: 1
-  # An unhealthy replica must not block a drain.
+  # An unhealthy pod must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
@@ -23,7 +23,7 @@ metadata:
     app.kubernetes.io/name: redis-ha
 spec:
   maxUnavailable: 1
-  # An unhealthy replica must not block a drain.
+  # An unhealthy pod must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

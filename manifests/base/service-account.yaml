@@ -1,4 +1,4 @@
-# For the handlers.
+# The handlers use this ServiceAccount.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

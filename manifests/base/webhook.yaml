@@ -118,7 +118,7 @@ webhooks:
     sideEffects: None
     timeoutSeconds: 5
 
-  # Restores the selector of a group's master Service if another program changes it, such as `helm upgrade`
+  # Restores the selector of a group's master Service if another program, such as Helm, changes the selector
   # (docs/adr/0067).
   - name: services.redis-ha.io
     admissionReviewVersions: [v1]

@@ -4,6 +4,6 @@ description: Annotate a plain Deployment of Redis or Valkey, and it becomes a hi
 type: application
 version: 0.1.0
 appVersion: 0.1.0
-# Needs native sidecars and the sleep action of preStop hooks.
+# redis-ha needs native sidecars and the sleep action of preStop hooks.
 kubeVersion: ">=1.30.0-0"
 keywords: [redis, valkey, sentinel, high-availability]

@@ -1,4 +1,4 @@
-# Replicas of the webhook, and of the handlers. With two, one can be replaced while the other works.
+# The number of pods in each Deployment (webhook and handlers). With two, one can be replaced while the other works.
 replicas: 2
 
 # The image of redis-ha. registry.invalid is a placeholder: replace it with your registry (docs/images.md). An empty tag
@@ -7,10 +7,10 @@ image:
   repository: registry.invalid/redis-ha
   tag: ""
   pullPolicy: IfNotPresent
-  # Names of pull Secrets in this namespace.
+  # Names of pull Secrets in the namespace of the Helm release.
   pullSecrets: []
 
-# The image of the init container in the pods of groups.
+# The image of the init container that redis-ha injects into Redis and Sentinel pods.
 bootImage:
   repository: registry.invalid/redis-ha-boot
   tag: ""

@@ -1,5 +1,5 @@
-# A Deployment with one pod and a Service with its own selector, as many charts write them. The annotations turn both
-# into a group. Clients still connect to the Service `cache`.
+# A Deployment with one pod and a Service with its own selector, as many charts write them. The annotations turn the
+# Deployment into a group, and the Service into its master Service. Clients still connect to the Service `cache`.
 apiVersion: v1
 kind: Service
 metadata:

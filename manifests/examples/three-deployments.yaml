@@ -1,5 +1,5 @@
-# One group from three Deployments: the first master, the sentinels and the replicas. three-deployments/ has the same as
-# separate files, which you can apply in any order.
+# Three Deployments form one group: the first master, the sentinels and the replicas. The folder three-deployments/ has
+# one file for each Deployment. You can apply those files in any order.
 
 # The preferred first master. After a failover it becomes a replica.
 apiVersion: apps/v1

@@ -1,8 +1,8 @@
-/** Connections to Redis and Sentinel, and how long the address of a pod stays trusted. */
+/** Defines the time limits for connections to Redis and Sentinel, and for trusting the address of a pod. */
 
-/** Connections to a Redis or a Sentinel (handlers/observe). With TLS some of these limits are longer. */
+/** Time limits for connections to Redis and Sentinel (handlers/observe). With TLS, some limits are longer. */
 export const CONNECTION = {
-  /** A server that has not answered for this long counts as silent. The fork of a busy server can take 100 ms. */
+  /** A server that has not answered for this long counts as silent. A busy server can spend 100 ms in fork(). */
   answerMs: 300,
   /**
    * The timeout for the first reply on a new connection. Connecting alone proves nothing: a frozen server accepts
@@ -14,8 +14,9 @@ export const CONNECTION = {
    * failure, TCP may retransmit on the old connection only seconds later, while a new connection works at once.
    */
   trySecondAfterMs: 700,
-  /** The connect timeout of the second connection (see `trySecondAfterMs`), and the delay between two attempts. */
+  /** The connect timeout of the second connection (see `trySecondAfterMs`). */
   secondOpenMs: 200,
+  /** The delay between two attempts to open the second connection. */
   secondPauseMs: 50,
   /** A connection that has been silent for this long is replaced. */
   reopenMs: 10_000,

@@ -1,4 +1,4 @@
-/** A group without a master: failover, recovery after a total outage, and the first master. */
+/** Defines the time limits for choosing a master: in a failover, after a total outage, and in a new group. */
 
 /** A failover: the master is lost, and redis-ha or Sentinel promotes a replica. */
 export const FAILOVER = {
@@ -7,7 +7,7 @@ export const FAILOVER = {
    * 0052). TCP repeats lost packets after 0.2, 0.4 and 0.8 s.
    */
   silentReplicaMs: 1000,
-  /** The limit for all waits of `silentReplicaMs` in one failover. Replicas can go silent one after another. */
+  /** The maximum total wait for silent replicas in one failover. Replicas can go silent one after another. */
   silentReplicasInAllMs: 3000,
   /**
    * redis-ha can choose a master only while a majority of the sentinels and one Redis answer. If too few servers answer
@@ -19,7 +19,7 @@ export const FAILOVER = {
    * have newer data.
    */
   staleReplicaMs: 15_000,
-  /** A silent master is reported after this time. By then a new attempt to connect has failed too. */
+  /** redis-ha reports a master that has not answered for this long. Before that, a reconnect may still succeed. */
   reportMs: 1000,
   /** How long a sentinel may take to vote. It first writes the vote to a file, and the disk may be busy. */
   voteMs: 400,
@@ -31,7 +31,7 @@ export const FAILOVER = {
   pauseMs: 1500,
   /** The delay before a promotion is retried. It depends on the previous attempt. */
   nextTryMs: {
-    /** Another replica of redis-ha or a sentinel is promoting. */
+    /** The promotion was refused, usually because a sentinel or another pod of the handlers is already promoting. */
     refused: 150,
     /** redis-ha tried to promote a replica itself, and failed. No result is pending, so the delay is short. */
     votes: 150,
@@ -54,7 +54,10 @@ export const RECOVERY = {
    * the old pod is gone.
    */
   volumeWithoutPodMs: 5000,
-  /** A silent last master is reported after this time: a restarted node is not reachable at once. */
+  /**
+   * How long to wait before reporting that the last master does not answer. A restarted node needs time to become
+   * reachable.
+   */
   reportMs: 5000,
   /**
    * How long to wait for Redis to start in a pod without a volume. The longer `recovery-wait` applies instead if

@@ -1,6 +1,6 @@
 /**
- * The guard: a program in each pod that tells a lost master from a busy one (docs/guard.md, ADR 0093). docker/guard.c
- * and the boot scripts have copies of these limits. Silence is measured from the last acknowledged heartbeat.
+ * Defines the time limits of the guard (docs/guard.md, ADR 0093). docker/guard.c and the boot scripts have copies. The
+ * guards of a group exchange heartbeats. A peer's silence is measured from the last acknowledged heartbeat.
  */
 export const GUARD = {
   /** The time between two heartbeats. */
@@ -10,14 +10,19 @@ export const GUARD = {
    * master is lost, that query has already timed out when `lostMs` is reached.
    */
   lateMs: 300,
-  /** After this silence, the master's guard pauses writes. A single lost packet causes only 200 ms of silence. */
+  /**
+   * The master's guard pauses writes when too many peers have been silent for this long. A single lost packet causes
+   * only 200 ms of silence.
+   */
   isolatedMs: 500,
   /**
-   * When the master has been silent for this long, each other guard shortens its sentinel's down-after to speed up the
+   * When the master has been silent for this long, the guards of the other pods shorten down-after to speed up the
    * failover. This time is longer than `isolatedMs`, so the master has already paused writes.
    */
   lostMs: 800,
-  /** After this silence, the guard closes the connection. By then the default down-after has passed. */
+  /**
+   * The guard disconnects from a peer that has been silent for this long. By then the default down-after has passed.
+   */
   closeMs: 5000,
   /**
    * After `closeMs`, the guard keeps down-after short if the sentinel's PING to the master has been pending this long.
@@ -45,8 +50,8 @@ export const GUARD = {
   /** How often the guard renews a pause, and checks whether the sentinel names another master. */
   repeatMs: 200,
   /**
-   * After a connection has closed, the guard waits this long before it refreshes its list of peers. A failover may be
-   * in progress, and the refresh would slow it down.
+   * After a connection to a peer has closed, the guard waits this long before it refreshes its list of peers. A
+   * failover may be in progress, and the refresh would compete with it for the CPU.
    */
   refreshDelayMs: 500,
   /** The length of one CLIENT PAUSE. */

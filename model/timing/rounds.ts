@@ -1,8 +1,8 @@
-/** The Lease of the leader, and the rounds that run on a timer. */
+/** Defines the timing of leader election and of periodic rounds. */
 
 /** The Lease of redis-ha (kube/lease.ts). The process that holds the Lease is the leader. */
 export const LEADERSHIP = {
-  /** How long a silent holder keeps the Lease. Kubernetes counts in whole seconds. */
+  /** The Lease expires this long after its last renewal. Kubernetes stores this duration in whole seconds. */
   leaseMs: 3000,
   /** How often the holder renews the Lease, and how long one try may take. One failed try does not lose the Lease. */
   renewMs: 1000,
@@ -20,8 +20,9 @@ export const ROUTINE = {
   /** A round is due this long after the last one. */
   roundMs: 1000,
   /**
-   * A healthy group counts as calm after this time without an event or an action. Calm groups may get fewer rounds,
-   * which would delay a pending timeout. So this time is longer than most timeouts in handlers/policies.
+   * A healthy group counts as calm after this time without an event or an action. A calm group may get fewer rounds, so
+   * its policies could notice an expired timeout late. That is why this time exceeds most timeouts in
+   * handlers/policies.
    */
   calmAfterMs: 15_000,
   /**

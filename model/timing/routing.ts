@@ -1,6 +1,6 @@
-/** The wait for kube-proxy, the patch of the master Service, and the disconnection of clients. */
+/** Defines the timing for waiting for kube-proxy, patching the master Service and disconnecting clients. */
 
-/** A planned change of master waits until kube-proxy on every node can apply it without delay (ADR 0016). */
+/** A hand-over waits until kube-proxy on every node can apply a change of the Service without delay (ADR 0016). */
 export const PROXIES = {
   /** The default of minSyncPeriod: after a sync, kube-proxy applies nothing for this time. */
   minSyncMs: 1000,
@@ -24,7 +24,7 @@ export const PROXIES = {
   evictionMs: 2000,
 } as const;
 
-/** From the patch of the master Service until no client is connected to the old master. */
+/** These times apply from the patch of the master Service until no client is connected to the old master. */
 export const ROUTING = {
   /**
    * The total timeout of the patch, including retries. It exceeds 30 s, because an unresponsive admission webhook can
@@ -43,7 +43,7 @@ export const ROUTING = {
   waitMs: 3000,
   /** How long the wait in the background lasts: kube-controller-manager may be down for minutes. */
   waitLateMs: 300_000,
-  /** If the EndpointSlice watch reports nothing for this long, poll the API server at this interval. */
+  /** While the EndpointSlice watch does not show the change, redis-ha polls the API server at this interval. */
   askMs: 1000,
   /**
    * The old master's clients are disconnected again after each of these pauses, because a slow kube-proxy still sends a
@@ -75,7 +75,8 @@ export const ROUTING = {
   maxRetryAfterMs: 1000,
   /**
    * When a group gives its Service back to plain Redis pods (a release), the Service may lose the group's label. The
-   * watch would then miss the new endpoints. So redis-ha polls the API server every `askMs`, for up to `withinMs`.
+   * watch would then miss the new endpoints. So redis-ha polls the API server every `unwatched.askMs`, for up to
+   * `unwatched.withinMs`.
    */
   unwatched: { withinMs: 2000, askMs: 50 },
 } as const;

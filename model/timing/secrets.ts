@@ -1,6 +1,6 @@
-/** Reads of Secrets, and changes of certificates. */
+/** Defines the intervals and time limits, in ms, for reading Secrets and for rotating certificates. */
 
-/** Reads of the Secrets with passwords and certificates. `ROUTINE.secretMs` has the usual period. */
+/** The intervals for reading a Secret again after a failure. `ROUTINE.secretMs` sets the normal interval. */
 export const SECRETS = {
   /**
    * How often to reread the Secret while logins to a server fail, because the Secret may have changed. This is also the
@@ -13,7 +13,7 @@ export const SECRETS = {
 
 /** The certificates of a group with TLS. */
 export const CERTIFICATES = {
-  /** A server that still shows the former certificate is reported after this time. */
+  /** The handlers report a server that still presents the former certificate after this time. */
   reportMs: 900_000,
   /**
    * How long the former CA stays trusted after a change. The kubelets deliver the new files within two minutes, and the

@@ -21,7 +21,7 @@ export const TRANSFER = {
   bySentinelMs: { answer: 1000, promotion: 2500 },
   /** How long to wait for one answer. A server that was stopped for a while first works through its backlog. */
   answerMs: 500,
-  /** How long to repeat the demotion of the old master. */
+  /** Time limits for retrying the demotion of the old master. */
   demoteMs: {
     /** Short, because the Service is patched only afterwards. A frozen old master must not delay the patch for long. */
     handover: 1000,
@@ -30,14 +30,11 @@ export const TRANSFER = {
     /** Long enough that the pod of the old master usually ends first. */
     release: 20_000,
     /**
-     * If the first tries (`handover` or `release`) have not demoted the old master, redis-ha keeps trying in the
-     * background for this long. After that, the policy `fence` demotes the old master.
+     * If the limit `handover` or `release` expires, redis-ha keeps trying in the background for this long. After that,
+     * handlers/policies/fence.ts plans the demotion of the old master.
      */
     late: 30_000,
-    /**
-     * The limit for the policy `fence`, which demotes a second master. If the time runs out, the next round tries
-     * again.
-     */
+    /** The limit for fencing a second master. If the time runs out, the next round tries again. */
     fence: 2000,
   },
   /** Limits for a release, which must restore the Service's original selector while writes are still paused. */
@@ -47,7 +44,7 @@ export const TRANSFER = {
     /** The time limit of one request. Each try makes two requests. */
     request: 1500,
   },
-  /** The pause before the next try of a hand-over that failed. */
+  /** The delay before a failed hand-over is tried again. */
   nextTryMs: 1000,
   /**
    * The timeout for reading the offsets of both masters before a second master is demoted. The offsets show how many
@@ -55,9 +52,9 @@ export const TRANSFER = {
    */
   fenceOffsetsMs: 600,
   /**
-   * The retry interval for unpausing the old master after a failed change. Before each attempt, redis-ha asks the
-   * sentinels whether the master has changed. If that takes longer than this time, it asks again to avoid stale
-   * answers.
+   * The retry interval for unpausing the old master after a failed change of master. Before each attempt, redis-ha asks
+   * the sentinels who the master is. If their answers take longer than `resumeMs`, the first answers may be stale, so
+   * redis-ha asks again.
    */
   resumeMs: 100,
 } as const;

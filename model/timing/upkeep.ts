@@ -1,11 +1,11 @@
-/** The upkeep of a group: its sentinels, the links of its replicas, and the replacement of its pods. */
+/** Defines the intervals and time limits for a group's sentinels, replication links and pod replacements. */
 
 /** The sentinels of a group (handlers/policies/sentinels.ts). */
 export const SENTINELS = {
   /**
-   * How often the sentinels ping, set with SENTINEL DEBUG until a restart. It is below the default of 1000 to detect
-   * failures sooner. Do not go below about 250 ms: in a failover, Sentinel rejects replicas whose INFO is older than
-   * five ping periods (ADR 0007).
+   * The sentinels' ping interval. It is set with SENTINEL DEBUG, so a sentinel loses it when it restarts. It is below
+   * the default of 1000 ms to detect failures sooner. Do not go below about 250 ms: in a failover, Sentinel rejects
+   * replicas whose INFO is older than five ping intervals (ADR 0007).
    */
   pingMs: 500,
   /**
@@ -49,7 +49,10 @@ export const SENTINELS = {
   restartMs: 20_000,
   /** How long a sentinel may take to answer a hello from redis-ha. Short, because a promotion waits for it. */
   helloAnswerMs: 500,
-  /** How long a sentinel may take to answer a command such as MONITOR, SET or RESET. It first rewrites its file. */
+  /**
+   * The time limit for a command such as MONITOR, SET or RESET. A sentinel rewrites its configuration file before it
+   * answers.
+   */
   commandMs: 1000,
 } as const;
 

@@ -22,7 +22,7 @@ function changeView(change: Timeline, open: boolean, now: number): Piece {
   const chart = chartOf(change);
   return h(
     "details",
-    // A redraw does not undo the user's expanding or collapsing: render() writes `open` only when this value changes.
+    // render() sets the attribute only when `open` differs from the last redraw, so the user's own choice is kept.
     { class: "change", open, key: `${change.startedAt}${change.to}`, "data-kind": change.kind },
     h(
       "summary",

@@ -33,7 +33,10 @@ export class Stream {
     return this.#state;
   }
 
-  /** @param group `namespace/cluster`, or undefined for the overview only */
+  /**
+   * Opens the stream of events, and closes the previous stream.
+   * @param group `namespace/cluster`, or undefined for the overview only
+   */
   open(group: string | undefined): void {
     this.#group = group;
     this.#connect();

@@ -3,7 +3,7 @@
 /** How long a button shows the result, in ms. */
 const SHOWN_MS = 1600;
 
-/** Works for every `data-copy` element under `root`, also for elements that are added later. */
+/** Copies an element's `data-copy` text on a click. This also works for elements that are added to `root` later. */
 export function copyOnClick(root: Document): void {
   root.addEventListener("click", (event) => {
     const button = event.target instanceof Element ? event.target.closest("[data-copy]") : null;

@@ -1,4 +1,4 @@
-/** The table of all pods: the same facts as the picture, in words and numbers. */
+/** Renders the table of a group's pods. It shows the same facts as the group's diagram, in words and numbers. */
 import type { MemberStatus } from "../../model/status.ts";
 import { duration, grouped } from "../model/format.ts";
 import { lagText } from "../model/picture.ts";

@@ -18,7 +18,7 @@ const SVG = "http://www.w3.org/2000/svg";
 
 /**
  * Describes an element for `render`. The attribute `key` identifies the element among its siblings if their order
- * changes. An attribute with the value undefined or false is omitted. The value true becomes an empty text.
+ * changes. An attribute with the value undefined or false is omitted. The value true becomes an empty string.
  */
 export function h(tag: string, attributes: Attributes = {}, ...children: (Child | readonly Child[])[]): Piece {
   const flat = children.flat().filter((child) => child !== undefined && child !== false && child !== "");

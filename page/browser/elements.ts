@@ -5,7 +5,7 @@ import { h, type Piece } from "./dom.ts";
 import { glyph } from "./glyphs.ts";
 
 /**
- * A relative time with the absolute time as its title. `now` is the time by the clock of the redis-ha replica that
+ * Shows a relative time, with the absolute time as a tooltip. `now` must come from the clock of the redis-ha pod that
  * serves the page.
  */
 export const when = (at: number, now: number): Piece =>
@@ -23,7 +23,7 @@ export const podName = (name: string): Piece =>
     ? h("span", { class: "mono name", title: name }, h("span", {}, name))
     : h("span", { class: "mono name", title: name }, h("span", {}, name.slice(0, -TAIL)), h("span", {}, name.slice(-TAIL)));
 
-/** `for 12 s`, with the absolute time as its title. */
+/** Shows a duration such as "for 12 s", with its start time as a tooltip. */
 export const lasting = (since: number, now: number): Piece =>
   h("time", { datetime: new Date(since).toISOString(), title: `since ${absolute(since)}` }, `for ${duration(now - since)}`);
 

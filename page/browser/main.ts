@@ -27,17 +27,17 @@ const byId = (id: string): HTMLElement => {
 };
 
 let overview: Overview | undefined;
-/** undefined: no message yet; null: this replica has no such group */
+/** the selected group; undefined until its first message arrives, and null if this replica has no such group */
 let group: GroupDetail | null | undefined;
 let news: readonly NewsItem[] = [];
 /** the start time of the replica's process; used to detect a restart, which resets the sequence numbers in `news` */
 let startedAt = 0;
 /** the replica's clock minus the browser's, in ms */
 let ahead = 0;
-/** the timer or animation frame of the next redraw; 0: none is planned */
+/** the ID of the timer or animation frame for the next redraw, or 0 if no redraw is scheduled */
 let nextDraw = 0;
-/** the user has opened another view: focus its title when it is drawn, so that a screen reader continues there */
-let toTitle = false;
+/** true after the user opens another view; `drawNow` then focuses the title, so a screen reader continues there */
+let shouldFocusTitle = false;
 /** the text in the search field of the overview */
 let search = "";
 
@@ -94,8 +94,8 @@ function drawNow(): void {
   moveArrows(main);
   document.title = titleOf(wanted);
   const title = document.getElementById("title");
-  if (toTitle && title !== null) {
-    toTitle = false;
+  if (shouldFocusTitle && title !== null) {
+    shouldFocusTitle = false;
     title.focus({ preventScroll: true });
   }
 }
@@ -173,7 +173,7 @@ function navigate(): void {
 addEventListener("hashchange", () => {
   navigate();
   scrollTo(0, 0);
-  toTitle = true;
+  shouldFocusTitle = true;
 });
 addEventListener("input", ({ target }) => {
   if (target instanceof HTMLInputElement && target.id === "search") search = target.value;

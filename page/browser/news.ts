@@ -1,4 +1,4 @@
-/** The latest Events, newest first. */
+/** Renders the latest Events of a group, newest first. */
 import type { Level } from "../../model/reasons.ts";
 import { absolute, clock } from "../model/format.ts";
 import { spaced } from "../model/words.ts";

@@ -9,8 +9,8 @@ import { podName } from "./elements.ts";
 import { glyph } from "./glyphs.ts";
 
 /**
- * Widths in px, the same as in the style sheet: the column of the arrow (LEFT) and that of the replication links
- * (RIGHT).
+ * Column widths in px, which must match the style sheet. The left column holds the Service's arrow. The right column
+ * holds the replication links.
  */
 const LEFT = 132;
 const LEFT_NARROW = 30;

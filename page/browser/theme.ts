@@ -1,4 +1,4 @@
-/** Light or dark: the system's setting, until the user chooses. */
+/** Selects the light or dark theme. The page follows the system's setting until the user chooses a theme. */
 
 /** The key of the user's choice in localStorage. */
 const KEY = "redis-ha-theme";

@@ -1,4 +1,7 @@
-/** The summary of a group: state, master, since when, why, lost data, and what to do. */
+/**
+ * Renders the summary of a group: its state, its master, the time and the reason of the last change of master, any loss
+ * of data, and advice for the user.
+ */
 import { absolute } from "../model/format.ts";
 import type { Verdict } from "../model/verdict.ts";
 import { spaced } from "../model/words.ts";

@@ -1,4 +1,4 @@
-/** What the user can do now, most urgent first, with the commands to copy. Pure. */
+/** Computes the advice that the dashboard shows for a group, with commands to copy. All functions are pure. */
 import { LABEL, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
@@ -38,7 +38,7 @@ const promote = (group: GroupDetail, pod: string, label: string): Command => ({
   risky: true,
 });
 
-/** Empty if there is nothing to do. */
+/** Returns the advice for a group, or an empty array if the user has nothing to do. */
 export function adviceFor(group: GroupDetail): Advice[] {
   if (group.notes.some(({ reason }) => reason === REASON.HaltedSecretMissing)) return [secretMissing(group)];
   if (group.notes.some(({ reason }) => reason === REASON.HaltedInvalidSettings))
@@ -143,7 +143,7 @@ function byReason(group: GroupDetail, reason: string): Advice[] {
   }
 }
 
-/** For a degraded group: one advice for each pod with a problem. */
+/** Returns advice for each pod of a degraded group that has a problem. */
 function adviceForPods(group: GroupDetail): Advice[] {
   return group.members.flatMap((member): Advice[] => {
     const { pod, redis, sentinel } = member;

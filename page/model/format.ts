@@ -56,7 +56,7 @@ export const grouped = (amount: number): string => String(amount).replace(/\B(?=
 /** `1 replica`, `2 replicas` */
 export const plural = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 
-/** `7.4 ms`, `120 ms`, `1.84 s`: for the steps of a change. */
+/** Formats the time of a step in a change of master, such as `7.4 ms`, `120 ms` or `1.84 s`. */
 export function stepTime(ms: number): string {
   if (ms >= 1000) return `${(ms / 1000).toFixed(2)} s`;
   return `${ms < 10 ? Number(ms.toFixed(1)) : Math.round(ms)} ms`;

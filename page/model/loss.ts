@@ -1,4 +1,4 @@
-/** Whether the last change of master lost data, as far as that is known. Pure. */
+/** Determines whether the last change of master lost data, as far as that is known. Pure. */
 import { changeOf } from "../../model/change-reason.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { MasterPeriod } from "../../model/status.ts";
@@ -7,8 +7,10 @@ import { bytes } from "./format.ts";
 
 export interface Loss {
   /**
-   * none: this kind of change cannot lose data. lost: redis-ha reported a loss. unmeasured: a loss is possible, but
-   * cannot be measured. unknown: there is no record of how the master changed.
+   * - "none": this kind of change cannot lose data.
+   * - "lost": redis-ha reported a loss.
+   * - "unmeasured": a loss is possible, but cannot be measured.
+   * - "unknown": there is no record of how the master changed.
    */
   readonly kind: "none" | "lost" | "unmeasured" | "unknown";
   readonly short: string;
@@ -20,11 +22,11 @@ const NONE = "None";
  * The tolerance for clock skew, in ms. The timestamps of a change of master and of its WritesLost notice can come from
  * different clocks.
  */
-const CLOCKS_MS = 2000;
+const CLOCK_SKEW_MS = 2000;
 
 /** @param record the current master record */
 export function lossOf(group: GroupDetail, record: MasterPeriod, news: readonly NewsItem[]): Loss {
-  const began = Date.parse(record.since) - CLOCKS_MS;
+  const began = Date.parse(record.since) - CLOCK_SKEW_MS;
   const reported = news.filter(
     ({ namespace, cluster, reason, at }) =>
       reason === REASON.WritesLost && namespace === group.namespace && cluster === group.cluster && at >= began,

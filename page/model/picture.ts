@@ -1,4 +1,7 @@
-/** The picture of a group, in px: the pods with their texts, the Service's arrow and the replication links. Pure. */
+/**
+ * Lays out the diagram of a group: a card for each pod, the Service's arrow and the replication links. All coordinates
+ * are in px. The functions are pure.
+ */
 import type { MemberStatus, RedisStatus } from "../../model/status.ts";
 import type { GroupDetail } from "../wire.ts";
 import { bytes, duration, grouped } from "./format.ts";
@@ -48,11 +51,11 @@ export interface Picture {
   readonly text: string;
 }
 
-/** Sizes in px, the same as in the style sheet. `low`: a pod that runs only a sentinel. */
+/** Card sizes in px, the same as in the style sheet. `low` is the height for a pod that runs only a sentinel. */
 export const CARD = { height: 88, low: 62, gap: 14 } as const;
 const REACH = { first: 18, each: 8, most: 38 } as const;
 
-/** Redis pods first, then pods that run only a sentinel. The order does not change with the master. */
+/** Lays out the Redis pods first, then the pods that run only a sentinel. A failover does not change the order. */
 export function pictureOf(group: GroupDetail): Picture {
   const shown = [
     ...group.members.filter(({ redis }) => redis !== undefined),
@@ -131,7 +134,7 @@ function roleOf({ pod }: MemberStatus, group: GroupDetail, redis: MemberStatus["
   };
 }
 
-/** `in sync`, `1.2 kB behind`, `1.2 kB behind, last ACK 3 s ago`, `copying all data`, `link down` */
+/** Describes a replica's lag or link, for example "in sync", "1.2 kB behind, last ACK 3 s ago" or "link down". */
 export function lagText(redis: RedisStatus): string | undefined {
   if (redis.of === undefined) return undefined;
   if (redis.syncing) return "copying all data";

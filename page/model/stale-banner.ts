@@ -14,8 +14,8 @@ export interface Connection {
 }
 
 /**
- * The server sends a message at least every TICK_MS. After this silence in ms, the connection counts as lost, whatever
- * the browser reports.
+ * The connection counts as lost after this many ms without a message, even if the browser reports it as open. The
+ * replica sends a message at least every TICK_MS.
  */
 export const SILENT_MS = 3 * TICK_MS;
 
@@ -60,7 +60,7 @@ export function staleBanner({ staleSince }: GroupRow): Banner | undefined {
   };
 }
 
-/** Which replica answers, and whether it is the leader. */
+/** Describes which replica serves the page, and whether that replica is the leader. */
 export function replicaText({ pod, leads, leader, version }: Replica): { short: string; long: string } {
   if (leads)
     return { short: "leads", long: `${pod} answers, version ${version}. It leads: only the leader changes Redis and Sentinel.` };

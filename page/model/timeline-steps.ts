@@ -7,10 +7,10 @@ export interface StepBar {
   readonly at: number;
   /** how long this step took, in ms */
   readonly took: number;
-  /** in percent of the chart's width */
+  /** `left` and `width` are percentages of the chart's width */
   readonly left: number;
   readonly width: number;
-  /** the longest step */
+  /** whether this step took the longest */
   readonly longest: boolean;
 }
 
@@ -66,7 +66,7 @@ export function chartOf({ steps }: Timeline): StepChart {
   };
 }
 
-/** Round numbers from 0 to the total: multiples of 1, 2 or 5 times a power of ten. */
+/** Returns the axis ticks from 0 to `total`. Their spacing is 1, 2 or 5 times a power of ten. */
 function ticksOf(total: number): number[] {
   if (total <= 0) return [0];
   const power = 10 ** Math.floor(Math.log10(total / MOST_TICKS));

@@ -17,7 +17,10 @@ export interface Verdict {
   readonly master: string | undefined;
   /** the last confirmed master, if there is none now */
   readonly lastMaster: string | undefined;
-  /** since when `master` is the master, or since when there is none, in ms since 1970 */
+  /**
+   * The time when `master` became the master, or when the group lost its master, in ms since 1970. It is undefined if
+   * the time is unknown, for example while the master record still names another pod.
+   */
   readonly since: number | undefined;
   readonly why: { readonly text: string; readonly cause: string | undefined; readonly reason: string } | undefined;
   readonly loss: Loss | undefined;

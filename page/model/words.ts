@@ -46,7 +46,7 @@ const BECAUSE: Readonly<Record<string, string>> = {
 
 export const because = (reason: string): string => BECAUSE[reason] ?? `${reason}.`;
 
-/** What happened in a change, by its kind. An unknown kind is shown as it is. */
+/** The title for each kind of change of master. An unknown kind is shown as it is. */
 const KIND: Readonly<Record<string, string>> = {
   failover: "Failover",
   handover: "Hand-over",

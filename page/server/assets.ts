@@ -1,6 +1,6 @@
 /**
- * The page's files, built at run time from the sources. In the bundle, page/build.ts replaces this module by one that
- * contains the files.
+ * Builds the files of the status page from their sources at run time. In the bundle, page/build.ts replaces this module
+ * with one that contains the built files.
  */
 import type { Asset } from "../build.ts";
 

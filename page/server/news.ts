@@ -1,6 +1,4 @@
-/**
- * The latest notices of this process, in memory, for the page. The log and the Events in Kubernetes contain them too.
- */
+/** Keeps the latest notices of this process in memory, so that the page can show them. */
 import { withoutInvisible } from "../../model/invisible.ts";
 import { levelOf } from "../../model/reasons.ts";
 import type { Occurrence } from "../../report/report.ts";
@@ -8,11 +6,11 @@ import type { NewsItem } from "../wire.ts";
 
 /** The number of notices that are kept for all groups together. */
 const CAPACITY = 300;
-/** The most characters of all messages together. Each new reader of the page gets them all. */
+/** The maximum total length of the stored messages. Each browser that opens the page receives all of them. */
 const MOST_CHARACTERS = 100_000;
 
 export interface News {
-  /** never throws */
+  /** stores a notice. Never throws */
   heard(occurrence: Occurrence): void;
   /** notices with a number above `seq`, oldest first */
   after(seq: number): readonly NewsItem[];

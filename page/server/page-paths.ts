@@ -1,6 +1,6 @@
 /**
- * The page's paths on the admin port. The page itself uses relative addresses, so it works behind any proxy with a path
- * prefix.
+ * The paths of the status page on the admin port. The page uses relative URLs, so it also works behind a proxy that
+ * adds a path prefix.
  */
 export const PAGE_PATH = {
   html: "/",

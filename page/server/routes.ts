@@ -1,6 +1,6 @@
 /**
- * The page on the admin port: its files and its event stream. It is read-only, loads nothing from other hosts, and
- * other sites cannot read or frame it.
+ * Serves the page's files and its event stream on the admin port. The page is read-only and loads nothing from other
+ * hosts. Other sites cannot read it or embed it in a frame.
  */
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";

@@ -37,21 +37,21 @@ export interface Sink {
 export interface Streams {
   /** Returns undefined if there are too many readers. Call the returned function when the reader has disconnected. */
   add(sink: Sink, group: GroupId | undefined): (() => void) | undefined;
-  /** Compares the views now and sends what has changed. While there are readers this happens automatically. */
+  /** Compares the groups' states now and sends the changes. While there are readers this happens automatically. */
   look(): void;
   close(): void;
 }
 
 /**
- * Limits the CPU time for results that cover all groups. For example, a result that took 20 ms to compute is cached for
- * 200 ms. This applies to the overview here, and to the answers of the admin port (cli/admin.ts).
+ * A result that covers all groups is cached for its computing time multiplied by this factor, to limit CPU use. This
+ * applies to the overview here, and to the answers of the admin port (cli/admin.ts).
  */
 export const REUSE_FACTOR = 10;
 
 const LOOK_MS = 100;
 const OVERVIEW_MS = 1000;
-const MOST_READERS = 64;
-const MOST_PENDING = 1024 * 1024;
+const MAX_READERS = 64;
+const MAX_PENDING_BYTES = 1024 * 1024;
 
 interface Reader {
   readonly sink: Sink;
@@ -76,7 +76,7 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
 
   const reportedErrors = new Set<string>();
   let overview = "";
-  /** When the cached overview expires. LOOK_MS is subtracted, because look() may notice the expiry that much later. */
+  /** The expiry time of the cached overview. It is set LOOK_MS early, because look() runs only at that interval. */
   let overviewDueAt = Number.NEGATIVE_INFINITY;
 
   const newsAfter = (seq: number): string => message(MESSAGE.news, JSON.stringify(source.news.after(seq)));
@@ -138,7 +138,7 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
       return detail;
     };
     for (const reader of recipients) {
-      if (reader.sink.pending > MOST_PENDING) {
+      if (reader.sink.pending > MAX_PENDING_BYTES) {
         reader.sink.drop();
         readers.delete(reader);
       } else tell(reader, detailFor, at);
@@ -172,7 +172,7 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
 
   return {
     add: (sink, group) => {
-      if (readers.size >= MOST_READERS) return undefined;
+      if (readers.size >= MAX_READERS) return undefined;
       const never = Number.NEGATIVE_INFINITY;
       const reader: Reader = { sink, group, overview: "", overviewAt: never, detail: "", news: 0, tickAt: never };
       readers.add(reader);

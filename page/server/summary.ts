@@ -1,11 +1,11 @@
-/** Turns a group's view into the data of the page: its status, and whether that is out of date. Pure. */
+/** Builds the status of a group for the dashboard, and marks the status if it is stale. Pure. */
 import { groupStatus } from "../../handlers/status/group-status.ts";
 import { groupSummary, type Seen } from "../../handlers/status/group-summary.ts";
 import type { GroupDetail, GroupRow } from "../wire.ts";
 
 /**
- * A status is stale if the handlers last read the group more than this many ms ago. Queueing behind other groups does
- * not make a status stale: the timer restarts when the group leaves the queue.
+ * A status is stale if the handlers last read the group more than this many ms ago. If the group has since waited in
+ * the queue behind other groups, the time counts from the end of that wait.
  */
 export const STALE_MS = 5000;
 

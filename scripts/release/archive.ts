@@ -43,7 +43,7 @@ export async function inTemporaryFolder<T>(work: (folder: string) => Promise<T>)
   }
 }
 
-/** Packs entries as tar.gz. If two entries have the same path, the later one counts. */
+/** Packs entries as tar.gz. If two files have the same path, the later file replaces the earlier file. */
 export async function pack(entries: readonly Entry[]): Promise<Archive> {
   return await inTemporaryFolder(async (folder) => {
     const [root, file] = [join(folder, "root"), join(folder, "archive.tar")];

@@ -53,7 +53,7 @@ export async function buildRelease(out: string, { registry, downloads, tag }: Bu
   const chart = writeChart(layoutOf(out, "chart"), VERSION, metadata, archive);
 
   // Build the program again, so that `redis-ha install` in the executables pins the images by digest. The first build
-  // could not know the digests, because that build is itself part of the server image.
+  // could not know the digests, because its output is part of the server image.
   await step("build the program with the names of the images", () => buildProgram(out, images));
   for (const system of SYSTEMS)
     write(archiveOf(system), await step(`build ${archiveOf(system)}`, () => executableArchive(system, out)));

@@ -21,7 +21,10 @@ export async function packChart(version: string, images: Images): Promise<{ meta
   return { metadata, archive: compressed };
 }
 
-/** Puts images of the form REPOSITORY:TAG@DIGEST into the values. The comments stay, for `helm show values`. */
+/**
+ * Sets the images in the text of values.yaml. Each image has the form REPOSITORY:TAG@DIGEST. The result keeps the
+ * comments, because `helm show values` prints them.
+ */
 export function valuesWith(text: string, images: Images): string {
   const values = parseDocument(text);
   for (const [key, image] of Object.entries({ image: images.server, bootImage: images.boot })) {

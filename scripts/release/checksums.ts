@@ -10,7 +10,7 @@ export const sha256Of = (file: string): string => hash("sha256", readFileSync(fi
 export const checksumsOf = (folder: string, names: readonly string[]): string =>
   names.map((name) => `${sha256Of(join(folder, name))}  ${name}\n`).join("");
 
-/** The files that users download. The OCI layouts are not among them: release.json has their digests. */
+/** Lists the files that users download. Skips the OCI image folders, whose digests are in release.json. */
 export const downloadsIn = (folder: string): string[] =>
   readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isFile())

@@ -1,4 +1,4 @@
-/** The program as a single executable application of Node: one file that runs without an installed Node. */
+/** Builds redis-ha as a Node "single executable application": one file that runs without an installed Node. */
 import { copyFile, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { execPath } from "node:process";
@@ -53,7 +53,7 @@ export async function executableArchive(system: System, program: string): Promis
       JSON.stringify({ main: PROGRAM, output: "blob", disableExperimentalSEAWarning: true }),
     );
     await run(builder, ["--experimental-sea-config", "sea.json"], { cwd });
-    // In a process of its own, because postject blocks for seconds and prints harmless warnings.
+    // Run postject in a child process, because it blocks for seconds and prints harmless warnings.
     await run(execPath, ["--eval", INJECT, postject], { cwd });
     const injected = await readFile(join(cwd, "redis-ha"));
     const content = system.os === "darwin" ? signAdHoc(injected, "redis-ha") : injected;

@@ -1,4 +1,7 @@
-/** Builds both images with the same content as docker/Dockerfile, but without a container engine (ADR 0085). */
+/**
+ * Builds the images redis-ha and redis-ha-boot without a container engine (ADR 0085). They have the same content as the
+ * images from docker/Dockerfile.
+ */
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { installPackage } from "../../test/cluster/build/debian.ts";
@@ -30,8 +33,8 @@ const LIBRARIES = [
 const copyright = (name: string): string => `usr/share/doc/${name}/copyright`;
 
 /**
- * The image redis-ha. The program has its own layer, so an upgrade does not pull Node again.
- * @param program the folder with the files of scripts/release.ts
+ * Builds the image redis-ha. The files of redis-ha have their own layer, so an upgrade does not pull Node again.
+ * @param program the folder with the files that scripts/release.ts has built
  */
 export async function serverImage(architecture: Architecture, program: string): Promise<Image> {
   const node = await nodePackage(architecture);

@@ -11,7 +11,7 @@ import { type Architecture, PLATFORM } from "./names.ts";
 
 export type DebianPackage = keyof (typeof pins)[Architecture];
 
-/** Returns the folder with the files of a Debian package. DEBIAN/control in it describes the package. */
+/** Returns the folder of an unpacked Debian package. The folder also has the package's metadata, in DEBIAN/control. */
 export async function debianPackage(name: DebianPackage, architecture: Architecture): Promise<string> {
   const { file, sha256 } = pins[architecture][name];
   return await cached({
@@ -43,7 +43,7 @@ export async function npmPackage(name: string, { version, integrity }: { version
   });
 }
 
-/** Returns the folder with bin/node and LICENSE, in the version of the lock file. */
+/** Returns the folder with bin/node and LICENSE for the Node version that package-lock.json pins. */
 export async function nodePackage(architecture: Architecture): Promise<string> {
   const { node } = PLATFORM[architecture];
   return await npmPackage(node, lock.packages[`node_modules/${node}`]);

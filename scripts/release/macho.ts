@@ -4,8 +4,9 @@
  */
 import { hash } from "node:crypto";
 
-/** Positions and sizes in bytes. */
+/** The byte offsets of fields in the Mach-O header. `size` is the length of the header. */
 const HEADER = { count: 16, commandBytes: 20, size: 32 };
+/** The byte offsets of fields in a segment's load command. */
 const SEGMENT = { name: 8, memorySize: 32, offset: 40, fileSize: 48 };
 const BYTES = { command: 16, superBlob: 20, directory: 88, hash: 32, page: 4096, memoryPage: 16384 };
 
@@ -31,7 +32,7 @@ function segmentOf(file: Buffer, name: string): number {
   return found;
 }
 
-/** Returns the signature to append to `code`: a list with one code directory, which has the SHA-256 of each page. */
+/** Returns the signature to append to `code`. It holds one CodeDirectory, which has the SHA-256 of each page. */
 export function signatureOf(code: Buffer, identifier: string): Buffer {
   const name = Buffer.from(`${identifier}\0`);
   const hashes = Array.from({ length: Math.ceil(code.length / BYTES.page) }, (_, page) =>

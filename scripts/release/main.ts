@@ -1,4 +1,4 @@
-/** `npm run release`, `npm run release:push` and `npm run release:github` (docs/release.md). */
+/** The entry point of `npm run release`, `npm run release:push` and `npm run release:github` (docs/release.md). */
 import { resolve } from "node:path";
 import { env } from "node:process";
 import { Command } from "commander";

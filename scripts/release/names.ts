@@ -1,4 +1,4 @@
-/** The parts of a release, and their names in a registry and in the release's folder. Pure. */
+/** Defines the names of a release's files, and of its parts in a registry. The parts are two images and the chart. */
 
 /** For each architecture of OCI: its name in GNU tools, the npm package with Node, and the dynamic loader's path. */
 export const PLATFORM = {
@@ -41,7 +41,7 @@ export interface Release {
 /** The folder of a part's OCI layout. */
 export const layoutOf = (folder: string, part: Part): string => `${folder}/oci/${REPOSITORY[part]}`;
 
-/** A system for which a release has an executable, as krew names it. */
+/** An operating system and architecture for which a release has an executable. The values are those that krew uses. */
 export interface System {
   readonly os: "linux" | "darwin" | "windows";
   readonly arch: Architecture;
@@ -58,11 +58,11 @@ export const archiveOf = ({ os, arch }: System): string => `redis-ha-${os}-${arc
 /** The name of a program's file on a system. */
 export const fileOn = ({ os }: System, program: string): string => (os === "windows" ? `${program}.exe` : program);
 
-/** The full name of a part, with its tag and its digest. `redis-ha doctor` needs the tag to read the version. */
+/** Returns the OCI reference of a part, with tag and digest. `redis-ha doctor` needs the tag to read the version. */
 export const referenceOf = ({ registry, version }: Pick<Release, "registry" | "version">, part: Part, digest: string): string =>
   `${registry}/${REPOSITORY[part]}:${version}@${digest}`;
 
-/** The full names of all parts. */
+/** Returns the OCI references of all parts. */
 export const referencesOf = (release: Release): string[] =>
   PARTS.map((part) => referenceOf(release, part, release.digests[part]));
 

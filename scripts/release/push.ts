@@ -22,7 +22,7 @@ async function installSkopeo(): Promise<void> {
   await installPackage("ca-certificates", "/etc/ssl/certs/ca-certificates.crt");
 }
 
-/** Pushes all parts, and checks their digests. Returns the release, with `registry` set to the target of the push. */
+/** Pushes the images and the chart, and checks their digests. Returns the release with the target as its `registry`. */
 export async function pushRelease(folder: string, { to, insecure = false }: PushOptions): Promise<Release> {
   const release = readRelease(folder);
   const { version, digests } = release;

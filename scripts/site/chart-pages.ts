@@ -12,7 +12,7 @@ after the rollout, run \`kubectl scale deployment NAME --replicas=3\`.`;
 const OF_STATEFUL_SET = `The chart runs the server in a StatefulSet, which ends an old pod before it starts the new one. Data that the server has
 not saved on its volume is lost.`;
 
-/** Returns the text of each page by its path in the repository. */
+/** Returns a map from each page's path in the repository to the page's text. */
 export function chartPages(): Map<string, string> {
   const rows = read("docs/compatibility.md").matchAll(/^\| \[(.+?)\]\(charts\/([\w-]+)\.md\)[^|]+\|[^|]+\|([^|]+)\|$/gm);
   return new Map(

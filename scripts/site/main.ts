@@ -38,7 +38,7 @@ function writeSources({ base, sources }: Flags): void {
     const copy = join(srcDir, sitePath(path));
     cpSync(join(ROOT, path), copy);
     if (path.endsWith(".md")) writeFileSync(copy, sitePage(path, read(path), { onSite, exists, sources }));
-    // Copy each picture to `public` too. VitePress publishes embedded pictures, but skips linked pictures.
+    // VitePress skips a picture that a page only links to. So also copy each picture to the folder for static files.
     else cpSync(copy, join(srcDir, "public", path));
   }
   const sidebar = sidebarOf(read("README.md"), read("docs/compatibility.md"));

@@ -26,7 +26,7 @@ interface Case {
   readonly refused?: RegExp;
   /** set to "" for a group with `auth: none`; by default the group uses PASSWORD */
   readonly password?: "";
-  /** run on every version; the other cases run on one version */
+  /** If true, the case runs on every supported server version. Otherwise it runs only on the first version. */
   readonly everywhere?: true;
 }
 

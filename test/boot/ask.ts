@@ -3,7 +3,7 @@ import { Redis } from "ioredis";
 /** Time limit in ms for a connection or an answer. All servers run on the loopback address. */
 const ANSWER_MS = 3000;
 
-/** How to log in to the servers of a test. */
+/** The credentials and the TLS settings for the servers of a test. */
 export interface Login {
   /** absent: the user `default` */
   readonly username?: string;

@@ -66,7 +66,7 @@ interface Case {
   readonly title: string;
   readonly before: (pod: Pod) => Promise<void>;
   readonly words: readonly string[];
-  /** the value of the key `a` after the start; undefined: no key at all */
+  /** the expected value of the key `a` after the start; undefined if the key must not exist */
   readonly a: string | undefined;
 }
 

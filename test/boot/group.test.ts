@@ -1,4 +1,4 @@
-/** A group of three pods without handlers. The boot scripts alone must keep the group's data. */
+/** Tests a group of three pods without handlers. The boot scripts alone must keep the group's data. */
 import { mkdir, rm } from "node:fs/promises";
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";

@@ -34,7 +34,7 @@ export class Handlers {
   readonly api: FakeApi;
   /** `Reason: message` of every notice */
   readonly notices: string[] = [];
-  /** the replica of redis-ha that holds the Lease */
+  /** the name of the handlers' replica that holds the Lease */
   leader = "a";
   readonly #groups = new Map<string, Group>();
 
@@ -56,7 +56,7 @@ export class Handlers {
     this.api.put(PATH.pods(ID.namespace, uid), { metadata: { name: uid, uid } });
   }
 
-  /** The password of redis-ha's own user; undefined: redis-ha has not created its Secret yet. */
+  /** The password with which redis-ha logs in to `separate` pods. It is undefined until the system Secret exists. */
   get systemPassword(): string | undefined {
     const secret = this.api.objects.get(PATH.secrets(ID.namespace, systemSecretName(ID.cluster))) as Secret | undefined;
     const value = secret?.data?.[SECRET_KEY];
@@ -109,7 +109,7 @@ export class Handlers {
     return this.stateOf(this.leader);
   }
 
-  /** The state of the group in the view of this replica of redis-ha. */
+  /** Returns the state of the group, as the given replica of the handlers sees it. */
   stateOf(replica: string): string | undefined {
     return this.#groups.get(replica)?.view().plan?.state;
   }

@@ -1,4 +1,4 @@
-/** The boot scripts and model/names.ts use the same names, and the handlers can read the boot report of the scripts. */
+/** Tests that the boot scripts use the names in model/names.ts, and that the handlers can parse the boot report. */
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdir, mkdtemp, readdir, readFile, rm, utimes, writeFile } from "node:fs/promises";

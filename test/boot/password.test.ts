@@ -180,7 +180,8 @@ test.concurrent("another replica of redis-ha becomes the leader in the middle of
     async () => [],
     async ({ pods, handlers }) => {
       handlers.start("b");
-      // Let replica "b" read the Secret before the password changes. Its copy stays stale until "b" becomes the leader.
+      // Let the handlers replica "b" read the Secret before the password changes. "b" keeps the old password until it
+      // becomes the leader.
       await until("the second replica sees the group", async () => handlers.stateOf("b") === "ok");
       handlers.setPassword(SECOND);
       await handlers.untilNotice("PasswordChanging");

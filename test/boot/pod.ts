@@ -13,7 +13,7 @@ export interface Start {
   readonly env?: Variables;
 }
 
-/** What all pods of a test share. */
+/** The settings that all pods of a test share. */
 interface Shared extends Login {
   /** PATH of the boot scripts */
   readonly path: string;
@@ -26,9 +26,8 @@ export class Pod {
   readonly home: string;
   readonly uid: string;
   /**
-   * The slot (the number that gives a sentinel its identity), as test/boot/handlers.ts reports it to the handlers. The
-   * boot script reads its slot from a file instead. In a test with handlers, pass the same number to `Sandbox.pod` or
-   * `giveSlot`, which write that file.
+   * The sentinel's slot, which test/boot/handlers.ts passes to the handlers. The boot script reads the slot from a file
+   * instead, which `Sandbox.pod` or `giveSlot` writes. In a test with handlers, both numbers must be equal.
    */
   readonly slot: number;
   #redis: Running | undefined;
@@ -146,7 +145,7 @@ export class Pod {
     return ask(this.ip, port, this.shared, words).catch(() => []);
   }
 
-  /** `master`, or `slave IP PORT STATE`, or an empty text if the server does not answer. */
+  /** Returns "master" or "slave IP PORT STATE". Returns "" if Redis does not answer. */
   async role(): Promise<string> {
     const [role, ip, port, state] = await this.call("role");
     return role === "slave" ? `slave ${ip} ${port} ${state}` : (role ?? "");
@@ -200,7 +199,7 @@ export class Pod {
     await until("electable replicas", all, 25_000);
   }
 
-  /** True if a process listens on the placeholder port. A server replicates from that port until it has a master. */
+  /** Whether a process listens on the placeholder port. Redis is a replica of that port until it has a real master. */
   async placeholderListens(): Promise<boolean> {
     const hex = this.ip
       .split(".")

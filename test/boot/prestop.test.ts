@@ -156,8 +156,8 @@ test("preStop of a master without a replica waits for the group's other pods, an
   replica.redis.kill();
   await until("no replica", async () => (await master.info("replication")).connected_slaves === "0");
   const hook = master.preStop({ REDIS_HA_GRACE_S: "35", REDIS_HA_PRESTOP_HANDLERS_S: "1" });
-  // preStop must keep waiting, because the sentinel Service still lists the pod of the killed replica. Without that
-  // pod, preStop would end within these 6 s.
+  // preStop must keep waiting, because the sentinel Service still lists the pod of the killed replica. If the Service
+  // listed no other pod, preStop would end within these 6 s.
   await pause(6000);
   expect(await master.role()).toBe("master");
   replica.startRedis([]);

@@ -9,7 +9,7 @@ export class Running {
   readonly #child: ChildProcess;
   readonly #log: string;
   readonly ended: Promise<number>;
-  /** the exit code; 128: a signal ended the process; undefined: it has not ended */
+  /** The exit code, or 128 if a signal ended the process. Undefined while the process runs. */
   code: number | undefined;
 
   constructor(program: string, words: readonly string[], cwd: string, env: Variables, log: string) {

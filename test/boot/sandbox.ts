@@ -1,6 +1,6 @@
 /**
- * Pods without Kubernetes: the real boot scripts with real servers. Each "pod" is an address of the loopback range and
- * a folder. A fake `getent` replaces the headless sentinel Service. All processes end with the sandbox.
+ * Runs the real boot scripts with real servers, but without Kubernetes. Each "pod" consists of a loopback address and a
+ * folder. A fake `getent` replaces the headless sentinel Service. Closing the sandbox kills the processes of all pods.
  */
 import { execFile } from "node:child_process";
 import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";

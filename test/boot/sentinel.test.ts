@@ -1,6 +1,6 @@
 /**
- * A sentinel's identity comes from its slot, a number that a new pod takes over from the pod that it replaces. A new
- * sentinel copies the state of its peers.
+ * Tests that a new sentinel derives its ID from its slot and copies the state of its peers. A slot is a number that a
+ * new pod takes over from the pod that it replaces.
  */
 import { createHash } from "node:crypto";
 import { once } from "node:events";

@@ -129,7 +129,7 @@ describe.each(["dash", "ash"])("%s", (kind) => {
     const answers = Object.entries(pingAges).map(([from, ms]) => `1 m 6379 2 ${from} 2 5000 10000 1 ${ms}`);
     const stubs = [
       'HA_LOCAL=own named="m 6379" answers=$1',
-      "hold() { held=99; }; majority() { :; }; role_of() { echo master; }; cli() { :; }",
+      "time_observation() { held=99; }; majority() { :; }; role_of() { echo master; }; cli() { :; }",
       `sentinel_addresses() { printf '%s\\n' ${others}; }`,
     ];
     expect((await sh(`${stubs.join("; ")}; attach 2>&1`, [answers.join("\n")])).includes("attaching")).toBe(expected);
@@ -138,7 +138,7 @@ describe.each(["dash", "ash"])("%s", (kind) => {
   describe("a failover is requested only if it cannot replace data by an empty server", () => {
     const replica = (ip: string, flags: string): string =>
       `name\n${ip}:6379\nip\n${ip}\nport\n6379\nrunid\nabc\nflags\n${flags}\n`;
-    /** `keys`: the servers that have data */
+    /** Runs `failover_is_safe`. `keys` lists the addresses of the servers that have data. */
     const safe = async (replicas: readonly string[], keys: readonly string[]): Promise<boolean> => {
       await writeFile(join(folder, "replicas"), replicas.join(""));
       const answer = `cli() { case "$*" in *"sentinel replicas"*) cat ${folder}/replicas ;; *"info keyspace"*) case " ${keys.join(" ")} " in *" $2 "*) echo db0:keys=1 ;; esac ;; esac; }`;
@@ -168,7 +168,7 @@ describe.each(["dash", "ash"])("%s", (kind) => {
       const asked = async (inProgress: boolean, answer: string, role = "slave me 6378 connect"): Promise<boolean> => {
         const stubs = [
           "HA_POD_IP=me HA_PORT=6379 HA_LOCAL=me HA_NAME=group failover_asked=0",
-          "hold() { held=99; }; majority() { :; }; failover_is_safe() { :; }; log() { :; }",
+          "time_observation() { held=99; }; majority() { :; }; failover_is_safe() { :; }; log() { :; }",
           'ask() { named="me 6379" epoch=1 answers="1 me 6379 2 other"; }',
           `failover_is_on() { ${inProgress}; }; ask_sentinel() { echo '${answer}'; }; role_of() { echo '${role}'; }`,
           'cli() { case "$*" in *"sentinel failover"*) echo ASKED >&2 ;; esac; }',

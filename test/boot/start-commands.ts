@@ -18,14 +18,14 @@ export interface StartCommand extends Start {
 }
 
 /**
- * Like the entrypoints of Valkey's image and of Redis' image before version 8. These entrypoints recognize the server
- * by its name.
+ * Imitates the entrypoints of the Valkey image and of the Redis image before version 8. These entrypoints recognize the
+ * server by its name.
  */
 const ENTRYPOINT = `
 if [ "\${1#-}" != "$1" ] || [ "\${1%.conf}" != "$1" ]; then set -- {server} "$@"; fi
 [ "$1" != {server} ] || set -- "$@" --maxclients 777
 exec "$@" $EXTRA_FLAGS`;
-/** Like the entrypoint of Redis' image since version 8: it follows links to recognize the server. */
+/** Imitates the entrypoint of the Redis image since version 8, which follows symlinks to recognize the server. */
 const ENTRYPOINT_BY_LINK = `
 if [ "\${1#-}" != "$1" ] || [ "\${1%.conf}" != "$1" ]; then set -- {server} "$@"; fi
 found=$(command -v "$1")
@@ -33,7 +33,10 @@ found=$(command -v "$1")
 [ "$(realpath "$found")" != "{bin}/{server}" ] || set -- "$@" --databases 7
 exec "$@"`;
 
-/** Like Bitnami's images: the entrypoint writes the configuration. Both scripts put the real server first in PATH. */
+/**
+ * Imitates Bitnami's images. The entrypoint writes the configuration. Both scripts put the folder of the real server
+ * first in PATH.
+ */
 const BITNAMI = {
   "opt/bitnami/scripts/redis/entrypoint.sh": `
 PATH={bin}:$PATH
@@ -43,7 +46,7 @@ exec "$@"`,
 PATH={bin}:$PATH
 exec {server} {home}/made.conf "$@"`,
 };
-/** Like redis-stack: the start script builds the server's full path from a variable. */
+/** Imitates the image redis-stack, whose start script builds the server's full path from a variable. */
 const STACK = {
   "opt/redis-stack/lib": "",
   "entrypoint.sh": `

@@ -1,6 +1,6 @@
 /**
- * Groups with TLS: scripts, servers and sentinels use only TLS, and change to a renewed certificate, even if another CA
- * has signed it.
+ * Tests groups with TLS. The boot scripts, Redis and Sentinel must use only TLS. They must switch to a renewed
+ * certificate, even if another CA has signed it.
  */
 import { mkdir, mkdtemp, rename, symlink, writeFile } from "node:fs/promises";
 import { connect } from "node:net";

@@ -1,5 +1,5 @@
 /**
- * Separate ACL users (`redis-ha.io/users`): what an application may do, and how a running group turns them on and off.
+ * Tests separate ACL users (`redis-ha.io/users`): the rights of applications, and changing the setting in a live group.
  */
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -193,7 +193,7 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
       master.startRedis([], { env: await environmentOf(handlers, master) });
       const newMaster = await whole(handlers);
       // If the application changes min-replicas-to-write, redis-ha must set it back to 1. Test this on a replica,
-      // because on the master the return to 1 takes a minute (ADR 0070).
+      // because redis-ha waits a minute before it lowers the value on the master (ADR 0070).
       const pod = handlers.pods.find((one) => one !== newMaster);
       await pod?.call("config", "set", "min-replicas-to-write", "7");
       await until(
@@ -274,7 +274,7 @@ test.concurrent("a plain Redis with data becomes a group with separate users, an
     const replicates = async (): Promise<boolean> => (await master.config("masteruser")).masteruser === USER.replica;
     await until("the replicas' user in masteruser again, after the copy from the plain Redis", replicates);
 
-    // The user turns redis-ha off for the workload. The last pod terminates, and a plain Redis takes over its data.
+    // Simulate turning redis-ha off for the workload. The last pod terminates, and a plain Redis takes its data.
     for (const pod of pods) if (pod !== master) pod.kill();
     handlers.pods = [master];
     await sandbox.publish(handlers.pods);
@@ -316,7 +316,7 @@ test.concurrent("with separate users a new password in the Secret changes only t
     handlers.start();
     await handlers.untilNotice("PasswordChanging");
     expect([...(await accept(PASSWORD)), ...(await accept("changed"))]).not.toContain(false);
-    // The change must not affect the logins of the servers and sentinels. So a failover must work without the handlers.
+    // Servers and sentinels log in with their own passwords, so a failover must still work while the handlers are down.
     const own = await first.config("masteruser", "masterauth");
     expect(own).toEqual({ masteruser: USER.replica, masterauth: replicaPassword(handlers.systemPassword ?? "") });
     await Promise.all(pods.map((pod) => pod.seesElectable()));

@@ -1,8 +1,8 @@
 import { defineConfig } from "vitest/config";
 
 /**
- * The boot scripts with real servers: `vitest run --config test/boot/vitest.config.ts`. The first run needs apt to get
- * the servers.
+ * Tests the boot scripts with real servers: `vitest run --config test/boot/vitest.config.ts`. The first run downloads
+ * the servers with apt.
  */
 export default defineConfig({
   test: {

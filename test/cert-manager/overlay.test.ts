@@ -26,7 +26,7 @@ const CERTIFICATE = `/apis/cert-manager.io/v1/namespaces/${SYSTEM}/certificates/
 const PER_SECOND = 50;
 /** Time limit in ms for a changed Secret to reach the pods. The kubelet updates mounted Secrets about once a minute. */
 const MOUNTED_MS = 180_000;
-/** The first build from source can take this long. */
+/** Time limit in ms for building cert-manager from source on the first run. */
 const BUILD_MS = 1_200_000;
 
 interface Certificate {
@@ -39,7 +39,7 @@ beforeAll(async () => {
   programs = await buildCertManager();
 }, BUILD_MS);
 
-/** Runs cert-manager beside the API server while `use` runs. */
+/** Runs cert-manager as a local process, not in a pod, while `use` runs. */
 async function withCertManager(k8s: K8s, cluster: string, use: () => Promise<void>): Promise<void> {
   await k8s.kubectl(["apply", "--server-side", "-f", join(programs, "crds")]);
   // Retry, because `kubectl wait` fails if the CRD has no conditions yet.

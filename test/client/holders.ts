@@ -86,7 +86,7 @@ async function runId(connection: Connection): Promise<string> {
   return /^run_id:(\w+)/m.exec(info)?.[1] ?? "";
 }
 
-/** Returns when the connection is closed. */
+/** Idles, reads or subscribes on the connection, depending on `kind`, until the connection closes. */
 async function use(connection: Connection, kind: Holding): Promise<void> {
   if (kind === "subscribed") await connection.command(["SUBSCRIBE", "news"]);
   if (kind !== "reading") {

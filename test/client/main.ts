@@ -49,11 +49,11 @@ function plain(reply: Reply): unknown {
   return Array.isArray(reply) ? reply.map(plain) : reply;
 }
 
-/** Runs `commands` on several servers in parallel, and returns all answers. */
+/** Calls `commands()` for several servers in parallel, and returns all answers. */
 const askAll = async (body: Parameters<typeof commands>[0][]): Promise<unknown> =>
   await Promise.all(body.map((one) => commands(one).catch(failure)));
 
-/** The answer to a request that failed, for example without a connection, after a timeout or with a wrong password. */
+/** Converts an error, such as a failed connection, a timeout or a wrong password, to a response body. */
 function failure(error: unknown): { failed: string; kind: string } {
   const kind = error instanceof ConnectionError || error instanceof ReplyError ? error.kind : "client";
   return { failed: error instanceof Error ? error.message : String(error), kind };

@@ -101,7 +101,7 @@ export class Connection {
     this.#break("closed");
   }
 
-  /** Resolves when the connection has ended, with the kind of the error. */
+  /** Resolves to the `kind` of the ConnectionError when the connection has ended. */
   get closed(): Promise<string> {
     return this.#closing.promise;
   }

@@ -25,16 +25,16 @@ export interface Window {
   readonly acked: number;
   /** time since the last acknowledged write, or since the reset if there was none */
   readonly sinceAckMs: number;
-  /** the longest time in which no writer had an acknowledged write */
+  /** the longest gap: a time in which no writer had an acknowledged write */
   readonly gapMs: number;
-  /** when the gap of `gapMs` began: at an acknowledged write, or at the reset */
+  /** when the longest gap began: at an acknowledged write, or at the reset */
   readonly gapStartedAt: string;
-  /** like `stallMs`, but only during the gap of `gapMs` */
+  /** the longest stall (see `stallMs`) during the longest gap */
   readonly gapStallMs: number;
-  /** the longest stall: a time in which this process did not run, because the machine was busy */
+  /** the longest stall: a time in which the test client did not run, because the machine was busy */
   readonly stallMs: number;
   readonly errors: Readonly<Record<string, number>>;
-  /** the last time of each kind of error */
+  /** when each kind of error last occurred */
   readonly lastErrorAt: Readonly<Record<string, string>>;
   /** the first errors, with their times */
   readonly firstErrors: readonly string[];
@@ -91,7 +91,7 @@ export class Writers {
   window(reset: boolean): Window {
     const now = now_();
     this.#checkStall(now);
-    this.#seenGap(now);
+    this.#updateLongestGap(now);
     const window: Window = {
       startedAt: iso(this.#openedAt),
       ms: round(now - this.#openedAt),
@@ -211,12 +211,12 @@ export class Writers {
     this.#windowAcked += 1;
     const now = now_();
     this.#checkStall(now);
-    this.#seenGap(now);
+    this.#updateLongestGap(now);
     this.#lastAckAt = now;
     this.#stallSinceAckMs = 0;
   }
 
-  #seenGap(now: number): void {
+  #updateLongestGap(now: number): void {
     if (now - this.#lastAckAt <= this.#gapMs) return;
     this.#gapMs = now - this.#lastAckAt;
     this.#gapStartedAt = this.#lastAckAt;

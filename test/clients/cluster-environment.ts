@@ -1,6 +1,6 @@
 /**
- * The quickstart's group on three nodes of a real cluster. The client programs run on a fourth node, with the cluster's
- * DNS and that node's kube-proxy.
+ * Runs the quickstart's group on three nodes of a real cluster. The client programs run on a fourth node. They use the
+ * cluster's DNS and that node's kube-proxy.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

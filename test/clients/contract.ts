@@ -23,7 +23,10 @@ export interface Failure {
   readonly to: number;
 }
 
-/** `ready`: the writers have started. `connected`: the library reports a new connection; not all libraries do. */
+/**
+ * A client prints `ready` when its writers have started. It prints `connected` when its Redis library reports a new
+ * connection. Not all libraries report connections.
+ */
 export type Note = { readonly ready: true } | { readonly connected: true };
 
 export type Line = Ack | Failure | Note;

@@ -1,6 +1,6 @@
 /**
- * Writes the measured tables and settings into docs/clients, between the markers. The text around them is written by
- * hand.
+ * Writes the result tables and the recommended settings into the pages in docs/clients. HTML comments mark the
+ * generated parts. The rest of each page is written by hand.
  */
 import { existsSync } from "node:fs";
 import { extname, join } from "node:path";

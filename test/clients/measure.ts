@@ -4,7 +4,7 @@ import { type Ack, type Failure, isAck, isFailure, type Line } from "./contract.
 export interface Measured {
   /** acknowledged writes of the whole run */
   readonly acked: number;
-  /** the longest time in which no writer had an acknowledged write, from the last write before the fault onwards */
+  /** the longest time in which no writer had an acknowledged write; a gap that ends before the fault is ignored */
   readonly gapMs: number;
   /** the longest time in which a single writer had no acknowledged write; shows connections that are stuck */
   readonly worstWriterMs: number;

@@ -22,7 +22,7 @@ export interface Program {
   readonly pin: readonly [file: string, version: RegExp];
   /** the source file; docs/clients shows the code between docs:begin and docs:end as the recommended settings */
   readonly source: string;
-  /** what the machine must have */
+  /** the tools that must be installed to build the program */
   readonly needs: string;
   /** the build commands, run in order in the program's folder */
   readonly build: readonly (readonly string[])[];
@@ -163,7 +163,7 @@ export function programOf(name: string): Program {
   return program;
 }
 
-/** Builds a program. The error says what the machine must have. The first build of redis-rs takes minutes. */
+/** Builds a program. If the build fails, the error names the required tools. The first redis-rs build takes minutes. */
 export async function build(name: string): Promise<void> {
   const { build: commands, needs } = programOf(name);
   for (const [program = "", ...args] of commands) {

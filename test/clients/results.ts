@@ -1,4 +1,4 @@
-/** Reads and writes the results of runs, a JSON file. */
+/** Reads and writes the JSON file with the results of the client tests. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, loadavg } from "node:os";
 import { commit, withCommit } from "../e2e/lib/commit.ts";
@@ -28,7 +28,7 @@ export function readResults(file: string): Results {
   return JSON.parse(readFileSync(file, "utf8")) as Results;
 }
 
-/** Returns the results in the file, to add runs to them. If the file does not exist, returns empty results. */
+/** Returns the file's results, so that the caller can add trials. Returns empty results if the file is missing. */
 export function continued(file: string, circumstances: Results["about"]): Results {
   if (!existsSync(file)) return { about: circumstances, trials: [] };
   const { about: before, trials } = readResults(file);
@@ -39,7 +39,7 @@ export function writeResults(file: string, results: Results): void {
   writeFileSync(file, `${JSON.stringify(results, null, 1)}\n`);
 }
 
-/** All runs of one client with one configuration and one fault. */
+/** Returns all samples of one client with one configuration and one fault. */
 export function samplesOf({ trials }: Results, client: string, config: Config, fault: string): Sample[] {
   return trials
     .filter((trial) => trial.fault === fault)

@@ -19,7 +19,7 @@ export interface Trial {
   readonly samples: Sample[];
   /** writers that are still connected to a replica seconds after the fault */
   readonly strays: readonly string[];
-  /** the longest time in which this process did not run, because the machine was busy */
+  /** the longest time in which the test process did not run, because the machine was busy */
   readonly stallMs: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The functions of test/cluster for the demo, the tests and the benchmarks. The option `name` selects the cluster;
- * the default is "redis-ha". If that cluster does not run, the error says what to do.
+ * Exports the functions of test/cluster that the demo, the tests and the benchmarks use. Their option `name` selects
+ * the cluster; the default is "redis-ha". If a function needs a cluster that is not running, its error says what to do.
  */
 export { addressInUse, giveNext } from "./addresses.ts";
 export { buildCertManager } from "./build/cert-manager.ts";

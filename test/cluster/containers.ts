@@ -72,8 +72,8 @@ async function findContainer(
 }
 
 /**
- * Sets the memory limit of a running container, as a limit in its pod would. If the container needs more memory, the
- * kernel kills a process in it.
+ * Sets the memory limit of a running container, as `resources.limits.memory` would. If the container needs more memory,
+ * the kernel kills one of its processes.
  */
 export async function limitMemory(
   namespace: string,

@@ -75,7 +75,7 @@ function cleanEnvironment(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !unwanted.test(name)));
 }
 
-/** Returns the process id of a machine's daemon by its program's name, or undefined. */
+/** Returns the process ID of the machine's daemon that runs the program `name`, or undefined if there is none. */
 export function daemonPid(machine: Machine, name: string): number | undefined {
   return processesIn(machine.cgroup).find((id) => basename(commandOf(id)[0] ?? "") === name);
 }

@@ -45,7 +45,7 @@ export type Layout = {
   hostLink: { device: string; host: string; controlPlane: string };
 };
 
-/** Computes all paths and addresses of a cluster from its name, its number on this machine and its number of nodes. */
+/** Computes all paths and addresses of a cluster. `index` distinguishes the clusters on one host. */
 export function layoutOf(name: string, index: number, nodeCount: number): Layout {
   const dir = join(STATE, name);
   const cgroup = `redis-ha-${name}`;
@@ -80,7 +80,7 @@ export function layoutOf(name: string, index: number, nodeCount: number): Layout
   };
 }
 
-/** Returns a machine by its name ("node-1", "control-plane"). The error lists the names. */
+/** Returns the machine with this name, such as "node-1" or "control-plane". Throws if there is none. */
 export function machineOf(layout: Layout, name: string): Machine {
   const machines: Machine[] = [layout.controlPlane, ...layout.nodes];
   const found = machines.find((machine) => machine.name === name);
@@ -91,7 +91,7 @@ export function machineOf(layout: Layout, name: string): Machine {
   return found;
 }
 
-/** Returns a node by its name. The error lists the names. */
+/** Returns the node with this name. Throws if there is none. */
 export function nodeOf(layout: Layout, name: string): NodeMachine {
   const found = layout.nodes.find((node) => node.name === name);
   if (found === undefined)

@@ -124,7 +124,7 @@ async function startControlPlane(layout: Layout, binaries: Binaries, api: Api, a
   await createBaseObjects(api);
 }
 
-/** Returns the record of a cluster if its API server answers, else undefined. */
+/** Returns the saved state of a cluster (state.ts) if its API server is ready. Otherwise returns undefined. */
 async function runningCluster(name: string): Promise<ClusterRecord | undefined> {
   const record = readRecord(name);
   if (record?.ready !== true) return undefined;
@@ -183,7 +183,7 @@ export async function down(options: { name?: string } = {}): Promise<void> {
   });
 }
 
-/** Only root on Linux can create namespaces, mounts and control groups. */
+/** Throws unless this process runs as root on Linux. The cluster needs Linux namespaces, mounts and control groups. */
 function requireRoot(): void {
   if (process.platform !== "linux") throw new Error(`the cluster tool needs Linux, this is ${process.platform}`);
   if (process.getuid?.() !== 0) throw new Error("the cluster tool makes network namespaces and containers: run it as root");

@@ -5,7 +5,7 @@ import { say } from "./progress.ts";
 
 /**
  * Holds a lock on a file while `work` runs. A child process, flock(1), keeps the lock until its standard input closes.
- * That input also closes if this process is killed, so no stale lock remains.
+ * That input also closes if the parent process is killed, so no stale lock remains.
  */
 export async function withLock<T>(
   file: string,

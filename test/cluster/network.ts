@@ -66,7 +66,7 @@ async function connect(layout: Layout, machine: Machine): Promise<void> {
   await inNamespace(layout.switchNetns, [`link set ${machine.name} master ${BRIDGE}`, `link set ${machine.name} up`]);
 }
 
-/** The host reaches only the control plane, through a link-local network of two addresses. */
+/** Connects the host to the control plane through a link-local /30 network. The host reaches no other machine. */
 async function linkToHost(layout: Layout): Promise<void> {
   const { device, host, controlPlane } = layout.hostLink;
   const cable = `link add ${device} type veth peer name host0 netns ${layout.controlPlane.netns}`;

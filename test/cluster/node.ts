@@ -55,7 +55,7 @@ export async function startContainerd(layout: Layout, binaries: Binaries, node: 
   return pid;
 }
 
-/** Loads the images of docker-archives onto a running node. */
+/** Imports image archives (in the format of `docker save`) into the containerd of a running node. */
 export async function importImages(binaries: Binaries, node: NodeMachine, archives: readonly string[]): Promise<void> {
   for (const archive of archives) await ctr(binaries, containerdSocket(node), ["images", "import", archive]);
 }
@@ -102,8 +102,8 @@ export async function startKubelet(layout: Layout, binaries: Binaries, node: Nod
 }
 
 /**
- * Kills all processes of a node at once, like a power failure. The node's files stay. Also removes the control groups
- * of the pods, because the kubelet would wait 3 s for each leftover group at its next start.
+ * Kills all processes of a node at once, like a power failure. The node's files stay. Also removes the pods' cgroups,
+ * because the kubelet would wait 3 s for each leftover cgroup at its next start.
  */
 export async function killNode(node: NodeMachine): Promise<void> {
   await killCgroup(node.cgroup);

@@ -17,7 +17,7 @@ import { readRecord, runningLayout } from "./state.ts";
  */
 const QUICK_START = { GOMAXPROCS: "1", GOGC: "off", GOMEMLIMIT: "256MiB" };
 
-/** The cluster that a function works on, by its name. Without a name: DEFAULT_NAME. */
+/** Selects a test cluster by name. The default is DEFAULT_NAME. */
 export type ClusterOption = { name?: string };
 
 function layoutFor(choice: ClusterOption): ReturnType<typeof runningLayout> {
@@ -30,7 +30,7 @@ async function binariesFor(choice: ClusterOption): ReturnType<typeof buildBinari
   return record.binaries ?? (await buildBinaries(record.kubernetes));
 }
 
-/** Returns the kubeconfig of a cluster's administrator, for programs on this machine. */
+/** Returns the path of the cluster administrator's kubeconfig, for programs on the host. */
 export function kubeconfigPath(choice: ClusterOption = {}): string {
   return layoutFor(choice).kubeconfig;
 }
@@ -69,7 +69,7 @@ export async function kubectl(args: readonly string[], options: ClusterOption & 
   return await run(wanted.command, wanted.args, { timeoutMs: 120_000, ...options, env: wanted.env });
 }
 
-/** Loads images onto every node: names of images that the tool can make ("redis:8") or tar files (docker-archives). */
+/** Loads images onto every node. Each entry is a name from images/catalog.ts ("redis:8") or a docker-archive file. */
 export async function load(images: readonly string[], choice: ClusterOption = {}): Promise<void> {
   const layout = layoutFor(choice);
   const binaries = await binariesFor(choice);

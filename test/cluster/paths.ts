@@ -3,16 +3,16 @@ import { dirname, join } from "node:path";
 import { env } from "node:process";
 import { fileURLToPath } from "node:url";
 
-/** The cache for everything that is built, by version. All clusters share it. */
+/** The folder that caches build results by version. All test clusters share it. */
 export const CACHE: string = join(env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "redis-ha");
 
-/** The folders of running clusters. `down` removes a cluster's folder. */
+/** This folder has one subfolder for each running cluster. The command `down` removes the subfolder. */
 export const STATE = "/var/lib/redis-ha-cluster";
 
 /** The checkout that contains this file. */
 export const PROJECT: string = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
-/** The folder of this tool's sources. */
+/** The source folder of the tool that runs the test clusters. */
 export const SOURCES: string = join(PROJECT, "test", "cluster");
 
 /** The folder of build logs. They stay after a failure. */

@@ -10,13 +10,16 @@ export type RunOptions = {
   timeoutMs?: number;
   /** the command's output is also appended to this file, and error messages contain the file's path */
   log?: string;
-  /** return the result of a command that fails, instead of throwing an error */
+  /** if true, `run` returns the result of a failed command instead of throwing an error */
   allowFailure?: boolean;
 };
 
 export type RunResult = { stdout: string; stderr: string; code: number };
 
-/** Runs a command until it ends and returns its output. If it fails, throws an error with the last lines. */
+/**
+ * Runs a command until it exits, and returns its output. If the command fails, throws an error that contains the last
+ * lines of the output.
+ */
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const result = await new Promise<RunResult>((resolve, reject) => {
     const child = spawn(command, args, { cwd: options.cwd, env: options.env ?? process.env, stdio: ["pipe", "pipe", "pipe"] });

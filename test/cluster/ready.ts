@@ -25,7 +25,7 @@ export async function readyNodes(api: Api): Promise<string[]> {
   return ready.map((node) => node.metadata.name);
 }
 
-/** Waits until all nodes are Ready and the default namespace can have pods. */
+/** Waits until all nodes are Ready and the namespace `default` has the service account that its pods need. */
 export async function waitForNodes(layout: Layout, api: Api): Promise<void> {
   await Promise.all(
     layout.nodes.map(async (node) => {
@@ -43,7 +43,7 @@ export async function waitForNodes(layout: Layout, api: Api): Promise<void> {
   );
 }
 
-/** Runs on a node: asks the DNS Service for a name until it gets an answer. */
+/** This script runs on a cluster node. It queries the DNS Service until the name resolves or TIMEOUT_MS has passed. */
 const ASK = `
 const { Resolver } = require("node:dns").promises;
 const end = Date.now() + ${TIMEOUT_MS};

@@ -15,7 +15,7 @@ export type ClusterRecord = {
   auditLog: boolean;
   /** the maximum CrashLoopBackOff delay in seconds; default: 300, as in Kubernetes */
   restartBackoffMaxS?: number;
-  /** the mode of kube-proxy; without it, iptables */
+  /** the mode of kube-proxy; default: iptables */
   proxyMode?: string;
   /** the folders of the cluster's programs; default: the result of `buildBinaries` */
   binaries?: Binaries;

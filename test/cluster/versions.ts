@@ -1,6 +1,6 @@
 /** The versions of everything that test/cluster builds or installs. */
 
-/** Kubernetes by minor version. The newest is the default; the others are built on request. */
+/** Maps each minor version of Kubernetes to a full version. The newest is the default. Others are built on request. */
 export const KUBERNETES: Readonly<Record<string, string>> = {
   "1.37": "1.37.2",
   "1.36": "1.36.3",
@@ -13,7 +13,7 @@ export const CONTAINERD = "2.1.5";
 export const RUNC = "1.3.4";
 export const CNI_PLUGINS = "1.7.1";
 export const COREDNS = "1.12.4";
-/** Only for the official binaries. A build from source takes the etcd that Kubernetes requires. */
+/** Applies only with the official binaries. A build from source uses the etcd version that Kubernetes requires. */
 export const ETCD = "3.7.0";
 /** The oldest Debian release that has containerd 2. The demo downloads its container runtime from this release. */
 export const RUNTIME_SUITE = "forky";

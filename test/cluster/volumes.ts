@@ -24,7 +24,7 @@ type Volume = {
 const CLAIMS = "/api/v1/persistentvolumeclaims";
 const VOLUMES = "/api/v1/persistentvolumes";
 const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
-/** The longest time between two checks, in ms, in case a watch misses a change. */
+/** The provisioner reconciles at least this often, in ms, in case a watch misses a change. */
 const BACK_STOP_MS = 10_000;
 const RETRY_MS = 500;
 

@@ -1,6 +1,6 @@
 /**
- * Checks that the simulator's models of Redis and Sentinel behave like real servers, by running the same scripts on
- * both. The simulation tests are only valid if the models are accurate.
+ * Checks that the simulator's models of Redis and Sentinel behave like real servers. Each test runs the same steps
+ * (scripts.ts) on the models and on real servers. The simulation tests are valid only if the models are accurate.
  */
 import { describe, expect, test } from "vitest";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";

@@ -1,6 +1,6 @@
 /**
- * The scripts, which run on real and on simulated servers. Each returns its observations without addresses, IDs or
- * times, so that the observations can be compared.
+ * A script here is a sequence of commands that runs on both real and simulated servers. Each script returns its
+ * observations without addresses, IDs or times, so that the two runs can be compared.
  */
 import { createHash } from "node:crypto";
 import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
@@ -74,7 +74,7 @@ export const redis: Script = async (servers) => {
   return seen;
 };
 
-/** What a server reports and accepts while it loads its files. */
+/** Observes what a Redis server reports and which commands it accepts while it loads its data. */
 export const loading: Script = async (servers) => {
   const seen: Record<string, unknown> = {};
   const keys = 300;
@@ -119,7 +119,7 @@ const SENTINELS: readonly ServerName[] = ["s1", "s2", "s3"];
 const ALIEN = "a".repeat(40);
 const OTHER = "b".repeat(40);
 
-/** Behaviour of Sentinel: discovery, votes, hello messages, detection, the stages of a failover, reset. */
+/** Observes Sentinel: discovery, votes, hello messages, failure detection, failover stages and SENTINEL RESET. */
 export const sentinel: Script = async (servers) => {
   const seen: Record<string, unknown> = {};
   const [r1, r2] = [await servers.connection("r1"), await servers.connection("r2")];

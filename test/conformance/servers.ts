@@ -1,4 +1,7 @@
-/** The servers on which the conformance scripts run: two Redis servers and three sentinels, real or simulated. */
+/**
+ * Defines the interface to the two Redis servers and three sentinels that the test scripts in scripts.ts use. The
+ * servers are either real or simulated.
+ */
 
 export type ServerName = "r1" | "r2" | "s1" | "s2" | "s3";
 
@@ -25,8 +28,8 @@ export interface TestServers {
   freeze(server: ServerName): void;
   thaw(server: ServerName): void;
   /**
-   * Saves the data of a redis, and starts it again as a replica without a master. The redis then needs some seconds to
-   * load its data.
+   * Saves the data of a Redis server, and restarts the server as a replica without a reachable master. The server then
+   * needs a few seconds to load its data.
    */
   reload(server: ServerName): Promise<void>;
   end(): Promise<void>;

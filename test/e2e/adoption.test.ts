@@ -118,7 +118,7 @@ async function annotate(group: Group, words: readonly string[]): Promise<void> {
   await group.k8s.kubectl(["-n", group.namespace, "annotate", "deployment", "legacy", ...words.map((word) => PREFIX + word)]);
 }
 
-/** Checks that every acknowledged write and the earlier data exist, while the writers continue. */
+/** Checks that Redis has every acknowledged write and all keys that SEED created. The writers keep running. */
 async function expectNothingLost(group: Adopted, what: string): Promise<void> {
   const target = await group.throughService();
   const { acked, missing, examples } = await group.client.verify(target);

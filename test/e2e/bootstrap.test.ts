@@ -79,8 +79,7 @@ test("the leading handler is stopped in the middle, replaced and resumed; then i
     const { name } = await group.master();
     expect(name).toMatch(/^preferred-/);
     expect(await group.history(), "there was no master before").toEqual([]);
-    // Wait for the Event: if the stopped handler promoted the pod, the Event is written only after that handler
-    // resumes.
+    // Wait for the Event. If the frozen leader promoted the pod, it writes the Event only after it resumes.
     await waitForEvent(k8s, space.namespace, "Service", masterServiceName(group.cluster), REASON.Bootstrapped);
     expect((await firstMasters(group)).size, "told for one pod").toBe(1);
     await seed(group, "kept", KEYS, "1", EXPECTED.replicas);

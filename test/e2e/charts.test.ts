@@ -25,7 +25,10 @@ const VALKEY = { repository: "docker.io/valkey/valkey", tag: "8" };
 const OFF = { enabled: false };
 const NONE = { replicas: 0 };
 
-/** `values` selects the test cluster's images, sets known passwords, and turns off all components except Redis. */
+/**
+ * The real charts. The Helm values in `values` select the test cluster's images, set known passwords, and turn off all
+ * components except Redis.
+ */
 const WELL_KNOWN = [
   {
     name: "valkey-io",

@@ -1,7 +1,7 @@
 /**
  * Tests the settings for multi-tenant clusters (docs/security.md). An administrator chooses a namespace by granting
- * redis-ha rights there. Groups work only in chosen namespaces that enforce Pod Security. The API server sends the
- * webhook no objects of other namespaces.
+ * redis-ha rights there. Groups work only in chosen namespaces that enforce Pod Security. The API server does not call
+ * the webhook for other namespaces.
  */
 import { join } from "node:path";
 import { expect } from "vitest";

@@ -1,7 +1,7 @@
 /**
- * The leading replica of the handlers is killed or stopped before or during a failover or a hand-over. The other
- * replica must complete or revert the change, using only the state of Kubernetes, Redis and Sentinel. By default the
- * test interrupts a few steps. `npm run test:crash` (REDIS_HA_CRASH=all) interrupts every step.
+ * Kills or stops the leader (the handlers pod with the Lease) before or during a failover or a hand-over. The other
+ * handlers pod must complete or revert the change, using only the state of Kubernetes, Redis and Sentinel. By default
+ * the test interrupts a few steps. `npm run test:crash` (REDIS_HA_CRASH=all) interrupts every step.
  */
 import { join } from "node:path";
 import { env } from "node:process";
@@ -33,7 +33,8 @@ const BREAKPOINTS: typeof EVERY = ALL
 /** The maximum number of tries to set a breakpoint in the leader. A try fails if the Lease gets a new holder. */
 const ARM_TRIES = 5;
 /**
- * Time limit in ms for another replica to get the Lease. The Lease expires after 3 s; a busy machine needs more time.
+ * The time limit in ms for another handlers pod to get the Lease. The Lease expires after 3 s, but the takeover is
+ * slower on a busy machine.
  */
 const TAKEN_OVER_MS = 20_000;
 /**
@@ -86,7 +87,10 @@ async function armed(k8s: K8s, moment: Moment): Promise<{ holder: string; stop: 
   throw new Error(`the Lease moved each time: ${moves.join("; ")}`);
 }
 
-/** Starts a hand-over or a failover, and waits until the leading process stops at `moment`. Returns its identity. */
+/**
+ * Starts a hand-over or a failover, and waits until the leader stops at `moment`. Returns the leader's `holderIdentity`
+ * from the Lease.
+ */
 async function stopLeaderAt(k8s: K8s, group: Group, moment: Moment): Promise<string> {
   await twoHandlers(k8s);
   await group.client.startWriters(await group.throughService());

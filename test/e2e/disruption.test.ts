@@ -21,8 +21,8 @@ import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /**
- * The longest allowed gap in writes, in ms, also on a busy machine. Sentinel alone needs longer (down-after 5 s, then
- * the failover). Measured numbers are in docs/expose.md.
+ * The longest allowed gap in writes after the master is killed, in ms. It also applies on a busy machine. Sentinel
+ * without redis-ha needs longer: it waits 5 s (down-after) before the failover. docs/expose.md has measurements.
  */
 const KILL_GAP_MS = 6000;
 const HANDOVER_GAP_MS = 3000;

@@ -103,8 +103,8 @@ const PLAIN_POD = {
 async function breakCluster(k8s: K8s): Promise<() => Promise<void>> {
   const { rules } = await k8s.kube.get<{ rules: { resources: string[] }[] }>(CLUSTER_ROLE);
   const secrets = rules.findIndex(({ resources }) => resources.includes("secrets"));
-  // Remove the right to create Secrets. rights.test.ts fails if any request of redis-ha was denied. No request is
-  // denied here, because no group is created while the right is missing.
+  // Remove the right to create Secrets. The handlers do not try to create one, because no group is created meanwhile.
+  // That matters, because rights.test.ts fails if the API server has denied any request of redis-ha.
   await patchJson(k8s, "clusterrole", "redis-ha-groups", [{ op: "replace", path: `/rules/${secrets}/verbs`, value: ["get"] }]);
   await patchJson(k8s, "mutatingwebhookconfiguration", WEBHOOK_CONFIGURATION, [
     { op: "replace", path: "/webhooks/0/failurePolicy", value: "Ignore" },

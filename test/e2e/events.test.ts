@@ -16,9 +16,9 @@ import { test } from "./lib/scenario.ts";
 import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
-/** Time limit in ms for the restored Secret. The handlers check it every 30 s. */
+/** The handlers must restore the Secret within this time, in ms. They check the Secret every 30 s. */
 const RESTORED_MS = 60_000;
-/** Time limit in ms for the restored NetworkPolicy. The handlers compare it in every round. */
+/** The handlers must restore the NetworkPolicy within this time, in ms. They check the policy in every round. */
 const POLICY_MS = 30_000;
 /** The maximum number of Events with the same reason after a start, a failover and a total outage. */
 const MOST_LINES = 12;

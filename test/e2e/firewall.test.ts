@@ -23,8 +23,8 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
   timeout: 300_000,
 }, async ({ k8s, space }) => {
   const group = space.group();
-  // Disable the guard (docs/guard.md), because it lowers down-after 0.8 s after the loss of the master. In the last
-  // part of this test, the kubelet must report the master's death before the sentinels do.
+  // Disable the guard (docs/guard.md), because it makes the sentinels detect a lost master sooner. In the last part of
+  // this test, the kubelet must report the master's death before the sentinels do.
   await space.apply({ yaml: annotatedQuickstart(ANNOTATION.guard, "disabled") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   await space.client.startWriters(await group.throughService());
@@ -72,8 +72,8 @@ test("a firewall that blocks the handlers is no proof of death: no promotion; a 
     for (const node of nodes) await unfilter(k8s, node);
   }
 
-  // Last part: only the kubelet can report the master's death, because a firewall hides it from the replicas. Kill the
-  // same container again, so that the kubelet's restart backoff keeps it down for 10 s.
+  // In this last part, only the kubelet can report the master's death: a firewall drops its packets to the replicas.
+  // Kill the same container again, so that the kubelet's restart backoff keeps it down for 10 s.
   await handBack(k8s, group, master.name);
   const groupNodes = await nodesOf(group);
   try {
@@ -110,7 +110,7 @@ async function nodesOf(group: Group): Promise<string[]> {
   return [...new Set((await group.pods()).map(({ spec }) => spec?.nodeName ?? ""))];
 }
 
-/** Blocks all packets between this pod and the other pods of the group on these nodes. */
+/** Installs firewall rules on `nodes` that drop all packets between `pod` and the other pods of the group. */
 async function separate(k8s: K8s, group: Group, pod: string, nodes: readonly string[]): Promise<void> {
   const pods = await group.pods();
   const addressOf = (one: Pod): string => one.status?.podIP ?? "";

@@ -39,7 +39,7 @@ async function untilDownAfter(group: Group, ms: number): Promise<void> {
   });
 }
 
-/** Drops the packets from and to the master that match `match`, while `during` runs. */
+/** Drops packets from and to the master while `during` runs. `match` is an nftables condition; "" drops all packets. */
 async function withoutPackets(group: Group, match: string, during: () => Promise<unknown>): Promise<void> {
   const { ip, pod } = await group.master();
   const node = pod.spec?.nodeName ?? "";

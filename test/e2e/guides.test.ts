@@ -1,4 +1,4 @@
-/** Runs the commands of the guides for quickstart, upgrade and removal. All guides: `npm run guides`. */
+/** Runs the commands of the guides for quickstart, upgrade and removal. `npm run guides` runs all guides. */
 import { expect } from "vitest";
 import { IN_EVERY_TEST } from "../guides/guides.ts";
 import { runGuide } from "../guides/run.ts";

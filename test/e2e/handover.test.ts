@@ -1,5 +1,5 @@
 /**
- * Planned changes of master: by requests, deletions, a cordon and a drain. `npm run test:handover`
+ * Tests hand-overs that are caused by a request, a pod deletion, a cordon or a drain. `npm run test:handover`
  * (REDIS_HA_HANDOVER=all) also tests roll-outs of whole workloads, promotions by Sentinel's public commands, and a
  * hand-over without handlers.
  */
@@ -106,7 +106,7 @@ async function rollOut({ k8s, namespace }: Group, workload: string): Promise<voi
 }
 
 /** Checks that a roll-out under traffic needs one hand-over and loses no write. */
-async function costsOne(group: Group, workload: string): Promise<void> {
+async function expectOneHandover(group: Group, workload: string): Promise<void> {
   const before = (await group.history()).length;
   await group.client.startWriters(await group.throughService());
   await group.client.calm();
@@ -126,7 +126,7 @@ describe.each(ALL ? ["cache"] : [])("the Deployment %s", (name) => {
     const group = space.group(name);
     await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
     await whole(group);
-    await costsOne(group, `deployment/${name}`);
+    await expectOneHandover(group, `deployment/${name}`);
   });
 });
 
@@ -142,7 +142,7 @@ describe.each(ALL ? ["store"] : [])("the StatefulSet %s", (name) => {
       await another(group, `${name}-2`);
       await whole(group);
     }
-    await costsOne(group, `statefulset/${name}`);
+    await expectOneHandover(group, `statefulset/${name}`);
   });
 });
 

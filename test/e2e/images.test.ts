@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { buildProjectImages } from "../cluster/cluster.ts";
 import { say } from "./lib/wait.ts";
 
-/** The largest allowed size of each image, in MiB. Most of `redis-ha` is Node. */
+/** The largest allowed size of each image, in MiB. Node.js takes up most of the image `redis-ha`. */
 const LIMIT_MIB: Readonly<Record<string, number>> = { "redis-ha": 160, "redis-ha-boot": 1 };
 const SHELLS_AND_TOOLS = /(^|\/)(sh|bash|dash|ash|busybox|apt|apt-get|dpkg|apk|npm|npx|corepack|yarn|curl|wget|perl|python3?)$/;
 

@@ -1,4 +1,4 @@
-/** The master Service: an application uses its DNS name, and another program changes its selector. */
+/** Tests that an application can use the master Service's DNS name, and that redis-ha repairs a changed selector. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";

@@ -1,4 +1,4 @@
-/** An installation for one namespace with Roles only: it works there, and does nothing in other namespaces. */
+/** Tests that an installation with only Roles works in its own namespace and changes no other namespace. */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -28,7 +28,7 @@ const RARE = [
   "patch policy/poddisruptionbudgets",
 ];
 
-/** A copy of the overlay with another namespace, as the comments in the overlay describe. */
+/** Copies the manifests to `folder`, sets `namespace` in the overlay, and returns the path of the overlay. */
 function overlayFor(namespace: string, folder: string): string {
   cpSync(join(PROJECT, "manifests"), folder, { recursive: true });
   const overlay = join(folder, "overlays", "namespaced");

@@ -1,6 +1,6 @@
 /**
- * No client stays connected to a former master. Open connections (idle, reading and subscribed) must stay open until
- * new connections reach the new master. Then they must be closed within a second.
+ * Tests that no client stays connected to a former master. Existing connections (idle, reading and subscribed) must
+ * stay open until the Service routes to the new master. redis-ha must then close them within a second.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
@@ -206,7 +206,7 @@ test("a master that was stopped, and one that was cut off with its clients: demo
   expect(lost.message).toMatch(new RegExp(`^lost \\d+ (bytes|kB) of writes taken by ${stopped.name} between .* and `));
   expect((await verdict(group)).missing).toBeLessThanOrEqual(STOPPED_LOST);
 
-  // Now a partition, with the master and one client on the smaller side.
+  // Next, cut off the node that runs the master and one client from the rest of the cluster.
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   const pods = await group.pods();
   const nodes = pods.map(({ spec }) => spec?.nodeName ?? "");

@@ -19,7 +19,7 @@ const KEYS = 50_000;
 /** The group's down-after, in ms. A container restarts faster than that, also on a busy machine. */
 const DOWN_AFTER_MS = 10_000;
 
-/** A whole group in memory, without volumes, with the keys on all three pods. */
+/** Starts a group without volumes, and waits until it is whole. Then writes keys that all three pods receive. */
 async function groupWithKeys(space: Space): Promise<Group> {
   const group = space.group();
   await space.apply({ yaml: annotatedQuickstart(ANNOTATION.downAfter, `${DOWN_AFTER_MS}ms`) });
@@ -68,7 +68,7 @@ test("the same without handlers: stock Sentinel and the boot script alone lose n
     await untilSettled(group, EXPECTED);
     await signal(k8s, space.namespace, before, "redis", "SIGKILL");
     await backInTime(group, before);
-    // Either Sentinel fails over by itself, or the boot script requests it.
+    // Either Sentinel starts a failover by itself, or the boot script requests the failover.
     await waitUntil("another master without handlers", WHOLE_MS, async () => {
       const masters = (await group.redises()).filter(({ role }) => role === "master");
       const [one] = masters;

@@ -1,6 +1,6 @@
 /**
- * Sentinels are replaced one by one or all at once. The settings must stay, dead sentinels must be forgotten, and the
- * group must still be able to elect a master.
+ * These tests replace sentinels one by one or all at once. The sentinels must keep their settings, forget dead peers,
+ * and still be able to elect a master.
  */
 import { join } from "node:path";
 import { expect } from "vitest";
@@ -76,7 +76,7 @@ test("ten sentinels are replaced one by one", { timeout: TEST_MS }, async ({ k8s
   expect((await group.master()).name, "nothing happened to the master").toBe(name);
 });
 
-/** quorum and down-after as each sentinel reports them. */
+/** Returns the settings `quorum` and `down-after-milliseconds` of each sentinel. */
 async function settings(group: Group): Promise<{ pod: string; quorum: string; downAfter: string }[]> {
   return await Promise.all(
     (await group.pods()).map(async ({ metadata, status }) => {

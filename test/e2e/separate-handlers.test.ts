@@ -1,4 +1,4 @@
-/** Each chosen namespace has its own handlers (ADR 0105), so a fault of one tenant's handlers harms no other tenant. */
+/** Tests separate handlers (ADR 0105). A fault in the handlers of one namespace must not harm another namespace. */
 import { join } from "node:path";
 import { expect } from "vitest";
 import { askHandlers, handlerPods } from "../../cli/handlers.ts";

@@ -1,6 +1,6 @@
 /**
- * The API server is slow or refuses requests in the middle of a failover: the Service moves as soon as possible, and
- * the failover is completed.
+ * Tests a failover while the API server is slow or refuses requests. The master Service must select the new master as
+ * soon as possible, and the failover must finish.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -52,15 +52,15 @@ metadata: { name: other }
 spec: { priorityClassName: redis-ha, containers: [{ name: other, image: docker.io/library/redis:7 }] }
 `;
 
-/** The answer to one dry run with the rights of the account. */
+/** Runs a kubectl command as a dry run with the rights of `account`. Returns the output or the error message. */
 async function as(account: string, k8s: K8s, args: readonly string[], input?: string): Promise<string> {
   const answer = k8s.kubectl([`--as=${account}`, ...args, "--dry-run=server"], input === undefined ? {} : { input });
   return await answer.then(({ stdout }) => stdout, messageOf);
 }
 
 /**
- * The answer to a dry run of a merge patch by the handlers' account. kubectl cannot be used: it reads the object first,
- * and the account may not read most kinds.
+ * Sends a merge patch as a dry run with the handlers' account, and returns the response body. kubectl would read the
+ * object first, and the account has no right to read most kinds.
  */
 async function patchedByHandlers(k8s: K8s, path: string, patch: object): Promise<string> {
   const transport = createTransport(async () => accessOf(k8s.where), "test");
@@ -96,7 +96,7 @@ test("the ServiceAccounts of redis-ha can change only what redis-ha changes", as
   const create = ["-n", namespace, "create", "-f", "-"];
   await waitUntil("the policy to be in force", 30_000, async () => {
     const refused = "only Secrets of the types Opaque and kubernetes.io/tls";
-    // Two policies refuse this token, and the API server reports either one.
+    // Two admission policies refuse this token, and the API server reports either one.
     expect(await as(ACCOUNT, k8s, create, TOKEN)).toContain("ValidatingAdmissionPolicy");
     expect(await as(ACCOUNT, k8s, create, `${PASSWORD}type: helm.sh/release.v1`)).toContain(refused);
     expect(await as(WEBHOOK, k8s, ["-n", SYSTEM, "create", "-f", "-"], TOKEN)).toContain(refused);

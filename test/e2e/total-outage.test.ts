@@ -19,7 +19,7 @@ import { say, waitUntil } from "./lib/wait.ts";
 
 const TEST_MS = 240_000;
 
-/** The UIDs of the volume claims of these pods. A recreated claim has the same name but a new UID. */
+/** The UIDs of the PVCs of these pods. A recreated PVC has the same name but a new UID. */
 async function claims(k8s: K8s, { namespace }: Group, pods: readonly string[]): Promise<string[]> {
   const names = pods.map((pod) => `pvc/data-${pod}`);
   const { stdout } = await k8s.kubectl(["-n", namespace, "get", ...names, "-o", "jsonpath={.items[*].metadata.uid}"]);
@@ -38,7 +38,7 @@ async function volumesMadeAnew(k8s: K8s, { group, last, fresh, stale, node, othe
   try {
     // Delete the pod `last` before the others. Otherwise it could become the master while they terminate.
     await goneFrom(k8s, group, [last], [node]);
-    // Do not wait for the deletion: Kubernetes removes a claim only after its pod is gone.
+    // Do not wait for the deletion: Kubernetes removes a PVC only after its pod is gone.
     await k8s.kubectl(["-n", namespace, "delete", ...emptied.map((pod) => `pvc/data-${pod}`), "--wait=false"]);
     await goneFrom(k8s, group, emptied, [other]);
     await k8s.kubectl(["uncordon", other]);

@@ -50,7 +50,7 @@ const IN_FORCE = {
   save: "",
 };
 
-/** What an application changes while the group runs. */
+/** The settings that the test changes with CONFIG SET while the group runs. */
 const CHANGED = { "maxmemory-policy": "volatile-ttl", "notify-keyspace-events": "AKE", timeout: "3600" };
 
 async function settings(group: Group, ip: string): Promise<Record<string, string>> {

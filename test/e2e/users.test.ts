@@ -12,7 +12,7 @@ import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const ROLLED_OUT_MS = 180_000;
-/** The Secret with more users for applications. */
+/** The name of the Secret that defines additional ACL users for applications. */
 const MORE_USERS = "cache-users";
 
 /** Runs the commands as an application. Each result is `served`, `refused` (NOPERM), or the text of another error. */

@@ -1,6 +1,6 @@
 /**
- * The webhook must not affect other workloads, also while all its replicas are dead. The handlers report annotated pods
- * that were not injected.
+ * Tests that the webhook does not affect workloads without the annotation, even while all webhook pods are down. Also
+ * tests that the handlers report annotated pods that were not injected.
  */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
@@ -86,7 +86,7 @@ async function restartsOf(
   }));
 }
 
-/** The API server's status of each node, as text. */
+/** Returns a text that says for each node whether it is Ready and whether it is cordoned. */
 async function nodesOf(k8s: K8s): Promise<string> {
   const { items } = await k8s.kube.list<Node>(PATH.nodes());
   return items

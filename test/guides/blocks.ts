@@ -5,9 +5,9 @@ export interface Block {
   readonly line: number;
   readonly kind: "shown" | "hidden" | "words";
   readonly commands: string;
-  /** repeat the block until it succeeds, for at most this time; 0: run it once */
+  /** The runner retries a failing block for at most this many seconds. With 0, the block runs once. */
   readonly waitS: number;
-  /** end the block after this time, as with ^C; 0: it ends by itself */
+  /** The runner interrupts the block after this many seconds, as with ^C. With 0, the block must end by itself. */
   readonly forS: number;
   /** the expected exit codes */
   readonly exits: readonly number[];
@@ -19,7 +19,7 @@ export interface Block {
 
 interface Piece {
   readonly line: number;
-  /** the word after the fence or after `<!--`; `rest` is the remainder of that line */
+  /** the word after the opening backticks or after `<!--`; `rest` is the remainder of that line */
   readonly word: string;
   readonly rest: string;
   readonly text: string;

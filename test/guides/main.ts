@@ -38,9 +38,9 @@ async function check(k8s: K8s, file: string): Promise<string | undefined> {
   }
 }
 
-const ranBefore = listClusters().some(({ name }) => name === cluster);
+const clusterExisted = listClusters().some(({ name }) => name === cluster);
 /** Removes the cluster if this process started it, also after Ctrl-C. */
-const leave = async (): Promise<void> => (ranBefore ? undefined : await down({ name: cluster }));
+const leave = async (): Promise<void> => (clusterExisted ? undefined : await down({ name: cluster }));
 for (const signal of ["SIGINT", "SIGTERM"] as const)
   process.once(signal, () => {
     console.log(`ended by ${signal}`);

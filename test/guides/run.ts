@@ -13,12 +13,12 @@ const ROOT = join(import.meta.dirname, "..", "..");
 /** The time limit of one try of a block. */
 const BLOCK_MS = 200_000;
 /** The exit code of `timeout` if it had to end the command. */
-const ENDED = 124;
+const TIMED_OUT = 124;
 
 export interface GuideResult {
   /** the number of blocks that were run, including hidden ones */
   readonly run: number;
-  /** the blocks that were not run, each with its place and the reason */
+  /** one message for each skipped block, with its file, its line and the reason */
   readonly notRun: readonly string[];
 }
 
@@ -86,7 +86,7 @@ class GuideShell {
     const text = withWords(commands, this.#words);
     const limited = forS === 0 ? [] : ["timeout", "--signal=INT", "--kill-after=10", String(forS)];
     const { code, stdout, stderr } = await this.#bash([...limited, "bash"], text);
-    const wanted = forS === 0 ? exits : [ENDED];
+    const wanted = forS === 0 ? exits : [TIMED_OUT];
     if (!wanted.includes(code))
       throw new Error(`it ended with ${code}, not ${wanted.join(" or ")}:\n${text}\n${stdout}${stderr}`);
     const missing = missingLine(`${stdout}\n${stderr}`, expected);

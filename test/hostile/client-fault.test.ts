@@ -1,4 +1,7 @@
-/** ioredis throws if a null reply arrives while no command is pending. So redis-ha checks replies first (ADR 0057). */
+/**
+ * Tests that `isClientFault` recognises an uncaught exception from ioredis. ioredis throws one if a null reply arrives
+ * while no command is pending. For this reason, redis-ha checks each reply before ioredis reads it (ADR 0057).
+ */
 import { createServer } from "node:net";
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";

@@ -22,7 +22,7 @@ const invalid = new Set<string>();
 let sent = 0;
 /** The baseline memory use in MiB. It is measured after a warm-up with a tenth of the replies. */
 let first = 0;
-/** The highest memory so far, in MiB. */
+/** The peak memory use (RSS) so far, in MiB. */
 let most = 0;
 
 /**

@@ -1,5 +1,6 @@
 /**
- * One process handles all groups. Hostile members of one group must not delay commands to the Redis of another group.
+ * Tests that hostile members of one group do not delay commands to the Redis of another group. The risk exists because
+ * one handlers process manages all groups.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -39,7 +40,7 @@ async function medianMs(): Promise<number> {
   return took.sort((a, b) => a - b)[CALLS / 2] ?? 0;
 }
 
-/** Starts a group without a password. This process is not the leader, and every request to the API server fails. */
+/** Starts the loop of a group that has no password. The loop runs as a non-leader, and all its API requests fail. */
 function startGroup(pods: readonly PodFact[]): { group: Group; rounds: () => number } {
   const { settings, masterService } = expand({
     redis: { a: "master 1000" },

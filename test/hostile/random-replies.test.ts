@@ -1,6 +1,7 @@
 /**
- * Sends 100,000 replies, many of them random. The process must survive within the memory limit of its pod.
- * `scripts/node test/hostile/fuzz.ts 1000000` sends more.
+ * Runs fuzz.ts, which sends 100,000 replies, many of them random, to the handlers' Redis and Sentinel connections. The
+ * fuzz.ts process must survive and stay within the handlers' memory limit.
+ * To send more replies, run `scripts/node test/hostile/fuzz.ts 1000000`.
  */
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";

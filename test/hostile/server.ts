@@ -26,7 +26,7 @@ function forever(socket: Socket, text: string): void {
   if (!socket.destroyed) socket.once("drain", () => forever(socket, text));
 }
 
-/** The correct answer to the commands with which a client begins a connection; undefined for all others. */
+/** Returns +OK for the commands with which a client begins a connection, and undefined for all other commands. */
 const answerHandshake = (name: string): string | undefined => (["auth", "client", "ping"].includes(name) ? "+OK\r\n" : undefined);
 
 /** The kinds of hostile server. Each function returns the reply to one command. */
@@ -45,7 +45,7 @@ const KINDS: Readonly<Record<string, (socket: Socket, name: string) => string>> 
   },
   /** answers each command with a string of almost the largest permitted size */
   large: (_, name) => answerHandshake(name) ?? `$1000000\r\n${"slave1:,\r\n".repeat(100_000)}\r\n`,
-  /** closes each connection as soon as it is ready */
+  /** closes each connection after the client's first PING */
   closer: (socket, name) => {
     if (name === "ping") setImmediate(() => socket.end());
     return "+PONG\r\n";

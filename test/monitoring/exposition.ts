@@ -1,4 +1,4 @@
-/** Returns the metrics of the program, the webhook and one group as text. Omits the Node.js runtime metrics. */
+/** Renders the metrics of redis-ha with one group in the Prometheus text format. Omits the Node.js runtime metrics. */
 
 import { VERSION } from "../../cli/version.ts";
 import { registerGroupMetrics } from "../../handlers/group-metrics.ts";

@@ -65,7 +65,7 @@ const CASES: readonly Case[] = [
 
 const SAMPLE = /^(\w+)(?:\{(.*)\})? (\S+)$/;
 
-/** Turns each line of a scrape into a constant series. */
+/** Turns each sample of a Prometheus scrape into a time series with a constant value. */
 function seriesOf(text: string): { series: string; values: string }[] {
   return text.split("\n").flatMap((line) => {
     const [, name, labels = "", value] = SAMPLE.exec(line) ?? [];

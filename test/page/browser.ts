@@ -10,7 +10,7 @@ import { installPackage } from "../cluster/build/debian.ts";
 /** The Debian package, and the path of its program. */
 const DEBIAN = { name: "chromium", file: "/usr/bin/chromium" } as const;
 
-/** Throws if there is no Chromium and it cannot be installed. */
+/** Returns the path of Chromium. Throws if REDIS_HA_CHROMIUM names a missing file, or if the installation fails. */
 export async function chromiumFile(): Promise<string> {
   const given = env.REDIS_HA_CHROMIUM;
   if (given !== undefined) {

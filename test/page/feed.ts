@@ -113,7 +113,13 @@ export function sampleFeed(start: number): Feed {
   };
 }
 
-/** The four phases of a cycle: the master serves; it is dead; another pod is master; the former master is a replica. */
+/**
+ * Returns the group's state in each phase of a cycle:
+ * - 0: `from` is the master.
+ * - 1: `from` is dead.
+ * - 2: `to` is the master.
+ * - 3: `from` is back as a replica.
+ */
 function situations(from: string, to: string, offset: number): Situation[] {
   const watching = (pod: string, epoch: number): Record<string, string> => ({
     [A]: `${pod} ${epoch}`,
@@ -157,7 +163,7 @@ function situations(from: string, to: string, offset: number): Situation[] {
   ];
 }
 
-/** Groups in other states. */
+/** Returns the remaining sample groups, whose states never change. */
 function others(now: number): GroupView[] {
   const HOUR = 3_600_000;
   const halted = viewOf(

@@ -1,6 +1,6 @@
 /**
- * Makes the data that the handlers would send for a group. The group's state is written in the notation of
- * test/scenarios, and the real policies decide. The time is an argument, so every run gives the same result.
+ * Builds a group's data for tests of the status page. A test describes the group in the notation of test/scenarios, and
+ * the real policies compute the plan. The time is an argument, so every run gives the same result.
  */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import type { GroupView } from "../../handlers/group.ts";

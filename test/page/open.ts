@@ -5,7 +5,7 @@ export interface Opened {
   readonly page: Page;
   /** errors of scripts and of the content-security-policy; errors and warnings in the console */
   readonly errors: readonly string[];
-  /** the hosts of its requests */
+  /** the hosts to which the page has sent requests */
   readonly hosts: ReadonlySet<string>;
   close(): Promise<void>;
 }

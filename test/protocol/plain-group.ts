@@ -22,8 +22,9 @@ export const NAME = "default.cache";
 const PASSWORD = "handlers-password";
 
 /**
- * passwords: handlers, replicas and sentinels all log in as the user `default`.
- * acl: the handlers log in as `default`. Replicas and sentinels have separate users with only the documented rights.
+ * The way in which the handlers, replicas and sentinels log in.
+ * - "passwords": all of them log in as the user `default`.
+ * - "acl": only the handlers log in as `default`. Replicas and sentinels have users with only the documented rights.
  */
 export type Access = "passwords" | "acl";
 

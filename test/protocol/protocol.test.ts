@@ -45,7 +45,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       await group.sentinelLink(member).call(["PUBLISH", "__sentinel__:hello", message.join(",")], 2000);
     }
 
-    // The tests of a group run in this order and build on each other.
+    // These tests share one Redis group. They run in this order, and each uses the state that earlier tests left.
     test.sequential("votes: a majority for one epoch; a later candidate for that epoch gets none", async () => {
       const members = await group.read();
       const election = await winVotes(group.context, members, MAJORITY, 1);

@@ -1,6 +1,6 @@
 /**
- * Installs a release on a new cluster whose nodes pull from a registry. The README's commands run in a root file system
- * with only kubectl and helm. The times are printed and written to results/release.json.
+ * Installs a release on a new cluster whose nodes pull from a registry. The README's commands run in a chroot that has
+ * only kubectl and helm. The test writes the duration of the installation and of a failover to results/release.json.
  */
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -19,7 +19,10 @@ export interface Registry {
 export interface RegistryOptions {
   /** true: the registry needs no password */
   readonly open?: boolean;
-  /** command prefixes that enter other network namespaces; each namespace gets a server with the same files and port */
+  /**
+   * Each entry is a command prefix that enters another network namespace. An additional registry server runs there,
+   * with the same files and port.
+   */
   readonly alsoIn?: readonly (readonly string[])[];
 }
 

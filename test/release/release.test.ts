@@ -1,4 +1,4 @@
-/** Builds a release with the documented commands, pushes it to a real registry, and uses what the registry returns. */
+/** Builds a release with the documented commands and pushes it to a real registry. Then pulls and tests it. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";

@@ -30,7 +30,7 @@ export interface Situation {
   readonly outsideUnread?: boolean;
   readonly hint?: string | null;
   readonly epochHeard?: number;
-  /** in how many ms kube-proxy can apply the next change; absent: at once */
+  /** the time until kube-proxy can apply the next Service change, in ms; default 0 */
   readonly proxiesFreeInMs?: number;
 }
 

@@ -36,7 +36,7 @@ function always(check: (plan: Plan, given: GroupFacts) => void): void {
  * Returns the target addresses of an action, such as the master that a replica must follow. For a promotion, the
  * address of the lost master is not a target.
  */
-function ledTo(action: Action): readonly Address[] {
+function targetsOf(action: Action): readonly Address[] {
   switch (action.kind) {
     case "attach":
     case "fence":
@@ -111,7 +111,7 @@ describe("no facts lead to an action", () => {
       const plain = given.outsiders.map(({ address }) => address);
       for (const action of actions) {
         const allowed = ["copy", "adopt", "release"].includes(action.kind) ? [...own, ...plain] : own;
-        for (const address of ledTo(action)) {
+        for (const address of targetsOf(action)) {
           if (allowed.some((one) => same(one, address))) continue;
           // One exception: a new or outdated sentinel may be told to monitor the lost master's address, like its peers.
           // Another application may have that address by now, but the election needs a majority that monitors it.

@@ -1,7 +1,7 @@
 /**
- * Arbitrary facts of a group among other applications. The pods x and y have left the group, and other applications now
- * have their addresses. Sentinels, replicas and the master record may still name these addresses. The pod p is an
- * outsider: a Redis of the same workload that runs without redis-ha.
+ * Generates random facts of a group. The pods x and y have left the group, and other applications now have their
+ * addresses. Sentinels, replicas and the master record may still name these addresses. The pod p is an outsider: a
+ * Redis of the same workload that runs without redis-ha.
  */
 import fc from "fast-check";
 import type { GroupFacts } from "../../model/facts.ts";

@@ -12,7 +12,7 @@ import { facts, memory } from "./arbitrary.ts";
 import { lostMaster, memoryOfLoss } from "./lost-master.ts";
 import { besideOthers, memoryOfOthers } from "./other-applications.ts";
 
-/** Few runs, so that the test is quick; PROPERTY_RUNS=20000 searches more thoroughly. */
+/** The default number of runs is low to keep the test quick. Set PROPERTY_RUNS=20000 for a more thorough search. */
 const RUNS = { numRuns: Number(process.env.PROPERTY_RUNS ?? 600) };
 
 function always(check: (plan: Plan, given: GroupFacts, before: Memory) => void): void {
@@ -53,7 +53,7 @@ function touched(action: Action): readonly { readonly uid: string }[] {
   }
 }
 
-/** The facts of a member's redis; undefined if it does not answer, or if its process may belong to another pod. */
+/** Returns the facts of a member's Redis. Returns undefined if no server answers, or if it may be another pod's. */
 const up = (member: MemberFact | undefined): RedisUp | undefined => {
   const redis = member?.redis;
   if (member === undefined || redis?.state !== "up") return undefined;
@@ -222,8 +222,8 @@ describe("no facts lead to a plan that", () => {
         // `announcesOnly`: the server is already a master, and the action only tells the sentinels. The old master must
         // still be proven dead.
         const announcesOnly = action.byMonitor === true && promoted;
-        // Otherwise, a failover may skip the votes only if Sentinel has already promoted the candidate. A Sentinel
-        // event (`hint`) must have announced that promotion.
+        // Any other failover may skip the votes only if Sentinel has already promoted the candidate. A Sentinel event
+        // (`hint`) must have announced that promotion.
         if (action.cause === "failover" && action.votes === 0 && !announcesOnly) {
           expect(given.hint).toBeDefined();
           expect(action.candidates.map((member) => up(member)?.role)).toEqual(["master"]);

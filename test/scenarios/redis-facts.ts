@@ -5,7 +5,7 @@ import type { GroupSettings } from "../../model/settings.ts";
 import { podOf } from "./pod-facts.ts";
 import { ipOf, type Lines, START, split, Words } from "./words.ts";
 
-/** What `redisOf` must know about the group to expand the line of one server. */
+/** The information about the group that `redisOf` needs to turn one server's line into facts. */
 export interface Group {
   /** the lines of the redis servers by pod */
   readonly lines: Lines;

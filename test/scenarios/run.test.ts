@@ -29,9 +29,9 @@ interface Scenario {
   /** the action kinds from `QUIET` that this scenario also compares */
   readonly show?: readonly Action["kind"][];
   readonly memory?: {
-    /** when this process first saw the group, relative to the start of the scenario, such as `-60s` */
+    /** when the handlers first saw the group, relative to the start of the scenario, such as `-60s` */
     readonly firstSeen?: string;
-    /** this handler has just become the leader */
+    /** the handlers process has just become the leader */
     readonly leadsNew?: boolean;
     /** promotions tried since the group last had a master */
     readonly tried?: number;

@@ -7,9 +7,11 @@ import { ipOf, Words } from "./words.ts";
 const peer = (pod: PodFact, port: number, runId: string): PeerSeen => ({ runId, ip: pod.ip ?? "", port, flags: [] });
 
 /**
- * Returns the facts for a line: `a 7` (monitors pod a with config-epoch 7), `idle` (monitors no master), or a state
- * such as `refused`. Returns undefined for `-` (no address yet). README.md lists the words that may follow, such as
- * `tilt` and `dead-peers=10.0.0.9,10.0.0.8`.
+ * Returns the facts for a line. README.md lists the options that may follow these first words, such as `tilt`.
+ * - `a 7`: the sentinel monitors pod a with config-epoch 7.
+ * - `idle`: the sentinel monitors no master.
+ * - a state such as `refused`: the sentinel has given no usable answer.
+ * - `-`: the pod has no address yet, and the result is undefined.
  */
 export function sentinelOf(pod: PodFact, line: string | null | undefined, group: Group): SentinelFact | undefined {
   if (line == null || line.trim() === "-") return undefined;

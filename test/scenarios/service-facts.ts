@@ -1,29 +1,29 @@
-/** Expands the master Service of a scenario to its facts. */
+/** Builds a ServiceFact from a scenario's short description of the master Service. */
 import type { MasterRecord, PodFact, ServiceFact } from "../../model/facts.ts";
 import { LABEL } from "../../model/names.ts";
 import { ipOf, START, split, Words } from "./words.ts";
 
 export interface Service {
   readonly selects?: string;
-  /** labels that another program added to the selector, such as `component=master`; `none`: the selector was removed */
+  /**
+   * Labels that another program added to the selector, such as "component=master". The value "none" means that the
+   * program removed the whole selector.
+   */
   readonly merged?: string;
   /** the field manager of the last change of the selector */
   readonly writer?: string;
   readonly publishNotReady?: boolean;
   readonly type?: string;
-  /**
-   * the master record (the annotation that names the master), as `POD epoch N [claimed] [uid=…] [ip=…] [volume=…]
-   * [replid=…] [since=…]`
-   */
+  /** the master record, as `POD epoch N [claimed] [uid=…] [ip=…] [volume=…] [replid=…] [since=…]` */
   readonly record?: string | null;
   /** the earlier records, newest first, in the same format */
   readonly history?: readonly string[];
   readonly halted?: string;
   readonly handover?: string | null;
   readonly promote?: string | null;
-  /** its resourceVersion; default 1 */
+  /** the Service's resourceVersion; default 1 */
   readonly version?: number;
-  /** the names of the pods in its EndpointSlices; `none`: no pod; absent: the selected pod */
+  /** The names of the pods in the Service's EndpointSlices, or "none". The default is the selected pod. */
   readonly endpoints?: string;
 }
 

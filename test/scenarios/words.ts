@@ -3,10 +3,10 @@
 /** The time 0 of every scenario. */
 export const START = Date.parse("2026-01-01T00:00:00Z");
 
-/** A line of text for each pod. null removes the line of an earlier round. */
+/** Maps each pod's name to the line that describes the pod. null removes the line that an earlier round has set. */
 export type Lines = Readonly<Record<string, string | null>>;
 
-/** `250ms`, `12s`, `2m` as ms; a bare number is ms. */
+/** Converts a duration such as `250ms`, `12s` or `2m` to ms. A number without a unit is already in ms. */
 export function ms(text: string): number {
   const found = /^(-?[\d.]+)(ms|s|m)?$/.exec(text);
   if (found === null) throw new Error(`not a time: ${text}`);

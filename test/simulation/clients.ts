@@ -16,14 +16,14 @@ export class Writer {
   readonly proc: Proc;
   /** acknowledged writes, with their times */
   readonly acknowledged = new Map<string, number>();
-  /** why the last attempt to connect or to write failed; empty: it succeeded */
+  /** the error of the last failed connection or write; a successful write resets it to "" */
   trouble = "";
   readonly #network: Network;
   readonly #proxy: NodeProxy;
   readonly #service: string;
   readonly #name: string;
   /** returns the password in the group's Secret */
-  readonly #newest: () => string;
+  readonly #secretPassword: () => string;
   #password: string;
   #end: End | undefined;
   #count = 0;
@@ -35,7 +35,7 @@ export class Writer {
     this.#proxy = proxy;
     this.#service = service;
     this.#name = name;
-    this.#newest = newest;
+    this.#secretPassword = newest;
     this.#password = newest();
     this.proc.after(0, () => this.#connect());
   }
@@ -43,7 +43,7 @@ export class Writer {
   #retry(why: string): void {
     // After NOAUTH, switch between the initial password and the Secret's current password. This models a user who
     // restarts the client with another password.
-    if (why.includes("NOAUTH")) this.#password = this.#password === PASSWORD ? this.#newest() : PASSWORD;
+    if (why.includes("NOAUTH")) this.#password = this.#password === PASSWORD ? this.#secretPassword() : PASSWORD;
     this.trouble = why;
     this.#turn += 1;
     this.#end?.close();

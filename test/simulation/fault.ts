@@ -51,7 +51,7 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "delete sentinel"; readonly number: number; readonly force: boolean }
   | { readonly kind: "kill master at write"; readonly afterMs: number }
   | { readonly kind: "lag"; readonly target: Target; readonly ms: number; readonly delayMs: number }
-  /** when a handler sends `command`, the sentinels freeze for `ms`; `but` is the index of the only exception */
+  /** when a handler sends `command`, all sentinels freeze for `ms`, except the sentinel with the index `but` */
   | { readonly kind: "freeze sentinels at"; readonly command: string; readonly but: number; readonly ms: number }
   | {
       readonly kind: "split";
@@ -73,7 +73,7 @@ export type Fault = { readonly at: number } & (
     }
   /** the Deployment goes back to a single Redis without redis-ha, and enables redis-ha again after `ms` */
   | { readonly kind: "leave and return"; readonly ms: number }
-  /** the password in the Secret changes, and the pods are restarted one after the other when `ms` is over */
+  /** the password in the Secret changes. After `ms`, a rollout replaces the pods */
   | { readonly kind: "change password"; readonly ms: number }
   /**
    * another tool adds a label to the master Service's selector. It repeats the change at intervals of `everyMs` (0: no

@@ -1,4 +1,4 @@
-/** Carries out the faults of a plan, and repairs everything at the end. */
+/** Injects the faults of a simulation run, and undoes the remaining faults at the end. */
 
 import { REQUEST } from "../../model/names.ts";
 import type { SimPod } from "./cluster/pod.ts";
@@ -35,7 +35,7 @@ export class Faults {
   readonly #network: Partitions;
   readonly #pods: PodFaults;
   readonly #service: ServiceFaults;
-  /** functions that undo a fault; called when its time is over, or when everything is repaired */
+  /** Each function undoes one fault. It runs when the fault's duration has passed, or in `undoAll`. */
   readonly #undo = new Set<() => void>();
   readonly #triggered: TriggeredFaults;
   /** when the last fault began or ended */
@@ -74,7 +74,7 @@ export class Faults {
     for (const handler of this.#group.handlers) handler.wakeUp();
   }
 
-  /** Calls `undo` once: after `ms`, or when everything is repaired. */
+  /** Calls `undo` once: after `ms`, or earlier if `undoAll` runs. */
   #whenOver(ms: number, undo: () => void): void {
     const once = (): void => {
       if (!this.#undo.delete(once)) return;

@@ -51,8 +51,9 @@ export class SimGroup {
   readonly servers: RedisServer[] = [];
   /** called for every server that starts, so that a fault can be triggered by a command to that server */
   onServer: (server: RedisServer) => void = () => undefined;
-  /** laws.ts sets these two callbacks: for a sentinel's vote, and for the end of a Redis in a deleted pod */
+  /** called when a sentinel votes; laws.ts sets this callback */
   onVote: (sentinel: string, candidate: string) => void = () => undefined;
+  /** called when a Redis shuts down because its pod was deleted; laws.ts sets this callback */
   onEnding: (server: RedisServer) => void = () => undefined;
   #password = PASSWORD;
 
@@ -98,8 +99,8 @@ export class SimGroup {
           () => !this.network.blocked(host, this.control) && !this.network.blocked(this.control, host),
         ),
     );
-    // `planned` means that all faults are planned maintenance, so the run must lose no write. Fewer faults qualify if
-    // the run starts with a plain Redis (no redis-ha yet), because deleting that pod loses its data.
+    // `planned` means that all faults are planned maintenance, so the run must lose no write. If the run starts with a
+    // plain Redis (no redis-ha yet), only the `harmless` faults count as planned. Deleting that pod loses its data.
     const harmless = new Set<Fault["kind"]>(["ask for a handover", "leave and return"]);
     const planned =
       shape.plain === true ? [...early, ...faults].every(({ kind }) => harmless.has(kind)) : faults.every(isPlanned);

@@ -19,6 +19,6 @@ test("ten times as many groups make a round no more costly, and a failover no sl
   expect(many.callsPerRound / few.callsPerRound).toBeLessThan(1.2);
   expect(many.roundsPerSecond / few.roundsPerSecond).toBeLessThan(5);
   expect(many.failoverMs.stopped / few.failoverMs.stopped).toBeLessThan(1.2);
-  // The limit is wider here: this failover takes only about 10 ms, and random network delays add several ms to it.
+  // The limit is higher for a killed master. Its failover takes about 10 ms, and random network delays add several ms.
   expect(many.failoverMs.killed / few.failoverMs.killed).toBeLessThan(2);
 });

@@ -44,7 +44,7 @@ export class HandlerReplica {
   readonly host: Host;
   proc: Proc | undefined;
   handlers: Handlers | undefined;
-  /** called with the reason of each notice; for laws.ts */
+  /** called with the reason of each notice; laws.ts sets this callback */
   onSaid: (reason: string) => void = () => undefined;
   /** errors that fail the run, even if all invariants hold */
   readonly bugs: string[] = [];

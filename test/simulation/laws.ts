@@ -1,6 +1,7 @@
 /**
- * Checks the laws of docs/simulation.md during a run. A law is a safety rule of the handlers. Checking only for lost
- * writes is not enough: if one law is broken, another law may still prevent the loss.
+ * Checks the laws of docs/simulation.md during a run. A law is a safety rule of the handlers. A check for lost writes
+ * would miss some broken laws, because another law may still prevent the loss.
+ * In this file, a "handler" is one pod of the handlers.
  */
 import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -56,7 +57,8 @@ export class Laws {
   /** true: every fault is planned work (`isPlanned`) or a change of the selector, so the handlers always run */
   readonly #handlersAlwaysRun: boolean;
   /**
-   * true: the faults only keep servers busy, and too briefly to justify a failover. Any promotion breaks the law KEPT.
+   * true if all faults only make servers busy, and not long enough to justify a failover. In such a run, any promotion
+   * breaks the law KEPT.
    */
   readonly #onlyBusy: boolean;
   /** true: the only fault is a cut of the network, which begins after the guards are armed (ready to pause a master) */

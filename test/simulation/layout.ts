@@ -6,7 +6,10 @@ import type { Shape } from "./shape.ts";
 /** The number of sentinels if they have their own pods. */
 export const SENTINELS = 3;
 
-/** One workload with a sentinel beside each redis, or three Deployments: a first master, replicas, sentinels. */
+/**
+ * Returns the workloads of the group. By default there is one workload, with a sentinel in each Redis pod.
+ * With `apart`, the first master, the replicas and the sentinels each have their own Deployment.
+ */
 export function layout({ replicas, apart }: Shape): { name: string; replicas: number; part: Part }[] {
   if (!apart) return [{ name: CLUSTER, replicas, part: { redis: true, sentinel: true, role: undefined } }];
   return [

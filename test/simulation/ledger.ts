@@ -25,7 +25,7 @@ interface AcceptedWrite {
   readonly server: RedisServer;
   readonly entry: Entry;
   readonly at: number;
-  /** min-replicas-to-write was 0 */
+  /** true: min-replicas-to-write was 0 when the server accepted the write */
   readonly alone: boolean;
 }
 
@@ -40,7 +40,7 @@ const STOPS_LATE_MS = MAX_LAG_OVERRUN_MS + 1500;
  */
 const FIRST_COPY_MS = 3000;
 
-/** How long an election of Sentinel may last until a replica is promoted, in ms. */
+/** The maximum time from the start of a Sentinel election to the promotion of a replica, in ms. */
 const ELECTION_MS = 15_000;
 
 /**
@@ -49,8 +49,8 @@ const ELECTION_MS = 15_000;
  */
 const LOADING_SEEN_MS = 2500;
 /**
- * Like LOADING_SEEN_MS, for a server that has finished loading. The value is just above the 500 ms after which the
- * handlers retry a refused connection (observe/retry-pause.ts).
+ * How long the handlers may take to notice a newly started server that has loaded its data, in ms. The value is just
+ * above the 500 ms after which the handlers retry a refused connection (observe/retry-pause.ts).
  */
 const START_SEEN_MS = 550;
 
@@ -58,7 +58,7 @@ const START_SEEN_MS = 550;
 export class Ledger {
   readonly servers: RedisServer[] = [];
   readonly troubles: Troubles;
-  /** called at each promotion; laws.ts checks the votes */
+  /** A callback for each promotion. laws.ts uses it to check the votes. */
   onPromotion: (server: RedisServer, by: string, linkDownMs: number) => void = () => undefined;
   readonly #startedAt = new Map<RedisServer, number>();
   readonly #accepted = new Map<string, AcceptedWrite>();

@@ -27,7 +27,7 @@ export interface Mutant {
   readonly name: string;
   /** the law that the mutant breaks */
   readonly law: string;
-  /** only plans of this kind can detect the mutant; absent: any plan may detect it */
+  /** the feature that a run needs to detect the mutant; absent: any run may detect the mutant */
   readonly needs?: keyof typeof KINDS;
   readonly changes: readonly Change[];
 }

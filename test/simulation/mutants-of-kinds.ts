@@ -1,6 +1,6 @@
 /**
- * Deliberate bugs (mutants) that only one kind of simulation run can detect, such as a run with a slow disk. They prove
- * that each entry of `KINDS` in mutant.ts adds test coverage.
+ * Defines deliberate bugs (mutants). Each needs a specific kind of simulation run to be detected, such as a run with a
+ * slow disk. These mutants prove that each entry of `KINDS` in mutant.ts adds test coverage.
  */
 import { change, type Mutant } from "./mutant.ts";
 

@@ -1,4 +1,4 @@
-/** The faults of the network: hosts that cannot reach each other, delays and lost packets. */
+/** Simulates network faults: partitions, delays and packet loss. */
 import type { SimPod } from "./cluster/pod.ts";
 import type { HostRole } from "./fault.ts";
 import type { SimGroup } from "./group.ts";
@@ -31,7 +31,8 @@ export class Partitions {
   }
 
   /**
-   * Marks Redis processes as faulty for the check of lost writes (ledger.ts). Returns a function that ends the mark.
+   * Marks Redis processes as faulty from now on. ledger.ts uses the marks to decide whether a lost write is acceptable.
+   * Returns a function that records the end of the fault.
    */
   markServers(servers: readonly RedisServer[], kind: Trouble["kind"]): () => void {
     const begun = servers.map((server) => this.#group.ledger.troubles.mark(server, kind));
@@ -40,7 +41,7 @@ export class Partitions {
     };
   }
 
-  /** Like `markServers`, for all redis processes on these hosts, also those that start there before the mark ends. */
+  /** Like `markServers`, for all Redis processes on these hosts, including those that start during the fault. */
   markHosts(hosts: readonly Host[], kind: Trouble["kind"]): () => void {
     return this.#group.ledger.troubles.markHosts(new Set(hosts), kind);
   }
@@ -54,12 +55,13 @@ export class Partitions {
     // Duplicate the min-replicas-to-write formula (ADR 0069), so that a bug in the product's version is detected.
     const minReplicas = Math.floor((this.#group.shape.replicas - 1) / 2);
     // Count only the current pods. Pods created during the partition do not count as replicas (ADR 0099).
-    const writesOn = this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
-    return this.markHosts(hosts, writesOn ? "parted" : "cut off");
+    const takesWrites = this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
+    return this.markHosts(hosts, takesWrites ? "parted" : "cut off");
   }
 
   /**
-   * Marks `host` as partitioned if it loses contact with most sentinels. `others` are the hosts that it cannot reach.
+   * Marks `host` as partitioned if it loses contact with a majority of the sentinels.
+   * @param others the hosts that `host` cannot reach
    */
   #markIfMajorityLost(host: Host, others: readonly Host[]): () => void {
     const reached = this.#group.nodes.filter((node) => node === host || !others.includes(node));
@@ -72,9 +74,9 @@ export class Partitions {
   }
 
   /**
-   * Handles overlapping cuts. For example, an earlier cut separates a node from one of three sentinels, and the new cut
-   * (`pairs`) from a second. Marks the nodes that lose most sentinels only through this overlap. Returns the functions
-   * that end the marks.
+   * Marks the nodes that lose a majority of the sentinels only through several cuts together. For example, an earlier
+   * cut separates a node from one of three sentinels, and the new cut (`pairs`) separates it from a second. Returns the
+   * functions that end the marks.
    */
   #markOverlaps(pairs: readonly Pair[]): (() => void)[] {
     const { network, nodes } = this.#group;
@@ -90,8 +92,8 @@ export class Partitions {
     const end = from === "handlers" || from === "api" ? this.#markIfMajorityLost(host, others) : this.markPartitioned([host]);
     // Also check each of the other hosts: if most sentinels run on `host`, the cut separates them from the majority.
     const ends = [end, ...others.map((other) => this.#markIfMajorityLost(other, [host]))];
-    // Mark `host` as "slow", which allows a promotion to overlook its data. A failover does not wait for a replica that
-    // was already unreachable for the handlers (ADR 0052).
+    // A failover does not wait for a replica that the handlers already could not reach (ADR 0052). So mark `host` as
+    // "slow", which allows a failover to ignore its servers when choosing the new master.
     if (from === "handlers" && host !== this.#group.leader?.host) ends.push(this.markHosts([host], "slow"));
     const pairs = others
       .filter((other) => other !== host)
@@ -120,8 +122,8 @@ export class Partitions {
     const ends = [true, false].map((inside) => {
       const hosts = inside ? [...here] : there;
       const voters = sentinelPods.filter((pod) => here.has(pod.host) === inside).length;
-      // Mark the part with most sentinels as "slow": its writes must survive, but a promotion may overlook its servers.
-      // A handler in the other part cannot reach them.
+      // Mark the majority part as "slow". Its writes must survive. But a handlers pod in the other part cannot reach
+      // its servers, and may ignore them when choosing the new master.
       if (voters * 2 > sentinelPods.length) return this.markHosts(hosts, "slow");
       return this.markPartitioned(hosts);
     });
@@ -166,9 +168,9 @@ export class Partitions {
     });
   }
 
-  loss(part: number, ms: number): void {
+  loss(probability: number, ms: number): void {
     const { network } = this.#group;
-    network.loss = part;
+    network.loss = probability;
     this.#untilOver(ms, () => {
       network.loss = 0;
     });

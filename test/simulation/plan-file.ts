@@ -1,4 +1,4 @@
-/** Stores the plan of a failed run in a file, for `--replay`. */
+/** Stores the plan of a failed simulation run (its group and faults, see plan.ts) in a file, for `--replay`. */
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Plan } from "./thread.ts";
 

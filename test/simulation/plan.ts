@@ -1,6 +1,6 @@
 /**
- * The plan of a run: the shape of the group, and the faults. It is generated from a seed. If the run fails, the plan is
- * shrunk and stored in a file.
+ * Generates the plan of a simulation run from a seed. A plan contains the group's configuration (`Shape`) and the
+ * faults. If the run fails, the plan is minimized and stored in a file.
  */
 
 import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
@@ -18,7 +18,7 @@ export interface Plan {
   readonly early?: readonly Fault[];
 }
 
-/** The time from a healthy group until all guards are armed, in ms. Only an armed guard can pause a cut-off master. */
+/** All guards are armed this many ms after the group becomes healthy. Only an armed guard pauses a cut-off master. */
 export const ARMED_AFTER_MS = 6000;
 
 /** For a run in which a plain Redis joins the group: the latest start of an `early` fault, in ms. */

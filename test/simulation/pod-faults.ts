@@ -19,7 +19,7 @@ export class PodFaults {
     this.#whenOver = whenOver;
   }
 
-  /** Stops the pod's Redis process for `ms`. */
+  /** Freezes the pod's Redis process for `ms`. */
   freezeRedis(pod: SimPod | undefined, ms: number): void {
     const redis = pod?.redis;
     if (redis === undefined) return;
@@ -31,7 +31,7 @@ export class PodFaults {
     });
   }
 
-  /** Blocks the server's main thread again and again. */
+  /** Blocks the main thread of Redis for `busyMs`, then lets it run for `freeMs`. Repeats this cycle for `ms`. */
   occupy(pod: SimPod | undefined, { busyMs, freeMs, ms }: Extract<Fault, { kind: "busy redis" }>): void {
     const redis = pod?.redis;
     if (redis === undefined) return;
@@ -54,7 +54,7 @@ export class PodFaults {
     });
   }
 
-  /** kubectl delete pod --force */
+  /** Simulates `kubectl delete pod --force`. */
   deleteByForce(pod: SimPod | undefined): void {
     if (pod?.redis !== undefined) this.#group.markDeletedByForce(pod.redis, pod);
     pod?.deleteByForce();

@@ -2,7 +2,7 @@
 import type { Fault, HostRole, Target } from "./fault.ts";
 import type { Random } from "./world/random.ts";
 
-/** Some faults, such as "kill handler at", begin when a handler sends a certain command. Plans pick one of these. */
+/** The commands that can trigger a fault such as "kill handler at". The fault begins when a handler sends one. */
 const COMMANDS = [
   "IS-MASTER-DOWN-BY-ADDR",
   "REPLICAOF NO",
@@ -67,7 +67,7 @@ export function drawSentinelLoss(random: Random): Fault[] {
   }));
 }
 
-/** A fault with slow commands, such as KEYS or a long script. The server answers only between these commands. */
+/** Draws a fault with slow commands, such as KEYS or a long Lua script. The server answers only between them. */
 const drawBusy = (random: Random, at: number): Fault => ({
   at,
   kind: "busy redis",

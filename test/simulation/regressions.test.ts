@@ -1,6 +1,6 @@
 /**
- * Runs the plans in regressions/*.json, each of which once broke an invariant. The file's name says what went wrong.
- * To run one plan and print its log: npm run simulate -- --replay FILE
+ * Replays the simulation runs in regressions/*.json. Each run once broke an invariant, and its file name says how.
+ * To replay one run and print its log: npm run simulate -- --replay FILE
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";

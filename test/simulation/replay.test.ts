@@ -1,4 +1,4 @@
-/** The file of a failed run must reproduce that run: --replay ends with the same hash. */
+/** A failed simulation saves its plan to a file. Tests that --replay of a saved plan gives the original run's hash. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-/** Runs a plan: the group starts, the faults happen, everything is repaired, and the invariants are checked. */
+/** Runs one simulation (see plan.ts): starts the group, injects the faults, ends them, and checks the invariants. */
 import { LABEL } from "../../model/names.ts";
 import { NAMESPACE } from "./cluster/controllers.ts";
 import { type Fault, nameOfFault } from "./fault.ts";
@@ -13,7 +13,7 @@ import { World } from "./world/world.ts";
 
 export interface Verdict {
   readonly plan: Plan;
-  /** the short name of the broken invariant or law, such as INV2; "": none was broken */
+  /** the short name of the broken invariant or law (laws.ts), such as "INV2"; empty if none was broken */
   readonly broken: string;
   readonly why: string;
   readonly hash: string;
@@ -29,8 +29,8 @@ export interface Verdict {
 
 const BOOTSTRAP_MS = 60_000;
 /**
- * Extra time in ms after the last timed fault of `plan.early`, for faults that still wait for a triggering command.
- * After this time, the waiting faults are cancelled.
+ * Some faults begin only when a certain command is sent. They get this much time, in ms, after the last timed fault of
+ * `plan.early` has ended. Faults that have not begun by then are cancelled.
  */
 const TRIGGER_WAIT_MS = 10_000;
 const CONVERGE_MS = 60_000;
@@ -138,7 +138,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
     return watch.broken === undefined ? undefined : verdict("INV1", watch.broken);
   };
 
-  /** Schedules faults relative to the present; returns the end of the last one. */
+  /** Schedules each fault to begin `fault.at` ms from now. Returns the simulated time at which the last fault ends. */
   const schedule = (coming: readonly Fault[]): number => {
     const began = world.now;
     for (const fault of coming) world.schedule(fault.at, () => faults.begin(fault));

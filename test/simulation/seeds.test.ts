@@ -13,7 +13,7 @@ import { WorkerPool } from "./worker-pool.ts";
 
 /** The number of seeds that are the same in every test run (docs/simulation.md). */
 const SEEDS = 2000;
-/** The number of new seeds. They depend on the commit, so that a failure can be repeated. */
+/** The number of seeds that change with each commit. They derive from its hash, so a failure can be reproduced. */
 const FRESH = 300;
 /** The time limit of each test. It is long, because `npm test` runs this file at the lowest priority. */
 const TEST_MS = 20 * 60_000;

@@ -1,4 +1,4 @@
-/** The shape of a simulated group, and how a seed chooses the shape. */
+/** Defines the configuration (shape) of a simulated group, and generates random shapes from a seed. */
 import type { Random } from "./world/random.ts";
 
 export interface Shape {
@@ -12,25 +12,25 @@ export interface Shape {
   readonly handlers: number;
   /** the handlers run on the same nodes as pods of the group */
   readonly shared: boolean;
-  /** the group has three Deployments, one of them for the sentinels; absent: no */
+  /** the group has three Deployments, one of them for the sentinels; default: false */
   readonly apart?: boolean;
-  /** the next new pod gets the address of a deleted pod; absent: no */
+  /** the next new pod gets the address of a deleted pod; default: false */
   readonly reuse?: boolean;
-  /** number of nodes, so that a node can hold several members; absent: one more than `replicas`, at least 4 */
+  /** number of nodes; with few nodes, members share a node. Default: `replicas` + 1, but at least 4 */
   readonly nodes?: number;
-  /** extra time in ms that a server needs to load or save its data (a slow disk); absent: none */
+  /** extra time in ms that a server needs to load or save its data (a slow disk); default: 0 */
   readonly diskMs?: number;
-  /** the workload begins as one plain Redis, to which clients write, and then joins the group; absent: no */
+  /** the workload begins as one plain Redis, to which clients write, and then joins the group; default: false */
   readonly plain?: boolean;
-  /** pods of another group reuse the IP addresses of this group's terminated pods; absent: no */
+  /** pods of another group reuse the IP addresses of this group's terminated pods; default: false */
   readonly strangers?: boolean;
-  /** a second group shares the handlers, the nodes and the addresses; absent: no */
+  /** a second group shares the handlers, the nodes and the addresses; default: false */
   readonly neighbour?: boolean;
-  /** pods that have both a Redis and a sentinel run the guard; absent: no */
+  /** pods that have both a Redis and a sentinel run the guard; default: false */
   readonly guard?: boolean;
 }
 
-/** Draws a group of a usual size. */
+/** Returns a random shape with 2, 3 or 5 Redis pods. */
 export function drawShape(random: Random): Shape {
   const replicas = random.pick([3, 3, 3, 3, 2, 5]);
   const stateful = random.chance(0.4);
@@ -47,7 +47,7 @@ export function drawShape(random: Random): Shape {
   };
 }
 
-/** Returns `shape` with a newly drawn size. It may also get fewer nodes, slow disks, or three Deployments. */
+/** Returns `shape` with a new random size. The result may also have fewer nodes, slow disks, or three Deployments. */
 export function drawOtherShape(random: Random, shape: Shape): Shape {
   const replicas = random.pick([3, 4, 4, 5, 7]);
   return {

@@ -1,4 +1,7 @@
-/** Shrinks a failed plan while it still breaks the same invariant: fewer and shorter faults, a simpler group. */
+/**
+ * Simplifies the input (`Plan`) of a failed simulation. It tries fewer faults, shorter faults and a simpler group. It
+ * keeps a simplification only if the run still breaks the same invariant.
+ */
 import type { Fault, Plan, Verdict } from "./thread.ts";
 
 const MAX_RUNS = 300;

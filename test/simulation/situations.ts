@@ -13,7 +13,7 @@ const round = (ms: number): number => Math.round(ms);
 const tenth = (ms: number): number => Math.round(ms * 10) / 10;
 
 /** Returns a random fault that calls for a change of master. */
-function wanted(random: Random, at: number): Fault {
+function moveMaster(random: Random, at: number): Fault {
   return random.pick<Fault>([
     { at, kind: "ask for a handover" },
     { at, kind: "ask for a handover" },
@@ -29,7 +29,7 @@ const planned: Situation = (random) => {
   for (let remaining = random.integer(1, 3); remaining > 0; remaining -= 1) {
     faults.push(
       random.pick<Fault>([
-        wanted(random, at),
+        moveMaster(random, at),
         { at, kind: "delete pod", target: random.pick<Target>(["master", "replica", "0", "1"]) },
         { at, kind: "rollout" },
       ]),
@@ -77,7 +77,7 @@ const tornHandover: Situation = (random) => {
   const first = random.pick(faults);
   const second = random.pick(faults);
   const both = random.chance(0.3) ? [first, second] : [first];
-  return [wanted(random, at), ...both].sort((one, other) => one.at - other.at);
+  return [moveMaster(random, at), ...both].sort((one, other) => one.at - other.at);
 };
 
 const STEPS = ["CLIENT PAUSE", "IS-MASTER-DOWN-BY-ADDR", "REPLICAOF NO", "PUBLISH", "REPLICAOF", "CLIENT KILL"];
@@ -99,9 +99,9 @@ const staleLeader: Situation = (random) => {
   const work = random.pick<Fault>([
     { at: then, kind: "kill redis", target: "master" },
     { at: then, kind: "kill master at write", afterMs: 0.5 },
-    wanted(random, then),
+    moveMaster(random, then),
   ]);
-  const again = random.chance(0.4) ? [wanted(random, then + round(random.between(200, 4000)))] : [];
+  const again = random.chance(0.4) ? [moveMaster(random, then + round(random.between(200, 4000)))] : [];
   return [stale, work, ...again].sort((one, other) => one.at - other.at);
 };
 
@@ -126,7 +126,7 @@ const split: Situation = (random) => {
     [{ at: about, kind: "kill redis", target: "master" }],
     [{ at: about, kind: "force delete pod", target: "master" }],
     [{ at: about, kind: "kill handler", who: "leader", ms: 3000 }],
-    [wanted(random, about)],
+    [moveMaster(random, about)],
   ]);
   return [{ at, kind: "split" as const, side, with: apart, ms }, ...work].sort((one, other) => one.at - other.at);
 };
@@ -148,7 +148,7 @@ const lostCommand: Situation = (random) => {
       ms: at + 5000,
     };
   });
-  return [...lost, wanted(random, at)];
+  return [...lost, moveMaster(random, at)];
 };
 
 /** A tool adds its own label to the master Service's selector. In half of the runs, a hand-over follows. */
@@ -156,7 +156,7 @@ const mergedSelector: Situation = (random) => {
   const at = round(random.between(200, 2000));
   const everyMs = random.pick([0, 0, round(random.between(50, 900)), 5000]);
   const merged: Fault = { at, kind: "merge selector", everyMs, ms: everyMs === 0 ? 0 : round(random.between(3000, 20_000)) };
-  return random.chance(0.5) ? [merged] : [merged, wanted(random, at + round(random.between(0, 4000)))];
+  return random.chance(0.5) ? [merged] : [merged, moveMaster(random, at + round(random.between(0, 4000)))];
 };
 
 /**

@@ -1,4 +1,4 @@
-/** Faults that wait for a certain command of a handler, or for a client's write. */
+/** Simulates faults that begin when the handlers send a certain command, or when a client writes. */
 
 import type { Fault } from "./fault.ts";
 import type { SimGroup } from "./group.ts";
@@ -74,7 +74,7 @@ export class TriggeredFaults {
         };
   }
 
-  /** Whether this command is lost or answered late; undefined: neither. */
+  /** Returns the fault that drops this command or delays its reply. Returns undefined if no such fault applies. */
   #faultOf(connection: Connection, command: readonly string[], toMaster: boolean): CommandFault | undefined {
     if (this.#faults.length === 0) return undefined;
     const text = command.join(" ");

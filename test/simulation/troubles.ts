@@ -7,9 +7,10 @@ import type { Host } from "./world/world.ts";
 
 export interface Trouble {
   /**
-   * parted: the server is cut off, but has enough replicas to take writes.
-   * ended: the server ended normally during planned work, which must lose no write.
-   * slow: some handlers get late answers or none. A promotion may overlook the server, but its writes must survive.
+   * The kind of fault. Three values have a special meaning:
+   * - "parted": the server is cut off, but has enough replicas to take writes.
+   * - "ended": the server exited normally during planned work, which must lose no write.
+   * - "slow": some handlers get late replies or none. A promotion may overlook the server, but its writes must survive.
    */
   readonly kind: "died" | "ended" | "frozen" | "cut off" | "parted" | "slow";
   readonly from: number;
@@ -22,8 +23,8 @@ export interface Trouble {
  */
 const FENCE_MS = { sentinel: 15_000, handlers: 4000 };
 /**
- * Time in ms that the handlers need after an outage: one replica must take the expired Lease and read the group's
- * state.
+ * The time that the handlers need after an outage, in ms. A handlers pod must take the expired Lease and read the
+ * group's state.
  */
 const LEASE_MS = 6000;
 
@@ -66,7 +67,10 @@ export class Troubles {
     return trouble;
   }
 
-  /** Marks all Redis processes on these hosts, also those that start later, until the returned function is called. */
+  /**
+   * Records a fault for all Redis processes on these hosts, including processes that start during the fault. Returns a
+   * function that ends the fault.
+   */
   markHosts(hosts: ReadonlySet<Host>, kind: Trouble["kind"]): () => void {
     const running = this.#servers.filter(({ proc }) => proc.alive && hosts.has(proc.host));
     const trouble: HostTrouble = { kind, begun: running.map((server) => this.mark(server, kind)) };

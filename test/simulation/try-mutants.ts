@@ -21,7 +21,10 @@ const { values } = parseArgs({
 const jobs = Number(values.jobs ?? availableParallelism());
 const SEEDS = Array.from({ length: Number(values.seeds) }, (_, at) => at + 1);
 
-/** Runs the seeds in parallel until a run fails, and returns its verdict. A lower seed may fail too. */
+/**
+ * Runs the seeds in parallel, and returns the verdict of the first run that fails. That run does not always have the
+ * lowest failing seed.
+ */
 async function firstBroken(pool: WorkerPool, seeds: readonly number[]): Promise<Verdict | undefined> {
   let found: Verdict | undefined;
   const remaining = seeds.values();

@@ -5,7 +5,7 @@ import type { Change } from "./world/hooks.ts";
 
 export interface Task {
   readonly id: number;
-  /** a seed, or a whole plan */
+  /** the input of the simulation, or a seed from which the input is generated */
   readonly plan: number | Plan;
   readonly withLog: boolean;
 }
@@ -17,7 +17,7 @@ interface PoolWorker {
   busy: boolean;
 }
 
-/** Give V8 a large young generation to reduce garbage collection work. Most objects live only for one run. */
+/** A large young generation reduces V8's garbage collection work, because most objects live only for one run. */
 const MEMORY = { maxYoungGenerationSizeMb: 384 } as const;
 
 export class WorkerPool {

@@ -1,4 +1,4 @@
-/** A worker thread of the pool. */
+/** Runs simulations in a worker thread of `WorkerPool`. */
 import { parentPort, workerData } from "node:worker_threads";
 import { load } from "./thread.ts";
 import type { Task, TaskResult } from "./worker-pool.ts";

@@ -1,6 +1,6 @@
 /**
- * Tests when the guard disarms, which means that it no longer pauses a cut-off master. The real docker/guard.c runs
- * with a fake script, and reads the state of the Redis process from a fake /proc file.
+ * Tests when the guard disarms, which means that it no longer pauses a cut-off master. The real docker/guard.c runs. It
+ * gets its peers from a fake shell script, and the state of the Redis process from a fake /proc file.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -14,7 +14,7 @@ const MOST_LINES = 300;
 
 interface Layer {
   readonly folder: string;
-  /** folders and files */
+  /** the folders and files that code in `folder` may import */
   readonly mayImport: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** The variables that Redis and sentinel containers both get for the boot scripts. */
+/** Injects the environment variables that the boot scripts need in both the Redis and the sentinel container. */
 
 import { hasGuard } from "../../model/guard.ts";
 import {
@@ -67,10 +67,10 @@ export function groupEnv(view: PodView): JsonObject[] {
   ];
 }
 
-/** Sets variables of a container by name. All other variables and their order stay. */
+/** Sets the `wanted` variables in a container. The existing variables keep their order. */
 export function injectEnv(view: PodView, patch: Patch, container: JsonObject, path: Path, wanted: readonly JsonObject[]): void {
   const list = field(container, "env");
-  // Index the variables once, because a container can have hundreds. Of two equal names, the first counts.
+  // Index the variables once, because a container can have hundreds. If a name repeats, use its first entry.
   const existing = new Map(
     objects(list)
       .toReversed()

@@ -7,9 +7,9 @@ import { sentinelSidecar } from "./sentinel-container.ts";
 import type { PodView } from "./view.ts";
 
 /**
- * The boot container goes first: it needs no network, and the user's init containers may take long. The sentinel is
- * second, so that it monitors the master while the user's init containers run. If the proxy of a service mesh starts
- * later, the sentinel retries its connections until then.
+ * Inserts the boot container first, because it needs no network and the user's init containers may take long. Inserts
+ * the sentinel second, so that it monitors the master while the user's init containers run. If the proxy of a service
+ * mesh starts later, the sentinel retries its connections until the proxy runs.
  */
 export function injectInitContainers(view: PodView, patch: Patch): void {
   const path = ["spec", "initContainers"];

@@ -1,6 +1,6 @@
 /**
- * Warns about containers whose password would stop working. Without the annotation `auth`, redis-ha generates a new
- * password. The server then refuses clients and exporters that still use the chart's password.
+ * Warns about containers whose password would stop working. Without the annotation `redis-ha.io/auth`, redis-ha
+ * generates a new password. The server then refuses clients and exporters that still use the previous password.
  */
 import { ANNOTATION, SECRET_KEY, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
@@ -17,8 +17,8 @@ export function passwordWarnings(pod: JsonObject, server: JsonObject, { auth, ro
   const secret = auth.kind === "secret" ? `${auth.name}/${auth.key}` : `${secretName(cluster)}/${SECRET_KEY}`;
   const isChosen = at(pod, "metadata", "annotations", ANNOTATION.auth) !== undefined;
   const ofServer = isChosen ? [] : serverWarning(server);
-  // Skip the warnings about client containers. They usually use the server's password, and this warning already tells
-  // the user how to keep that password.
+  // If the server has a warning, skip the client containers. They usually use the server's password, and the server's
+  // warning already tells the user how to keep that password.
   if (ofServer.length > 0) return ofServer;
   return objects(at(pod, "spec", "containers"))
     .filter(({ object }) => object !== server && isClient(object))

@@ -41,8 +41,8 @@ export function injectAnnotations(view: PodView, patch: Patch): void {
 
   if (!fresh) return;
   set(MARK.status, status(view));
-  // Remove a slot that was copied from another pod. A sentinel derives its ID from this number, so two sentinels would
-  // have the same ID. The handlers assign a slot later.
+  // Remove a slot annotation that was copied from another pod. Otherwise two sentinels would have the same ID, because
+  // a sentinel derives its ID from its slot. The handlers assign a slot later.
   if (annotations[MARK.sentinelSlot] !== undefined) patch.remove([...path, MARK.sentinelSlot]);
 }
 

@@ -17,7 +17,7 @@ export function pointer(path: Path): string {
   return text;
 }
 
-/** Escapes one part of a JSON pointer. Checks first, because `replaceAll` is slow and most parts need no escaping. */
+/** Escapes one part of a JSON pointer. `includes` avoids the slow `replaceAll`, which most parts do not need. */
 function escaped(part: string): string {
   const text = part.includes("~") ? part.replaceAll("~", "~0") : part;
   return text.includes("/") ? text.replaceAll("/", "~1") : text;
@@ -37,7 +37,7 @@ export class Patch {
     this.#add([...path, key], value);
   }
 
-  /** Appends to a list that may be absent or null. The user's order stays. */
+  /** Appends to a list that may be absent or null. The existing items keep their order. */
   append(path: Path, existing: unknown, value: Json): void {
     if (this.#claimCreation(path, asArray(existing))) this.#add(path, [value]);
     else this.#add([...path, "-"], value);

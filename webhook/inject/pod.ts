@@ -1,6 +1,6 @@
 /**
- * Returns the operations that make a pod a member of its group. Pure, except for the context's random numbers and
- * clock.
+ * Computes the JSON Patch that makes a pod a member of its group. The code is pure, except for the random numbers and
+ * the clock in `InjectContext`.
  */
 import { LABEL, PREFIX } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
@@ -41,8 +41,8 @@ export function injectPod(value: unknown, context: InjectContext): InjectResult 
   const pod = asObject(value) ?? {};
   const annotations = stringMap(at(pod, "metadata", "annotations"));
   const labels = stringMap(at(pod, "metadata", "labels"));
-  if (!isAsked(annotations, labels)) return skip("not-annotated");
-  // A mirror pod is the kubelet's report of a static pod. It runs already and cannot be changed.
+  if (!optsIn(annotations, labels)) return skip("not-annotated");
+  // A mirror pod only represents a static pod in the API. A patch would not change the pod that the kubelet runs.
   if (annotations["kubernetes.io/config.mirror"] !== undefined) return skip("mirror-pod");
 
   const { settings, errors, warnings } = parseSettings(annotations, labels, context.config.forbidden);
@@ -84,7 +84,7 @@ function inject(view: PodView, warnings: string[]): readonly Operation[] {
  * Whether the object opts in to redis-ha: it has the group label, the role label, or any `redis-ha.io/` annotation. A
  * mistyped annotation counts too. Otherwise a typo would silently start a Redis without failover.
  */
-export function isAsked(annotations: Readonly<Record<string, string>>, labels: Readonly<Record<string, string>>): boolean {
+export function optsIn(annotations: Readonly<Record<string, string>>, labels: Readonly<Record<string, string>>): boolean {
   return (
     Object.keys(annotations).some((key) => key.startsWith(PREFIX)) ||
     [LABEL.cluster, LABEL.role].some((key) => labels[key] !== undefined)

@@ -5,7 +5,7 @@ import { DEFAULT_GRACE_S } from "./env.ts";
 import type { Patch } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
-/** In seconds. With a shorter grace period, a master may not have time to hand its role over to a replica. */
+/** With a grace period below this many seconds, a master may not have time to hand its role over to a replica. */
 const SHORT_GRACE_S = 10;
 
 /** The probes of a Redis container without TLS, by their field names. */
@@ -40,7 +40,7 @@ export function injectProbes({ target, settings }: PodView, patch: Patch, warnin
 }
 
 /**
- * The least timeoutSeconds of the user's startup and liveness exec probes. On a busy node the default of 1 s is too
+ * The minimum timeoutSeconds for the user's startup and liveness exec probes. On a busy node, the default of 1 s is too
  * short.
  */
 const COMMAND_TIMEOUT_S = 5;

@@ -4,7 +4,7 @@ const QUANTITY = /^\+?(\d{1,30}(?:\.\d{0,30})?|\.\d{1,30})(?:([KMGTPE])i|[eE]([-
 const DECIMAL: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
 const BINARY = "KMGTPE";
 
-/** The value of a quantity such as "250m", 0.25 or "1Gi", in thousandths. NaN: it is no quantity. */
+/** Returns a quantity such as "250m", 0.25 or "1Gi" in thousandths, or NaN if the input is not a quantity. */
 export function thousandths(quantity: unknown): number {
   const match = typeof quantity === "string" || typeof quantity === "number" ? QUANTITY.exec(String(quantity)) : null;
   if (match === null) return Number.NaN;

@@ -1,4 +1,7 @@
-/** The user's Redis container: wraps its command, adds variables and mounts, and sets the terminationMessagePolicy. */
+/**
+ * Patches the user's Redis container. Wraps its command, adds environment variables and mounts, and sets the
+ * terminationMessagePolicy.
+ */
 import { ENV, INJECTED } from "../../model/names.ts";
 import { asString, covers, field, type JsonObject, named, strings } from "../json.ts";
 import { groupEnv, injectEnv } from "./env.ts";

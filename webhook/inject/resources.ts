@@ -5,12 +5,12 @@
 import { asObject, at, field, type JsonObject, objects } from "../json.ts";
 import { thousandths } from "./quantity.ts";
 
-/** The least CPU limit with which the boot container and a sentinel work well, in thousandths of a CPU. */
+/** The minimum CPU limit with which the boot container and a sentinel work well, in millicores. */
 const LEAST_CPU_LIMIT = 100;
 
 /**
- * The resources of one injected container.
- * @param configured the resources from the flag of the installation
+ * Returns the resources of one injected container.
+ * @param configured the value of `--boot-resources` or `--sentinel-resources`
  * @param wanted the annotation `injected-resources`. Requests and limits get the same values, because a LimitRange may
  * limit their ratio
  */

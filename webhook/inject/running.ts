@@ -5,7 +5,7 @@
  */
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { at, type JsonObject, stringMap } from "../json.ts";
-import { isAsked } from "./pod.ts";
+import { optsIn } from "./pod.ts";
 
 type StringMap = Readonly<Record<string, string>>;
 
@@ -27,13 +27,17 @@ const roleOf = ({ annotations, labels }: Template): string | undefined => annota
 function changeOf(old: JsonObject | undefined, next: JsonObject): { before: Template; after: Template } | undefined {
   if (old === undefined || at(old, "spec", "replicas") === 0) return undefined;
   const before = templateOf(old, "spec", "template");
-  return isAsked(before.annotations, before.labels) ? { before, after: templateOf(next) } : undefined;
+  return optsIn(before.annotations, before.labels) ? { before, after: templateOf(next) } : undefined;
 }
 
 const ADVICE =
   "so a roll-out cannot change a running group. If its data is on volumes or not needed, scale to 0 first. Otherwise see";
 
-/** @param next the pod that the workload would create now */
+/**
+ * Returns an error message for each change that a roll-out cannot apply.
+ * @param old the workload before the change
+ * @param next the pod that the workload would create after the change
+ */
 export function checkRunning(old: JsonObject | undefined, next: JsonObject): string[] {
   const change = changeOf(old, next);
   if (change === undefined) return [];
@@ -42,8 +46,9 @@ export function checkRunning(old: JsonObject | undefined, next: JsonObject): str
 }
 
 /**
- * Refuses a change to another group or to the role sentinel: the new pods would start empty, and the data would be lost
- * when the old pods end. A workload that leaves redis-ha is checked by manifests/base/admission-policy.yaml.
+ * Refuses an update that moves the workload into a different group, or gives its pods the role sentinel. The new pods
+ * would start empty, so the data would be lost when the old pods end.
+ * A workload that leaves redis-ha is checked by manifests/base/admission-policy.yaml.
  */
 function membership(before: Template, after: Template): string[] {
   const [from, to] = [clusterOf(before), clusterOf(after)];
@@ -83,4 +88,4 @@ function masterName(before: Template, after: Template): string[] {
 
 const isOpen = ({ annotations }: Template): boolean => annotations[ANNOTATION.auth] === "none";
 const isSameGroup = (before: Template, after: Template): boolean =>
-  isAsked(after.annotations, after.labels) && clusterOf(before) === clusterOf(after);
+  optsIn(after.annotations, after.labels) && clusterOf(before) === clusterOf(after);

@@ -25,8 +25,8 @@ export function bootSecurity(pod: JsonObject): JsonObject {
 
 /**
  * Gives the sentinel a numeric user ID, because runAsNonRoot refuses an image that starts as root or as a named user.
- * The ID comes from the Redis container or the pod. If that ID is missing or 0, `--sentinel-user` decides. Any ID
- * works, because /redis-ha/sentinel is world-writable.
+ * The ID comes from the Redis container or the pod. If that ID is missing or 0, the webhook's flag `--sentinel-user`
+ * sets the ID or leaves it to the platform. Any ID works, because /redis-ha/sentinel is world-writable.
  */
 export function sentinelSecurity(view: PodView): JsonObject {
   const own = asNumber(at(view.target.object, "securityContext", "runAsUser"));

@@ -1,4 +1,4 @@
-/** The sentinel: a native sidecar of a server, or the pod's own container for role sentinel. */
+/** Adds Sentinel to a pod as a native sidecar. With the role `sentinel`, the user's own container runs Sentinel. */
 import { INJECTED, SENTINEL_PORT } from "../../model/names.ts";
 import { field, type JsonObject, strings } from "../json.ts";
 import { groupEnv, injectEnv } from "./env.ts";
@@ -23,7 +23,7 @@ export function sentinelSidecar(view: PodView): JsonObject {
   const pullPolicy = field(target.object, "imagePullPolicy");
   return {
     name: INJECTED.sentinelContainer,
-    // The server's image is on the node already and has Sentinel.
+    // The server's image includes Sentinel, so the node needs no additional image.
     image: field(target.object, "image") ?? "",
     ...(pullPolicy === undefined ? {} : { imagePullPolicy: pullPolicy }),
     restartPolicy: "Always",

@@ -5,7 +5,7 @@
 import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 import { asObject, asString, at, field, type JsonObject, objects, stringMap } from "../json.ts";
 import type { Patch } from "./patch.ts";
-import { isAsked } from "./pod.ts";
+import { optsIn } from "./pod.ts";
 import { chooseContainer } from "./server-container.ts";
 
 export interface Shape {
@@ -16,6 +16,7 @@ export interface Shape {
 }
 
 /**
+ * Checks a workload. Returns the errors, the warnings, and a function that adds the needed changes to a patch.
  * @param pod the pod that the workload would create
  * @param old the workload before an update
  */
@@ -68,7 +69,7 @@ function mayRunPlainPod(old: JsonObject | undefined): boolean {
   if (at(old, "spec", "replicas") !== 1 || count("replicas") === 0) return false;
   const maps = (name: string) => stringMap(at(old, "spec", "template", "metadata", name));
   const isStatusStale = count("observedGeneration") < Number(at(old, "metadata", "generation") ?? 0);
-  return !isAsked(maps("annotations"), maps("labels")) || isStatusStale || count("updatedReplicas") < count("replicas");
+  return !optsIn(maps("annotations"), maps("labels")) || isStatusStale || count("updatedReplicas") < count("replicas");
 }
 
 const settingsOf = (pod: JsonObject): GroupSettings => {
@@ -80,7 +81,7 @@ const isClaim = ({ object }: { readonly object: JsonObject }): boolean => field(
 
 /**
  * Returns the names of the PersistentVolumeClaim volumes that the Redis container mounts as a shared, writable folder.
- * With `subPathExpr` each pod has its own folder.
+ * A mount with `subPathExpr` does not count, because it can give each pod its own folder.
  */
 function sharedClaims(pod: JsonObject, settings: GroupSettings): string[] {
   const target = chooseContainer(pod, settings);

@@ -19,8 +19,8 @@ const ANTI_AFFINITY = ["spec", "affinity", "podAntiAffinity"] as const;
 
 export function injectSpread(view: PodView, patch: Patch, warnings: string[]): void {
   const { pod, settings, annotations, fresh } = view;
-  // Change nothing on a reinvocation in the same request. In any other pod, spread settings of redis-ha need an update:
-  // they were copied from a running pod, and may select another group.
+  // On a reinvocation in the same request, the webhook has already added its spread settings. If a pod has these
+  // settings on the first call, they were copied from a running pod. They may select another group, so update them.
   const ours = isOurSpread(pod);
   if (ours && !fresh) return;
   const hasSpread = (asArray(at(pod, ...CONSTRAINTS)) ?? []).length > 0 || asObject(at(pod, ...ANTI_AFFINITY)) !== undefined;
@@ -44,9 +44,9 @@ export function injectSpread(view: PodView, patch: Patch, warnings: string[]): v
 }
 
 /**
- * Selects the group's servers, or its sentinels. In a Deployment it selects only pods with the same template hash, so
- * that old pods do not affect a roll-out. The roles master and replica omit the hash, because their pods belong to
- * different Deployments. A StatefulSet needs no hash: its roll-out adds no extra pods.
+ * Selects the group's Redis pods or its sentinels. In a Deployment, the template hash must match too, so that old pods
+ * do not affect a roll-out. The hash is not used for the roles master and replica, whose pods belong to different
+ * Deployments. A StatefulSet needs no hash: its roll-out adds no extra pods.
  */
 function selectorOf({ settings, redis, labels }: PodView): JsonObject {
   const matchLabels = { [LABEL.cluster]: settings.cluster, [redis ? LABEL.redis : LABEL.sentinel]: "true" };

@@ -1,13 +1,13 @@
 /**
- * Removes unneeded Secret volumes from a pod whose spec was copied from an injected pod. Otherwise the copy could get
- * the private key of another group. It would also fail to start once that TLS Secret is deleted.
+ * Removes unneeded Secret volumes from a pod whose spec was copied from an injected pod. Otherwise the new pod could
+ * mount another group's TLS Secret with its private key. The pod would also fail to start once that Secret is deleted.
  */
 import { INJECTED } from "../../model/names.ts";
 import { at, field, objects } from "../json.ts";
 import type { Patch } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
-/** Call this after the other steps, because it changes the indexes of volumes and mounts. */
+/** This function must run after the other injection steps, because it changes the indexes of volumes and mounts. */
 export function removeStaleSecrets({ pod, settings, target, fresh }: PodView, patch: Patch): void {
   if (!fresh) return;
   /** for each volume that the settings do not need: the path of its injected mount */

@@ -5,12 +5,12 @@ import type { InjectConfig } from "../config.ts";
 import { asString, at, field, type JsonObject, named, parseAnnotation, stringMap, strings } from "../json.ts";
 
 export interface InjectContext {
-  /** the request's namespace: a pod that a controller creates does not have it yet */
+  /** the namespace of the request; a pod that a controller creates has no `metadata.namespace` yet */
   readonly namespace: string;
   readonly config: InjectConfig;
-  /** from 0 (inclusive) to 1 (exclusive), like Math.random */
+  /** returns a number from 0 (inclusive) to 1 (exclusive), like Math.random */
   readonly random: () => number;
-  /** ms since 1970 */
+  /** returns the current time, in ms since 1970 */
   readonly now: () => number;
 }
 
@@ -20,7 +20,7 @@ export interface PodView {
   readonly labels: Readonly<Record<string, string>>;
   readonly settings: GroupSettings;
   readonly context: InjectContext;
-  /** the container that runs Redis, or Sentinel for role sentinel */
+  /** the user's container that runs Redis; in a pod with the role `sentinel`, it runs Sentinel */
   readonly target: { readonly index: number; readonly object: JsonObject };
   /** whether the pod runs a Redis server (every role but sentinel) */
   readonly redis: boolean;
@@ -58,8 +58,9 @@ function statusTime(status: string | undefined): number | undefined {
 }
 
 /**
- * Whether the container's `command` or `args` already contain this script. This check keeps a second call of the
- * webhook from wrapping the command again. The script is in `args` if another webhook has added its own wrapper.
+ * Whether the container's `command` or `args` already contain `script`, the path of a boot script. This check keeps a
+ * second call of the webhook from wrapping the command again. The path is in `args` if another webhook has added its
+ * own wrapper.
  */
 export function containsScript(container: JsonObject, script: string): boolean {
   const words = [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])];

@@ -12,7 +12,7 @@ const SHARED: JsonObject = { name: INJECTED.volume, emptyDir: {} };
 
 /**
  * The volume that gives the sentinel its slot, the number from which it derives its ID. An environment variable would
- * not work: the handlers assign the slot after the pod has started, and the kubelet updates only files.
+ * not work: the handlers assign the slot after the pod has started, and a variable cannot change then.
  */
 const POD_INFO: JsonObject = {
   name: INJECTED.podInfoVolume,
@@ -71,7 +71,8 @@ export function sentinelMounts(view: PodView): JsonObject[] {
 }
 
 /**
- * Adds each mount unless the container has a mount at this path. The user may mount the same volume in other places.
+ * Adds each wanted mount, unless the container already has a mount with the same `mountPath`. The user may mount the
+ * same volume at other paths too.
  */
 export function injectMounts(patch: Patch, container: JsonObject, path: Path, wanted: readonly JsonObject[]): void {
   const list = field(container, "volumeMounts");

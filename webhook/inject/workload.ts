@@ -7,7 +7,7 @@ import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { asObject, asString, at, field, type JsonObject, objects, stringMap } from "../json.ts";
 import { checkImages } from "./image-change.ts";
 import { Patch } from "./patch.ts";
-import { type InjectContext, type InjectResult, injectPod, isAsked } from "./pod.ts";
+import { type InjectContext, type InjectResult, injectPod, optsIn } from "./pod.ts";
 import { checkRunning } from "./running.ts";
 import { shapeOf } from "./shape.ts";
 
@@ -26,7 +26,7 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
   const template = mapsOf(at(workload, ...TEMPLATE));
   const own = mapsOf(at(workload, "metadata"));
   const old = asObject(context.oldObject);
-  if (!isAsked(own.annotations, own.labels) && !isAsked(template.annotations, template.labels)) {
+  if (!optsIn(own.annotations, own.labels) && !optsIn(template.annotations, template.labels)) {
     const errors = checkRunning(old, templatePod(workload, {}, []));
     return errors.length === 0 ? skip("not-annotated") : { ...skip("not-annotated"), errors };
   }
@@ -57,7 +57,7 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
     warnings.push("redis-ha: this object had errors before this change, and still has them. Its new pods will be refused");
 
   const patch = new Patch();
-  // The API server refuses a workload without a pod template, so the webhook does not need to.
+  // Return no error for a missing pod template. The API server itself refuses such a workload.
   if (asObject(at(workload, "spec", "template")) === undefined) return unchanged(warnings, pod.auditAnnotations);
   if (asObject(at(workload, ...TEMPLATE)) === undefined && Object.keys(copied).length > 0)
     patch.set(["spec", "template"], {}, "metadata", {});
@@ -142,7 +142,7 @@ function templatePod(workload: JsonObject, copied: StringMap, removed: readonly 
 /** Returns the workload's unknown redis-ha annotations, such as typos. They are checked, but not copied. */
 function unknownOf(workload: JsonObject): StringMap {
   const { annotations } = mapsOf(at(workload, "metadata"));
-  return Object.fromEntries(Object.entries(annotations).filter(([key]) => isAsked({ [key]: "" }, {}) && !SETTINGS.includes(key)));
+  return Object.fromEntries(Object.entries(annotations).filter(([key]) => optsIn({ [key]: "" }, {}) && !SETTINGS.includes(key)));
 }
 
 function errorsOf(workload: JsonObject, context: InjectContext): string[] {

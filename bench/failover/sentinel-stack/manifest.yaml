@@ -1,4 +1,5 @@
-# Bare Sentinel, and a haproxy in front. sentinel-stack.ts fills in the password, the image and the node of haproxy.
+# Runs Redis and Sentinel without redis-ha, and a haproxy in front of Redis. sentinel-stack.ts fills in the password,
+# the Redis image, and the node on which haproxy runs.
 apiVersion: v1
 kind: Service
 metadata: { name: redis-0 }

@@ -7,11 +7,11 @@ import { limitWrites } from "../../../test/cluster/containers.ts";
 import { guardLines, LONG_SCRIPT, untilArmed } from "../../../test/e2e/lib/guard.ts";
 import { say, waitUntil } from "../../../test/e2e/lib/wait.ts";
 import type { Faults, MatrixFault, Scene } from "../fault.ts";
-import { masterPid, nameOf, seconds } from "./steps.ts";
+import { nameOf, seconds, victimPid } from "./steps.ts";
 
 const REPLY_MS = 14_000;
 const LOOPS = 7;
-/** A script that writes a value of 250 MB. It is not replicated, so that the machine needs the memory only once. */
+/** A Lua script that writes a value of 250 MB. The write is not replicated, so only the master needs the memory. */
 const FILL = "redis.set_repl(redis.REPL_NONE) return redis.call('setrange', KEYS[1], '250000000', 'x')";
 const LARGE_KEYS = Array.from({ length: 20 }, (_, at) => `large:${at}`);
 const DISK_BYTES_PER_S = 100_000;
@@ -81,7 +81,7 @@ export const BUSY: Faults = {
     await send(scene, "UNLINK", ...LARGE_KEYS);
   }),
   "slow-disk": busy("an fsync of the append-only file takes 8 s", async (scene) => {
-    const pid = await masterPid(scene);
+    const pid = await victimPid(scene);
     await send(scene, "CONFIG", "SET", "appendonly", "yes", "appendfsync", "always");
     await untilSaved(scene);
     limitWrites(pid, DISK_BYTES_PER_S);

@@ -8,7 +8,7 @@ import { giveNext, signalDaemon } from "../../../test/cluster/cluster.ts";
 import { SYSTEM } from "../../../test/e2e/lib/k8s.ts";
 import { waitUntil } from "../../../test/e2e/lib/wait.ts";
 import type { Faults, MatrixFault, Scene } from "../fault.ts";
-import { handlerPids, kill, masterPid, ofBenchmark, seconds, untilAnotherMaster } from "./steps.ts";
+import { handlerPids, kill, ofBenchmark, seconds, untilAnotherMaster, victimPid } from "./steps.ts";
 
 const MIB = Buffer.alloc(2 ** 20, "x");
 /** The time from the master's death to the second fault, in ms. A failover is under way then. */
@@ -92,7 +92,7 @@ async function reuseAddress(scene: Scene): Promise<void> {
  * path under /proc/PID again.
  */
 async function fillDisk(scene: Scene): Promise<void> {
-  const disk = async (): Promise<string> => `/proc/${await masterPid(scene)}/root/data`;
+  const disk = async (): Promise<string> => `/proc/${await victimPid(scene)}/root/data`;
   const folder = await disk();
   const full = `${folder}/full`;
   try {
@@ -119,7 +119,7 @@ function apiStopped(time: number, during: boolean): MatrixFault {
       const server = (signal: NodeJS.Signals): void =>
         signalDaemon("control-plane", "kube-apiserver", signal, { name: scene.stack.cluster });
       if (during) {
-        kill(await masterPid(scene));
+        kill(await victimPid(scene));
         await sleep(DURING_MS);
       }
       server("SIGSTOP");
@@ -153,7 +153,7 @@ export const CLUSTER: Faults = {
     allowed: "death",
     act: async (scene) => {
       const [leading = 0] = await handlerPids(scene);
-      kill(await masterPid(scene), leading);
+      kill(await victimPid(scene), leading);
       await untilAnotherMaster(scene);
     },
   },
@@ -162,7 +162,7 @@ export const CLUSTER: Faults = {
     allowed: "death",
     act: async (scene) => {
       const handlers = await handlerPids(scene);
-      kill(await masterPid(scene));
+      kill(await victimPid(scene));
       await sleep(DURING_MS);
       kill(...handlers);
       await untilAnotherMaster(scene);
@@ -174,7 +174,7 @@ export const CLUSTER: Faults = {
     varies: true,
     act: async (scene) => {
       const { k8s } = scene.stack;
-      const pid = await masterPid(scene);
+      const pid = await victimPid(scene);
       await k8s.kubectl(["-n", SYSTEM, "rollout", "restart", "deployment/redis-ha-handlers"]);
       const later = 1 + (scene.run % 4);
       await seconds(later);

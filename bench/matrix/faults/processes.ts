@@ -1,4 +1,4 @@
-/** Faults of the processes of the master and the sentinels. */
+/** Defines the faults that kill or stop the master's Redis process or the Sentinel processes. */
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { masterServiceName, REQUEST } from "../../../model/names.ts";
@@ -8,10 +8,10 @@ import { leader } from "../../../test/e2e/lib/handlers.ts";
 import { stopAt } from "../../../test/e2e/lib/stop-at.ts";
 import { waitUntil } from "../../../test/e2e/lib/wait.ts";
 import type { Faults, MatrixFault, Scene } from "../fault.ts";
-import { kill, masterPid, nameOf, ofBenchmark, others, seconds, sentinelPid, signalRedis, untilAnotherMaster } from "./steps.ts";
+import { kill, nameOf, ofBenchmark, others, seconds, sentinelPid, signalRedis, untilAnotherMaster, victimPid } from "./steps.ts";
 
 const MEMORY_LIMIT = 64 * 2 ** 20;
-/** A script that allocates memory until it is killed. It replicates nothing. */
+/** A Lua script that allocates memory until the kernel kills Redis. It sends nothing to the replicas. */
 const FILL_MEMORY = "local t = {} for i = 1, 1000000 do t[i] = string.rep('x', 1048576) .. i end return #t";
 /**
  * The steps of a hand-over, in order. The first run kills the master at the first step, the second run at the second
@@ -34,7 +34,7 @@ async function containerId({ stack, pod }: Scene): Promise<string> {
 }
 
 /**
- * Waits until the kubelet reports the end of this container, and checks that the kernel's OOM killer has run. The exit
+ * Waits until the kubelet reports the end of `container`, and checks that the kernel's OOM killer has run. The exit
  * code alone is no proof, because kill -9 gives the same code.
  * @param kills the kernel's count of OOM kills before the fault
  */
@@ -90,7 +90,7 @@ function tilted(count: number): MatrixFault {
     act: async (scene) => {
       const pods = [...(await others(scene)).map(nameOf), scene.pod].slice(0, count);
       const sentinels = await Promise.all(pods.map(async (pod) => await sentinelPid(scene, pod)));
-      const master = await masterPid(scene);
+      const master = await victimPid(scene);
       for (const pid of sentinels) process.kill(pid, "SIGSTOP");
       try {
         await seconds(3);
@@ -146,7 +146,7 @@ export const PROCESSES: Faults = {
       // Kill the sentinel of a different pod in each run, to test that the failover works whichever sentinel is dead.
       const pods = [...(await others(scene)).map(nameOf), scene.pod];
       const pod = pods[scene.run % pods.length] ?? "";
-      kill(await masterPid(scene), await sentinelPid(scene, pod));
+      kill(await victimPid(scene), await sentinelPid(scene, pod));
       scene.note(`the sentinel of ${pod === scene.pod ? "the master's own pod" : "another pod"}`);
       await untilAnotherMaster(scene);
     },
@@ -157,7 +157,7 @@ export const PROCESSES: Faults = {
     varies: true,
     act: async (scene) => {
       const { stack, run, note } = scene;
-      const pid = await masterPid(scene);
+      const pid = await victimPid(scene);
       const step = HANDOVER_STEPS[run % HANDOVER_STEPS.length] ?? "";
       const breakpoint = await stopAt(stack.k8s, await leader(stack.k8s), { kind: "handover", step });
       try {

@@ -40,8 +40,11 @@ export function ofBenchmark(name: string, allowed: Allowed): MatrixFault {
   };
 }
 
-/** The process ID of the master's Redis. Look it up before the fault, so that the kill is not delayed. */
-export async function masterPid({ stack, pod }: Scene): Promise<number> {
+/**
+ * Returns the process ID of Redis in `scene.pod`, the pod that was the master before the fault. The lookup takes time.
+ * A caller that must kill Redis at an exact moment should get the ID in advance.
+ */
+export async function victimPid({ stack, pod }: Scene): Promise<number> {
   return await containerPid(stack.namespace, pod, "redis", { name: stack.cluster });
 }
 
@@ -49,12 +52,12 @@ export async function signalRedis({ stack }: Scene, pod: string, name: NodeJS.Si
   await signal(stack.k8s, stack.namespace, pod, "redis", name);
 }
 
-/** The process of a pod's sentinel. */
+/** Returns the process ID of a pod's sentinel. */
 export async function sentinelPid({ stack }: Scene, pod: string): Promise<number> {
   return await containerPid(stack.namespace, pod, INJECTED.sentinelContainer, { name: stack.cluster });
 }
 
-/** The group's other pods. */
+/** Returns the group's pods, except the pod that was the master before the fault. */
 export async function others({ stack, pod }: Scene): Promise<Pod[]> {
   return (await stack.group.pods()).filter(({ metadata }) => metadata?.name !== pod);
 }

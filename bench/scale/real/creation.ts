@@ -13,7 +13,7 @@ import { createGroup, PODS } from "./workloads.ts";
 const NAMESPACE = "default";
 const LOOK_MS = 5000;
 
-/** @param waitS how long to wait until all pods are Ready. The counts are reported in any case. */
+/** @param waitS the maximum wait for all pods to become Ready, in seconds. Results are recorded after a timeout too. */
 export async function measureCreation(results: Results, k8s: K8s, groups: number, waitS: number): Promise<void> {
   const list = async <T>(path: string): Promise<T[]> => (await k8s.kube.list<T>(path, { timeoutMs: 60_000 })).items;
   const from = Date.now();

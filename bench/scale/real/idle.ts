@@ -1,4 +1,4 @@
-/** The CPU time of real containers while no client sends commands. */
+/** Measures the CPU use of real containers while no client sends commands. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { handlerPods } from "../../../cli/handlers.ts";
 import { PATH } from "../../../kube/paths.ts";

@@ -19,8 +19,8 @@ export async function createGroup({ kube }: K8s, namespace: string, name: string
 }
 
 /**
- * Creates a group that never gets a master. To block the group, first creates its master Service with the type
- * ExternalName, which redis-ha cannot use.
+ * Creates a group that never gets a master. The function first creates an ExternalName Service with the name of the
+ * master Service. redis-ha cannot use a Service of that type, so the group waits.
  */
 export async function createWaitingGroup(k8s: K8s, namespace: string, name: string): Promise<void> {
   const spec = { type: "ExternalName", externalName: "nowhere.invalid" };

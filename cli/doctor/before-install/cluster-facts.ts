@@ -1,4 +1,4 @@
-/** Reads what an installation needs from the cluster. It changes nothing. */
+/** Reads the facts that show whether redis-ha can be installed in the cluster. Changes nothing. */
 import type { Kube } from "../../../kube/client.ts";
 import { isNotFound } from "../../../kube/error.ts";
 import type { KubeObject } from "../../../kube/types.ts";
@@ -7,9 +7,9 @@ import { apiRootOf, pluralOf } from "../../install/manifests.ts";
 import { readProxy } from "../proxy.ts";
 import { type Right, rightsToInstall } from "./install-plan.ts";
 
-/** A part that could not be read is undefined, and `unread` says why. */
+/** A field that could not be read is undefined, and `unread` says why. */
 export interface ClusterFacts {
-  /** `v1.37.2` */
+  /** the version of the API server, such as `v1.37.2` */
   readonly kubernetes: string;
   readonly nodes: readonly { readonly name: string; readonly kubelet: string }[] | undefined;
   /** the resource kinds that redis-ha installs but the API server does not support */
@@ -28,7 +28,7 @@ const messageOf = (error: unknown): string => (error instanceof Error ? error.me
 
 /**
  * Reads the facts for an installation of `objects`.
- * @throws Problem if the API server does not even tell its version
+ * @throws Problem if the API server does not return its version
  */
 export async function readCluster(kube: Kube, objects: readonly KubeObject[]): Promise<ClusterFacts> {
   const { gitVersion } = await kube.get<{ gitVersion: string }>("/version").catch((error: unknown) => {

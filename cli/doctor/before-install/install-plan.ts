@@ -1,4 +1,6 @@
-/** What an installation creates, which rights it grants, and which rights it needs. Pure. */
+/**
+ * Lists the objects that an installation creates, the rights that it grants, and the rights needed to install. Pure.
+ */
 import type { Deployment, KubeObject } from "../../../kube/types.ts";
 import { BOOT_IMAGE_VARIABLE, pluralOf } from "../../install/manifests.ts";
 
@@ -19,7 +21,10 @@ interface Rule {
 /** A rule that a ServiceAccount gets. Without a namespace, it applies to the whole cluster. */
 export interface Grant extends Rule {
   readonly account: string;
-  /** true: the rule applies only in namespaces with a group. The account binds the role there at runtime (ADR 0090) */
+  /**
+   * Whether the rule applies only in namespaces that have a Redis group. The ServiceAccount binds the role in those
+   * namespaces at runtime (ADR 0090).
+   */
   readonly withGroups?: boolean;
   readonly namespace: string | undefined;
 }

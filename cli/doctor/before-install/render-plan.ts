@@ -4,7 +4,7 @@ import { findingLines } from "../examine.ts";
 import type { Grant, InstallPlan } from "./install-plan.ts";
 import type { Verdict } from "./requirement-checks.ts";
 
-/** The objects, the images and the rights of the installation. */
+/** Returns the lines that list the objects, the images and the rights of the installation. */
 export function renderPlan({ objects, images, grants }: InstallPlan, colors: Colors): string[] {
   const section = (title: string, lines: readonly string[]): string[] => [
     colors.bold(title),
@@ -32,7 +32,7 @@ const rowOf = ({ resources, resourceNames, verbs }: Grant): string[] => [
   verbs.join(", "),
 ];
 
-/** The result of each check, and a last line with the conclusion. */
+/** Returns the lines with the result of each check, followed by a line with the conclusion. */
 export function renderVerdict({ passed, findings }: Verdict, unread: readonly string[], colors: Colors): string[] {
   return [
     ...passed.map((what) => `${colors.green("ok")}: ${what}`),

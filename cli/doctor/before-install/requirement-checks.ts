@@ -12,8 +12,8 @@ export interface Verdict {
 }
 
 /**
- * A check returns its findings, or a sentence if the cluster passes. It returns an empty list if the facts that it
- * needs could not be read.
+ * A check returns its findings, or a success message if the cluster passes. An empty list means that the check has
+ * nothing to report, for example because its facts could not be read.
  */
 type Check = (facts: ClusterFacts, plan: InstallPlan) => Finding[] | string;
 

@@ -12,7 +12,7 @@ import { followCallbacks, report, runStep } from "./steps.ts";
 import { Connection } from "./tls-connection.ts";
 import { tlsOptions } from "./tls-options.ts";
 
-/** How often to forget the budgets of namespaces without connections, in ms. */
+/** The interval at which the unused CPU budgets of namespaces are deleted, in ms. */
 const FORGET_MS = 60_000;
 
 /** The TLS options of each `Identity` (a group's certificates), by ID. The certificates are parsed on first use. */

@@ -1,7 +1,7 @@
 /**
- * Reports each step of the TLS process to the handlers, so that they can blame a namespace if the process fails. A step
- * is one synchronous piece of work for one namespace. The message `enter` is written before the step begins, so the
- * handlers know the namespace even if the step never ends.
+ * Reports each step of the TLS child process to the handlers. A step is one synchronous piece of work for one
+ * namespace. The message `enter` is sent before the step begins. If the child process then hangs or crashes, the
+ * handlers know which namespace it was working for.
  */
 import { createHook, executionAsyncResource } from "node:async_hooks";
 import { writeSync } from "node:fs";

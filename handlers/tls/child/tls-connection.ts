@@ -1,4 +1,4 @@
-/** The TLS process's side of a connection. It sends the decrypted bytes and any error to the handlers. */
+/** Runs one connection inside the TLS child process. Sends the decrypted bytes and any error to the handlers. */
 import type { ConnectionOptions } from "node:tls";
 import { SHORTEST_WAIT_MS } from "../../observe/charged-socket.ts";
 import type { CpuBudget } from "../../observe/cpu-budget.ts";
@@ -7,8 +7,8 @@ import { report } from "./steps.ts";
 import { type ChargedTlsSocket, connectChargedTls } from "./tls-socket.ts";
 
 /**
- * Flow control: after forwarding WINDOW.bytes, a connection stops reading until the handlers ask for more. Each message
- * costs an extra WINDOW.perMessage bytes, so that a server cannot flood the handlers with one-byte TLS records.
+ * After a connection has forwarded WINDOW.bytes, it stops reading until the handlers ask for more. Each forwarded
+ * message counts as its size plus WINDOW.perMessage. So a server cannot flood the handlers with one-byte TLS records.
  */
 const WINDOW = { bytes: 16 * 1024, perMessage: 128 } as const;
 

@@ -7,13 +7,13 @@ import { constants } from "node:crypto";
 import { type ConnectionOptions, checkServerIdentity, createSecureContext, DEFAULT_CIPHERS } from "node:tls";
 import type { TlsMaterial } from "../messages.ts";
 
-/** No DHE: the server chooses the prime, and a large prime would block this process for a second. */
+/** Excludes the DHE ciphers. The server chooses their prime, and a large prime would block Node for a second. */
 const CIPHERS = `${DEFAULT_CIPHERS}:!DHE`;
 
 /** @param names the server's certificate must be valid for one of these names; the first name is sent as SNI */
 export function tlsOptions(material: TlsMaterial, names: readonly [string, ...string[]]): ConnectionOptions {
-  // The certificate is presented only if the server asks for it (tls-auth-clients yes or optional in the user's
-  // configuration).
+  // The handlers present their client certificate only if the server asks for it. The server asks if the user's
+  // configuration sets tls-auth-clients to yes or optional.
   const pem = {
     ca: material.authority,
     ...(material.certificate === undefined ? {} : { cert: material.certificate }),

@@ -1,4 +1,4 @@
-/** A TLS connection to a tenant's server. Only the TLS process opens such connections. */
+/** Opens TLS connections to a tenant's servers. This code runs in the TLS process, a child process of the handlers. */
 import { Duplex } from "node:stream";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { HandshakeCheck } from "../../../certs/handshake-check.ts";
@@ -24,7 +24,8 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
     // Drop bytes that arrive after `socket.end()`. OpenSSL might write a response to them, which would fail an
     // assertion in Node (js_stream_socket.js) and end the process.
     if (socket.destroyed || socket.writableEnded) return;
-    // Emit the bytes directly. `push` could defer the decryption until after the CPU time has been measured.
+    // `connectCharged` measures the CPU time of its callback, so OpenSSL must decrypt the bytes during that callback.
+    // `encrypted.emit` delivers them at once, whereas `encrypted.push` could buffer them.
     encrypted.emit("data", bytes);
   };
   const tcp = connectCharged(peer, (bytes) => {

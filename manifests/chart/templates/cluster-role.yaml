@@ -15,7 +15,7 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [list, watch]
-  # redis-ha closes the connections to a former master when its address has left the master Service's endpoints.
+  # redis-ha disconnects the clients of a former master after that pod has left the master Service's endpoints.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list, watch]

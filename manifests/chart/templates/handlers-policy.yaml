@@ -260,7 +260,7 @@ spec:
       reason: Forbidden
       message: The handlers of redis-ha cannot give a Service more than 100 ports.
     # Refuse the labels and annotations of other programs. With these keys, an attacker could make Helm, Argo CD or
-    # external-dns act on an object with their own rights.
+    # external-dns use that program's rights to act on an object.
     - expression: variables.foreignKeys.size() == 0
       reason: Forbidden
       messageExpression: >-

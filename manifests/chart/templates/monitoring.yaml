@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
 {{- if .Values.monitoring.enabled }}
-# A ServiceMonitor would not work: the webhook's Service lacks the metrics port, and unready pods must be scraped too.
+# A ServiceMonitor would not work, because no Service exposes the metrics port.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

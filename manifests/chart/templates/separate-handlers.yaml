@@ -142,7 +142,7 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate:
-      # A replica must manage the groups during an update.
+      # At least one pod must manage the groups during an update.
       maxSurge: 1
       maxUnavailable: 0
   template:
@@ -168,9 +168,9 @@ spec:
       nodeSelector:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      # Otherwise Kubernetes sets an environment variable for each Service, such as REDIS_HA_WEBHOOK_PORT.
+      # Service links would add an environment variable for each Service, such as REDIS_HA_WEBHOOK_PORT.
       enableServiceLinks: false
-      # Covers 5 s of preStop and the actions in progress.
+      # This period covers 5 s of preStop and the actions in progress.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -289,7 +289,7 @@ metadata:
     app.kubernetes.io/name: redis-ha
 spec:
   maxUnavailable: 1
-  # An unhealthy replica must not block a drain.
+  # An unhealthy pod must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

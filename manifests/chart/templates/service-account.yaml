@@ -1,5 +1,5 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# For the handlers.
+# The handlers use this ServiceAccount.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
-# The rights of the webhook: to renew its own certificates and the caBundle. It cannot read groups, Secrets of users or
-# pods. With cert-manager it needs no rights at all.
+# These permissions let the webhook renew its own certificates and the caBundle. It cannot read pods or any other
+# Secret. With cert-manager, the webhook needs no permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -43,7 +43,7 @@ rules:
     resources: [secrets]
     resourceNames: [redis-ha-webhook-tls]
     verbs: [get, list, watch, patch]
-  # Events about the Secret redis-ha-webhook-tls.
+  # The webhook writes Events about the Secret redis-ha-webhook-tls.
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]

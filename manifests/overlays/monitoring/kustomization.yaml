@@ -1,4 +1,4 @@
-# For the Prometheus Operator and Grafana: kubectl apply -k manifests/overlays/monitoring
+# Adds objects for the Prometheus Operator and Grafana: kubectl apply -k manifests/overlays/monitoring
 # Without the operator, Prometheus finds the pods by their prometheus.io annotations, and the spec of
 # prometheus-rule.yaml is a valid rule file.
 apiVersion: kustomize.config.k8s.io/v1beta1

@@ -1,4 +1,4 @@
-# A ServiceMonitor would not work: the webhook's Service lacks the metrics port, and unready pods must be scraped too.
+# A ServiceMonitor would not work, because no Service exposes the metrics port.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

@@ -1,6 +1,6 @@
-# Installs redis-ha for one namespace. Copy this folder, replace `team-a`, and write the caBundle once by hand
-# (docs/webhook.md, "In one namespace, with Roles only"). Only the webhook configuration and the admission policies are
-# cluster-wide. redis-ha gets no ClusterRole, so it cannot replace the ten-year CA or see that a node is cordoned.
+# Installs redis-ha for one namespace. Copy this folder, replace `team-a`, and write the caBundle (valid 10 years)
+# by hand (docs/webhook.md, "In one namespace, with Roles only"). Only the webhook configuration and admission policies
+# are cluster-wide. redis-ha gets no ClusterRole, so it cannot update the caBundle or see that a node is cordoned.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: team-a

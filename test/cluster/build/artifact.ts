@@ -7,11 +7,11 @@ import { BUILD_LOGS, CACHE } from "../paths.ts";
 import { step } from "../progress.ts";
 
 export type Artifact = {
-  /** its path below the cache, with the version in its name */
+  /** the artifact's path relative to the cache folder; the name includes the version */
   path: string;
   /** the text of the progress line */
   what: string;
-  /** Makes the artifact at `target`, a temporary path; writes its output to `log`. */
+  /** Builds the artifact at the temporary path `target`. Writes the build messages to the file `log`. */
   make: (target: string, log: string) => Promise<void>;
   /** how many versions stay in the cache, for artifacts whose path ends with a hash of their sources */
   kept?: number;

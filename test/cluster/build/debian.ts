@@ -76,7 +76,7 @@ export async function downloadFromSuite(suite: string, names: readonly string[],
   await run("apt-get", [...settings, "download", ...names], { cwd: folder, log });
 }
 
-/** The Debian mirror of this machine's apt, or DEBIAN_MIRROR. */
+/** Returns the environment variable DEBIAN_MIRROR if it is set, and otherwise the mirror that the host's apt uses. */
 export async function debianMirror(): Promise<string> {
   if (env.DEBIAN_MIRROR !== undefined) return env.DEBIAN_MIRROR;
   const codename = /^VERSION_CODENAME=(\S+)/m.exec(readFileSync("/etc/os-release", "utf8"))?.[1] ?? "";

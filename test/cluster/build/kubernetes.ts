@@ -46,7 +46,7 @@ type Build = keyof typeof BUILDS;
 /** Go downloads at most GOMAXPROCS modules at once, so a higher value makes the download faster. */
 const PARALLEL_DOWNLOADS = { GOMAXPROCS: "16" };
 
-/** The path of a build below the cache. */
+/** Returns the path of a build, relative to the cache folder. */
 export const kubernetesPath = (version: string, build: Build): string =>
   `bin/${BUILDS[build].name}-${version}-${sourceHash(MAIN)}`;
 

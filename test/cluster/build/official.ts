@@ -47,7 +47,7 @@ function downloadsOf(version: string, sites: Sites): Download[] {
   ];
 }
 
-/** The path of the downloaded programs below the cache. */
+/** The folder of the downloaded programs, relative to the cache folder. */
 export const officialPath = (version: string): string =>
   `bin/official-${[version, ETCD, COREDNS, CONTAINERD, RUNC, CNI_PLUGINS].join("-")}`;
 

@@ -1,4 +1,7 @@
-/** The programs of the demo's cluster. They build faster than the programs for the tests, but run slower (ADR 0086). */
+/**
+ * Builds the binaries of the demo's cluster. They build faster than the binaries for the tests, but run slower
+ * (ADR 0086).
+ */
 import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../process.ts";

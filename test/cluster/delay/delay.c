@@ -1,7 +1,7 @@
 /*
- * delay DEVICE MILLISECONDS: creates a TUN device, and returns each packet that is routed into the device to the kernel
- * after MILLISECONDS, in order. This program replaces tc's netem, which some kernels lack. It exits when its standard
- * input is closed.
+ * delay DEVICE MILLISECONDS: creates a TUN device. Holds each packet that enters the device for MILLISECONDS, and then
+ * returns it to the kernel. Packets keep their order. This program replaces tc's netem, which some kernels lack.
+ * It exits when its standard input is closed.
  */
 #include <fcntl.h>
 #include <linux/if.h>

@@ -77,7 +77,7 @@ export function fullName(image: string): string {
   return first.includes(".") || first.includes(":") || first === "localhost" ? image : `docker.io/${image}`;
 }
 
-/** Returns the docker-archive of an image, by full or short name ("valkey:9"), and makes it if it is missing. */
+/** Returns the path of an image's docker-archive. Builds a missing archive. The name may be short ("valkey:9"). */
 export async function imageArchive(image: string): Promise<string> {
   const name = fullName(image);
   const recipes = Object.entries(CATALOG);

@@ -35,8 +35,9 @@ export function projectImageName(target: string): string {
 
 /**
  * Makes the files of a release and builds the project's images from them. Unchanged images come from the cache.
- * @param how "built": from the Dockerfile, with Docker or else buildah. "packed": as in a release, without a base
- * image.
+ * @param how one of these values:
+ * - "built": builds the Dockerfile with Docker, or with buildah if Docker does not run.
+ * - "packed": packs the files without a base image, as a release does.
  */
 export async function buildProjectImages(how: "built" | "packed" = "built"): Promise<ProjectImage[]> {
   const dockerfile = join(PROJECT, DOCKERFILE);

@@ -61,8 +61,8 @@ function readSections(program: Buffer): Section[] {
 }
 
 /**
- * Turns off protected-mode in the server below `root`, and starts the server to check the result. The patched file is
- * check-rdb, because Debian's server is only a link to that program.
+ * Turns off protected-mode in the image whose root folder is `root`, and starts the server to check the result. The
+ * patched file is check-rdb, because Debian's server is only a link to that program.
  */
 export async function disableProtectedMode(root: string, flavour: string, log: string): Promise<void> {
   const program = join(root, "usr/bin", `${flavour}-check-rdb`);

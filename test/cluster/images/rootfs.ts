@@ -17,7 +17,7 @@ const USELESS = [
   "tmp",
 ];
 
-/** Removed from all images except base images. A Dockerfile build needs them to install packages and copy licences. */
+/** Only base images keep these folders. A Dockerfile build needs the folders to install packages and copy licences. */
 const FOR_BASES = [
   "usr/share/doc",
   "usr/lib/x86_64-linux-gnu/gconv",

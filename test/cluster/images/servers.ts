@@ -54,8 +54,8 @@ async function renumberUser(root: string, user: string, log: string): Promise<vo
 }
 
 /**
- * Links the commands into /usr/local/bin, as the official images do. Valkey's image also has them under the names of
- * Redis.
+ * Links the commands into /usr/local/bin, as the official images do. A Valkey image also gets links with the Redis
+ * names, such as redis-cli.
  */
 function linkCommands(root: string, flavour: string): void {
   for (const tool of TOOLS) {

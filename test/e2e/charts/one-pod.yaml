@@ -1,4 +1,4 @@
-# Imitates charts with one Redis pod and no volume: the defaults of valkey-io and groundhog2k, Argo CD and Harbor.
+# Imitates charts that run one Redis pod without a volume by default: valkey-io, groundhog2k, Argo CD and Harbor.
 apiVersion: v1
 kind: Service
 metadata: { name: {{ .Release.Name }}-redis, annotations: { redis-ha.io/cluster: cache } }

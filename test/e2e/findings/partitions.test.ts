@@ -1,4 +1,7 @@
-/** Both replicas are cut off from the master and the handlers, and elect another master. */
+/**
+ * Tests a network partition that cuts both replicas (B and C) off from the master (A) and the handlers. The sentinels
+ * of B and C elect another master, so A must refuse writes.
+ */
 import { expect } from "vitest";
 import { IN_SYNC_GATE } from "../../../model/names.ts";
 import type { Group } from "../lib/group.ts";
@@ -19,9 +22,9 @@ async function startProtected(space: Space): Promise<Group> {
 }
 
 /**
- * The first stage of the partition: cuts the handlers off from the replicas' Redis servers. The sentinels stay
- * reachable on purpose. Without them, redis-ha never lowers min-replicas-to-write (ADR 0079), so the test could not
- * catch a wrong decision to lower it.
+ * Starts the partition: cuts the handlers off from the replicas' Redis servers, but not from their sentinels. redis-ha
+ * never lowers min-replicas-to-write while these sentinels are unreachable (ADR 0079). The test could then not detect a
+ * wrong decision to lower it.
  */
 async function hideReplicas(group: Group): Promise<void> {
   const others = await allExcept(group, [A, B, C, "client"]);
@@ -29,7 +32,7 @@ async function hideReplicas(group: Group): Promise<void> {
 }
 
 /**
- * The second stage of the partition: cuts B and C off from the master and the handlers. The client still reaches all
+ * Completes the partition: cuts B and C off from the master and the handlers. The client still reaches all
  * pods, so that it can write on both sides.
  */
 async function cutOffReplicas(group: Group): Promise<void> {

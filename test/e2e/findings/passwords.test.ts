@@ -1,4 +1,4 @@
-/** The password in the Secret changes while a server does not answer, or while the group has no master. */
+/** Tests a password change in the Secret while a server does not answer, or while the group has no master. */
 import { expect } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import { ANNOTATION, MARK, secretName } from "../../../model/names.ts";

@@ -12,7 +12,7 @@ import { crash, letStart, shell, signalAll, untilConfigured } from "./lib/faults
 import { expectChosenBy, expectKept, expectStale, KEYS, save, untilWaiting, write } from "./lib/recovery.ts";
 import { A, B, C, startStore, untilWhole } from "./lib/store.ts";
 
-/** In seconds. Exceeds a recovery's short wait for missing pods (`RECOVERY.pendingMs` in model/timing.ts). */
+/** The test waits this many seconds, longer than a recovery's short wait for missing pods (`RECOVERY.pendingMs`). */
 const PENDING_WAIT_S = 9;
 
 test("the recorded master's append-only file loses if Sentinel replaced that master", async ({ k8s, space }) => {

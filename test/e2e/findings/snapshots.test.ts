@@ -1,4 +1,7 @@
-/** After an outage, the last master restarts with a snapshot from before its promotion. Another pod has newer data. */
+/**
+ * Tests the recovery from an outage. The last master restarts with a snapshot from before its promotion, while another
+ * pod has newer data.
+ */
 import { expect } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";

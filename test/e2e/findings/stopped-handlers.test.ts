@@ -22,7 +22,7 @@ async function leaseAgeMs(k8s: K8s): Promise<number> {
   return Date.now() - Date.parse(String(spec?.renewTime));
 }
 
-/** Stops all handlers except the leader, and runs `work` with a breakpoint in the leader. */
+/** Freezes all handler pods except the leader with SIGSTOP, and runs `work` with a breakpoint in the leader. */
 async function withOneHandler(k8s: K8s, moment: Moment, work: (stop: Breakpoint, pod: string) => Promise<void>): Promise<void> {
   const pod = await leader(k8s);
   const others = (await handlerPods({ kube: k8s.kube, system: SYSTEM })).flatMap(({ metadata }) =>
@@ -73,7 +73,7 @@ test("a leader that lost the Lease and got it back asks for new votes", async ({
     await stop.reached(15_000);
     const voted = Math.max(await votedEpoch(group, B), await votedEpoch(group, C));
     expect(voted).toBeGreaterThan(before);
-    // Give the leader time to get the Lease back: stop replica C, so that the promotion waits one second for C.
+    // Freeze the Redis of pod C. The promotion then waits 1 s for C, which gives the leader time to get the Lease back.
     await signalAll(group, [C], ["redis"], "SIGSTOP");
     await waitUntil("the Lease to expire", 15_000, async () => expect(await leaseAgeMs(k8s)).toBeGreaterThan(LEADERSHIP.leaseMs));
     const since = new Date().toISOString();
@@ -100,8 +100,8 @@ test("the Service stays with a promoted server that the answering sentinels do n
   await withOneHandler(k8s, { kind: "handover", step: "promoted" }, async (stop) => {
     await request(group, "handover", B);
     await stop.reached(15_000);
-    // Simulate a leader that dies after it has announced the new master to only one sentinel. No breakpoint exists
-    // there, so the test moves the Service itself. Normally the other handler would move it after that announcement.
+    // Simulate a leader that dies after it has announced the new master to only one sentinel. The other handler pod
+    // would then move the Service. That step has no breakpoint, so the test changes the Service's selector instead.
     const instance = metadata?.labels?.[LABEL.instance];
     const [ip, replid, epoch] = [await ipOf(group, B), await info(group, B, "master_replid"), await votedEpoch(group, B)];
     await signalAll(group, [B], [SENTINEL], "SIGSTOP");

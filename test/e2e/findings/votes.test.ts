@@ -1,4 +1,4 @@
-/** The master is lost, or a second master appears, while sentinels are silent, new, outdated or in TILT mode. */
+/** Tests a lost master and a second master while sentinels are silent, new, outdated or in TILT mode. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { masterName } from "../../../model/names.ts";

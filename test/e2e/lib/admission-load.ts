@@ -27,7 +27,7 @@ export interface AdmissionLoad {
 }
 
 /** The maximum number of requests in flight. */
-const MOST_WAITING = 60;
+const MAX_IN_FLIGHT = 60;
 const ANSWER_MS = 15_000;
 /**
  * A request that is overdue by more than this many ms is skipped. Otherwise a stall of this process would cause a burst
@@ -71,7 +71,7 @@ export async function startAdmissions(k8s: K8s, namespace: string, perSecond: nu
     while (!stopping) {
       const now = performance.now();
       for (; now - due > CATCH_UP_MS; due += everyMs) leftOut += 1;
-      for (; due <= now && waiting.size < MOST_WAITING; due += everyMs) {
+      for (; due <= now && waiting.size < MAX_IN_FLIGHT; due += everyMs) {
         const one = send();
         waiting.add(one);
         void one.finally(() => waiting.delete(one));
@@ -106,7 +106,7 @@ async function poster(k8s: K8s, namespace: string): Promise<() => Promise<string
   const url = new URL(`${access.server}${PATH.pods(namespace)}?dryRun=All&fieldValidation=Ignore`);
   const pod = { ...plainPod("load", { "redis-ha.io/cluster": "load" }), apiVersion: "v1", kind: "Pod" };
   const body = Buffer.from(JSON.stringify(pod));
-  const agent = new Agent({ keepAlive: true, maxFreeSockets: MOST_WAITING });
+  const agent = new Agent({ keepAlive: true, maxFreeSockets: MAX_IN_FLIGHT });
   const options = {
     ...tls,
     agent,

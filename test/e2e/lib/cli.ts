@@ -16,7 +16,7 @@ export interface CommandLine {
   atTerminal(typed: string, ...args: readonly string[]): Promise<RunResult>;
 }
 
-/** Uses the bundle that setup.ts has built. */
+/** Returns functions that run `redis-ha` against this test cluster. They use the bundle that setup.ts has built. */
 export function commandLine(cluster: string): CommandLine {
   const program = join(DIST, PROGRAM);
   const access = { ...env, KUBECONFIG: kubeconfigPath({ name: cluster }) };

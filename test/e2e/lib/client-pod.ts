@@ -30,7 +30,7 @@ interface Failure {
   readonly kind: string;
 }
 
-/** The client itself failed: no connection, a timeout, or a wrong password. */
+/** Thrown if the test client cannot connect to a server, times out, or has a wrong password. */
 export class ClientFailed extends Error {
   readonly kind: string;
 
@@ -70,7 +70,7 @@ export class ClientPod {
     return client;
   }
 
-  /** Creates the client pod, and returns at once. The first request waits until the pod answers. */
+  /** Creates the client pod without waiting for it to start. The first request waits until the pod answers. */
   static async create(k8s: K8s, namespace: string, name = "client", node?: string): Promise<ClientPod> {
     program ??= buildSync({ entryPoints: [MAIN], bundle: true, platform: "node", write: false }).outputFiles[0]?.text;
     await k8s.kube.create(`/api/v1/namespaces/${namespace}/configmaps`, {

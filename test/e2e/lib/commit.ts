@@ -1,4 +1,4 @@
-/** The version of this repository that a measurement belongs to. */
+/** Identifies the Git commit on which a measurement ran. */
 import { spawnSync } from "node:child_process";
 
 const UNKNOWN = "unknown";
@@ -13,7 +13,10 @@ export function commit(): string {
   return changed === "" ? head : `${head}-dirty`;
 }
 
-/** Returns a copy of `about` with a hash added to its `commit` field: "abc" becomes "abc and def". No duplicates. */
+/**
+ * Returns a copy of `about` with the hash `now` added to its `commit` field: "abc" becomes "abc and def". A hash that
+ * is already there is not added again.
+ */
 export function withCommit<T>(about: Readonly<Record<string, T>>, now: string = commit()): Record<string, T | string> {
   const before = about.commit === undefined ? [] : String(about.commit).split(" and ");
   return { ...about, commit: (before.includes(now) ? before : [...before, now]).join(" and ") };

@@ -10,7 +10,7 @@ export interface CrashCost {
   readonly what: string;
   readonly window: Window;
   readonly found: Verdict;
-  /** from the crash until another process held the handlers' Lease, in ms */
+  /** the time from the crash until another handlers process held the Lease, in ms */
   readonly leaseMs: number;
   /** the reason of the last master record on the Service */
   readonly reason: string;

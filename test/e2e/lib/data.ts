@@ -7,7 +7,7 @@ import type { Group } from "./group.ts";
 import { waitUntil } from "./wait.ts";
 
 const BATCH = 5000;
-/** Time limit for a script over many keys, in ms. */
+/** Time limit for a Lua script that reads or writes many keys, in ms. */
 const SCRIPT_MS = 5000;
 const WRITTEN_MS = 15_000;
 const REPLICATED_MS = 30_000;
@@ -37,7 +37,7 @@ export async function seed(group: Group, kind: string, count: number, value: str
   });
 }
 
-/** Runs a script over many keys, with a longer time limit than other commands. */
+/** Runs a Lua script with EVAL. The time limit is longer than for other commands, so the script can use many keys. */
 export async function script(client: ClientPod, target: Target, text: string, ...args: readonly string[]): Promise<unknown> {
   const [answer] = await client.commands(target, [["EVAL", text, "0", ...args]], SCRIPT_MS);
   if (answer === undefined || "error" in answer) throw new Error(`${text}: ${answer?.error ?? "no answer"}`);

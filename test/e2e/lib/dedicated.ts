@@ -1,4 +1,7 @@
-/** Marks a namespace as dedicated. A policy then limits, for example, which Secrets pods can use (docs/security.md). */
+/**
+ * Marks a namespace as dedicated. An admission policy then limits, for example, which Secrets the pods of that
+ * namespace can use (docs/security.md).
+ */
 import { expect } from "vitest";
 import type { K8s } from "./k8s.ts";
 import { waitUntil } from "./wait.ts";

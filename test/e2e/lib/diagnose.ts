@@ -1,4 +1,4 @@
-/** Collects what can explain a failed test, as one text. */
+/** Collects the pods, Services, Events, logs and group states of a failed test into one text. */
 
 import type { Group } from "./group.ts";
 import { type K8s, SYSTEM } from "./k8s.ts";

@@ -1,7 +1,4 @@
-/**
- * The Events of an object, as `kubectl describe` shows them. redis-ha writes an Event after its action, so a test must
- * wait for the Event.
- */
+/** Reads the Events of an object. redis-ha acts first and writes the Event afterwards, so a test must wait for it. */
 import { PATH } from "../../../kube/paths.ts";
 import type { CoreEvent } from "../../../kube/types.ts";
 import type { Reason } from "../../../model/reasons.ts";
@@ -62,5 +59,5 @@ export async function eventsSoFar(k8s: K8s, namespace: string, kind: string, nam
     }));
 }
 
-/** ms since 1970 */
+/** Returns when the Event last occurred, in ms since 1970. */
 const timeOf = ({ lastTimestamp, metadata }: CoreEvent): number => Date.parse(lastTimestamp ?? metadata?.creationTimestamp ?? "");

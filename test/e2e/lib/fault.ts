@@ -1,4 +1,4 @@
-/** Injects a fault under traffic and measures it through writers at the master Service. */
+/** Injects a fault while clients write through the master Service, and measures the outage that they see. */
 
 import { gapText, servedGapMs, type Verdict, type Window } from "./client-pod.ts";
 import { type Expected, type Group, WHOLE_MS } from "./group.ts";

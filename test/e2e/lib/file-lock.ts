@@ -1,5 +1,6 @@
 /**
- * Vitest loads this file before each file of cluster tests. A file that must run alone waits until no other file runs.
+ * Vitest runs this setup before each end-to-end test file. A test file that must run alone waits here until no other
+ * test file is running.
  */
 import { join } from "node:path";
 import { aroundAll, expect } from "vitest";
@@ -8,7 +9,7 @@ import { CACHE } from "../../cluster/paths.ts";
 import { allClusters } from "./clusters.ts";
 import { runsAlone } from "./file-order.ts";
 
-/** How long a test file waits at most for the files that run in other clusters, in ms. */
+/** The maximum time that a test file waits for the test files that run in other clusters, in ms. */
 const WAIT_MS = 1_800_000;
 
 const lock = join(CACHE, "locks", `test-files-${allClusters()[0]}`);

@@ -9,7 +9,7 @@ import { BaseSequencer } from "vitest/node";
  */
 const ALONE = ["tls", "quickstart", "rights"];
 
-/** These files take longest. They begin first, so that the clusters finish at about the same time. */
+/** These files take longest. They begin first, so that the parallel test clusters finish at about the same time. */
 const LONG = [
   "total-outage",
   "versions",

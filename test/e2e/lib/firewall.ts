@@ -25,7 +25,7 @@ export async function filter(k8s: K8s, node: string, rules: readonly string[]): 
   await nodeExec(node, ["nft", "-f", "-"], { name: clusterOf(k8s), input, timeoutMs: 10_000 });
 }
 
-/** Removes all rules of `filter`. */
+/** Removes all rules that `filter` has installed on the node. */
 export async function unfilter(k8s: K8s, node: string): Promise<void> {
   const input = `add table ip ${TABLE}\ndelete table ip ${TABLE}\n`;
   await nodeExec(node, ["nft", "-f", "-"], { name: clusterOf(k8s), input, timeoutMs: 10_000 });

@@ -31,7 +31,7 @@ export interface SentinelSeen {
 }
 
 export interface Expected {
-  /** connected replicas */
+  /** the number of connected replicas */
   readonly replicas: number;
   readonly sentinels: number;
 }
@@ -127,7 +127,7 @@ export function require_(holds: boolean, problem: string): void {
 const textOf = (answer: Answer | undefined): string =>
   answer === undefined ? "" : "error" in answer ? answer.error : String(answer.reply);
 
-/** The lines of INFO. */
+/** Parses the `name:value` lines of an INFO reply into a map. */
 function fields(answer: Answer | undefined): Map<string, string> {
   return new Map(
     textOf(answer)
@@ -137,7 +137,7 @@ function fields(answer: Answer | undefined): Map<string, string> {
   );
 }
 
-/** A flat list of names and values, as in the reply of SENTINEL MASTER. */
+/** Converts a reply with alternating names and values, such as that of SENTINEL MASTER, into a map. */
 function pairs(answer: Answer | undefined): Map<string, string> {
   const list = answer !== undefined && "reply" in answer && Array.isArray(answer.reply) ? answer.reply.map(String) : [];
   const found = new Map<string, string>();

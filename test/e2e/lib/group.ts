@@ -1,6 +1,6 @@
 /**
- * A group as seen from outside: its Kubernetes objects, and the answers of every Redis and sentinel. It sends no
- * requests to the handlers.
+ * Inspects a group through its Kubernetes objects, its Redis servers and its sentinels. This file sends no requests to
+ * the handlers.
  */
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod, Secret, Service } from "../../../kube/types.ts";
@@ -36,8 +36,8 @@ import type { K8s } from "./k8s.ts";
 export type { Expected, RedisSeen, SentinelSeen } from "./group-answers.ts";
 
 /**
- * Time limit in ms for `Group.whole` to succeed. It is long because a sentinel that stalls for 2 s enters TILT mode,
- * and then does nothing for 30 s.
+ * Tests retry `Group.whole` for up to this time, in ms. The limit is long because a sentinel that stalls for 2 s enters
+ * TILT mode, and then takes no action for 30 s.
  */
 export const WHOLE_MS = 90_000;
 
@@ -198,7 +198,7 @@ export class Group {
     return { label: LABEL.sentinel, port: SENTINEL_PORT, commands };
   }
 
-  /** Asks all servers of these pods. One request to the client pod carries all questions, to spare the API server. */
+  /** Queries all servers of these pods in one request to the client pod, to reduce the load on the API server. */
   async #ask(pods: readonly Pod[], questions: readonly Question[]): Promise<Answered[]> {
     const asked = questions.flatMap(({ label, port, commands }) =>
       pods

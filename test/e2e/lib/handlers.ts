@@ -8,12 +8,12 @@ import { DEPLOYMENT, HANDLERS_LABELS, LEASE } from "../../../model/names.ts";
 import { type K8s, SYSTEM } from "./k8s.ts";
 import { waitUntil } from "./wait.ts";
 
-const AWAY_MS = 60_000;
+const STOP_TIMEOUT_MS = 60_000;
 /**
- * Time limit in ms until a replica holds the Lease. A dead holder's Lease expires after 3 s; a busy machine needs more
- * time.
+ * The timeout for a handlers pod to acquire the Lease. A dead holder's Lease expires after 3 s, but the takeover is
+ * slower on a busy machine.
  */
-const LED_MS = 20_000;
+const LEADER_TIMEOUT_MS = 20_000;
 
 /** Runs `work` while no replica of the handlers runs. The webhook keeps running. */
 export async function withoutHandlers<T>(k8s: K8s, work: () => Promise<T>): Promise<T> {
@@ -23,7 +23,7 @@ export async function withoutHandlers<T>(k8s: K8s, work: () => Promise<T>): Prom
   const before = spec?.replicas ?? 1;
   try {
     await scale(0);
-    await waitUntil("the handlers to be gone", AWAY_MS, async () => {
+    await waitUntil("the handlers to be gone", STOP_TIMEOUT_MS, async () => {
       const remaining = await allHandlerPods(k8s);
       if (remaining.length > 0) throw new Error(`${remaining.length} are left`);
     });
@@ -46,7 +46,7 @@ export async function untilWell(k8s: K8s): Promise<void> {
  * there is no holder.
  */
 export async function leadingProcess(k8s: K8s): Promise<string> {
-  return await waitUntil("a holder of the handlers' Lease", LED_MS, async () => {
+  return await waitUntil("a holder of the handlers' Lease", LEADER_TIMEOUT_MS, async () => {
     const lease = await k8s.kube.get<Lease>(PATH.leases(SYSTEM, LEASE));
     const identity = lease.spec?.holderIdentity ?? "";
     if (identity === "") throw new Error("no replica holds it");

@@ -1,4 +1,4 @@
-/** The images of all supported servers, which each node of the test cluster has at the start. */
+/** The images of all supported servers. Each node of the test cluster has these images from the start. */
 export const IMAGES = [
   "docker.io/library/redis:7",
   "docker.io/library/redis:8",

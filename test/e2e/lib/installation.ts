@@ -1,4 +1,4 @@
-/** The installation under test: its pods and its metrics. */
+/** Scales the redis-ha installation under test, and reads its pods and metrics. */
 import { text } from "node:stream/consumers";
 import { handlerPods } from "../../../cli/handlers.ts";
 import { PATH } from "../../../kube/paths.ts";
@@ -10,7 +10,7 @@ import { waitUntil } from "./wait.ts";
 
 const OWN = "app.kubernetes.io/name=redis-ha";
 
-/** Scales both Deployments of redis-ha to `replicas` pods each, and waits until only these exist and are ready. */
+/** Scales both Deployments of redis-ha to `replicas` pods each. Waits until extra pods are gone and all are ready. */
 export async function scaleRedisHa(k8s: K8s, replicas: number): Promise<void> {
   await k8s.kubectl(["-n", SYSTEM, "scale", "deployment", "-l", OWN, `--replicas=${replicas}`]);
   await waitUntil(`${replicas} replicas of redis-ha`, 90_000, async () => {
@@ -28,8 +28,8 @@ export async function webhookPods(k8s: K8s): Promise<Pod[]> {
 }
 
 /**
- * The value of a series, such as `name{label="value"}`, from each replica of the handlers; NaN if the replica does not
- * have it.
+ * Returns the value of a metric series, such as `name{label="value"}`, from each handlers pod. The value is NaN for a
+ * pod that does not export the series.
  */
 export async function metricOfEachReplica(k8s: K8s, series: string): Promise<number[]> {
   return await Promise.all(
@@ -42,7 +42,7 @@ export async function metricOfEachReplica(k8s: K8s, series: string): Promise<num
   );
 }
 
-/** The sum of the series over the replicas that have it. */
+/** Returns the sum of a metric series over the handlers pods that export it. */
 export async function metricSum(k8s: K8s, series: string): Promise<number> {
   const each = await metricOfEachReplica(k8s, series);
   return each.filter((count) => !Number.isNaN(count)).reduce((sum, count) => sum + count, 0);

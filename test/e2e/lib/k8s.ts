@@ -32,7 +32,7 @@ export interface K8s {
   readonly where: ClusterRef;
   readonly kube: Kube;
   kubectl(args: readonly string[], options?: RunOptions): Promise<RunResult>;
-  /** The kubectl command line for this cluster, for users. */
+  /** The start of a kubectl command for this cluster. The demo prints it for the user. */
   readonly kubectlText: string;
   close(): void;
 }
@@ -121,8 +121,8 @@ async function deployment(k8s: K8s): Promise<Deployment | undefined> {
 }
 
 /**
- * Sends a signal to the first process of a container, for example SIGKILL, as the kernel's out-of-memory killer does.
- * Only in clusters of test/cluster.
+ * Sends a signal to the main process of a container. For example, SIGKILL imitates the kernel's out-of-memory killer.
+ * @throws Error if the tool in test/cluster did not create the cluster
  */
 export async function signal(k8s: K8s, namespace: string, pod: string, container: string, name: NodeJS.Signals): Promise<void> {
   if (!("cluster" in k8s.where)) throw new Error("processes can be signalled only in a cluster of test/cluster");

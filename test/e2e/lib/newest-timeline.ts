@@ -1,4 +1,4 @@
-/** The handlers' timeline of the last change of master. */
+/** Reads the timeline in which the handlers recorded the steps of the last change of master. */
 import type { Timeline } from "../../../model/timeline.ts";
 import type { Group } from "./group.ts";
 import { waitUntil } from "./wait.ts";

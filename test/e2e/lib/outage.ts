@@ -1,6 +1,6 @@
 /**
- * A StatefulSet with volumes and three pods on two nodes. One replica misses the last writes, then all pods are deleted
- * at once.
+ * Provides the steps for tests of a total outage. The tests use a StatefulSet with volumes and three pods on two nodes.
+ * One replica misses the last writes, and then all pods are deleted at once.
  */
 import { expect } from "vitest";
 import { REQUEST } from "../../../model/names.ts";
@@ -53,7 +53,7 @@ spec:
 
 export interface Outage {
   readonly group: Group;
-  /** the last master's pod, the only one on its node */
+  /** the pod that is master before the outage; no other pod of the group runs on its node */
   readonly last: string;
   readonly node: string;
   /** the node of both replicas */

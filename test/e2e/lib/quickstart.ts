@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";
 import { EXAMPLES } from "./k8s.ts";
 
-/** The manifest of the quickstart with one more annotation on its pod template. `value` is written as in YAML. */
+/** Returns the quickstart manifest with one more pod annotation. `value` is inserted as raw YAML. */
 export function annotatedQuickstart(annotation: string, value: string): string {
   const key = `${ANNOTATION.cluster}: cache`;
   const yaml = readFileSync(join(EXAMPLES, "quickstart.yaml"), "utf8");

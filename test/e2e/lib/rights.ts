@@ -8,7 +8,7 @@ import { auditLogPaths } from "../../cluster/cluster.ts";
 import { PROJECT } from "./k8s.ts";
 
 export interface Asked {
-  /** "verb group/resource", with the number of requests */
+  /** maps each used right ("verb group/resource") to the number of allowed requests */
   readonly used: ReadonlyMap<string, number>;
   /** maps each missing right ("verb group/resource") to an example of a denied request */
   readonly denied: Map<string, string>;
@@ -55,10 +55,10 @@ interface Rule {
 const POD_NAME = "authentication.kubernetes.io/pod-name";
 
 /**
- * Reads the requests of a service account in `namespace` from the audit logs of clusters of test/cluster.
+ * Reads the requests of a service account in `namespace` from the audit logs of the given test clusters.
  * @param name the account; default: the handlers' account
  * @param pods only the requests of these pods; default: all pods with the account
- * @param isExpected whether to ignore that this right was denied to this pod
+ * @param isExpected returns true for an expected denial, which is then left out of `denied`
  */
 export async function askedBy(
   namespace: string,

@@ -1,4 +1,7 @@
-/** `test` for the real cluster. It provides a namespace with a client pod, and prints diagnostics after a failure. */
+/**
+ * Extends Vitest's `test` for a real cluster. The fixtures provide a namespace with a client pod, and print diagnostics
+ * after a failure.
+ */
 import { join } from "node:path";
 import { env } from "node:process";
 import { test as base } from "vitest";
@@ -64,7 +67,7 @@ async function openSpace(k8s: K8s): Promise<OpenSpace> {
 }
 
 /**
- * Vitest's `test` with two fixtures to choose from. `space` is a new, empty namespace.
+ * Vitest's `test` with two fixtures to choose from. `space` is a new namespace with only a client pod.
  * `sharedGroup` is a running quickstart group that all tests of the file share.
  * A test that uses `sharedGroup` must stop its writers at the end, and must leave the group with three pods.
  */

@@ -6,8 +6,8 @@ import type { K8s } from "./k8s.ts";
 import { waitUntil } from "./wait.ts";
 
 /**
- * Runs `work` while other programs can change the selectors of this namespace's Services. Pods that are created
- * meanwhile are not injected.
+ * Disables the webhook for the namespace while `work` runs, so that the webhook does not undo selector changes. Pods
+ * that are created meanwhile are not injected.
  */
 export async function withoutSelectorWebhook<T>(
   k8s: K8s,

@@ -2,10 +2,12 @@
 import type { Expected, Group } from "./group.ts";
 import { waitUntil } from "./wait.ts";
 
-/** Time limit in ms for a group to become whole, and then for its sentinels to leave TILT mode. */
+/** The total time limit for a group to become whole and for its sentinels to leave TILT mode, in ms. */
 const SETTLED_MS = 120_000;
 
-/** Waits until the group is whole and no sentinel is in TILT mode, which would last up to 30 s. */
+/**
+ * Waits until the group is whole and no sentinel is in TILT mode. TILT mode ends 30 s after a sentinel's last stall.
+ */
 export async function untilSettled(group: Group, expected: Expected): Promise<void> {
   await waitUntil("a whole group, no sentinel in TILT", SETTLED_MS, async () => {
     await group.whole(expected);

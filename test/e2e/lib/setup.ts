@@ -1,4 +1,4 @@
-/** Runs before all tests of the real cluster: starts the clusters and installs redis-ha from this checkout. */
+/** Starts the test clusters and installs redis-ha from this checkout. Runs once, before all end-to-end tests. */
 import { env } from "node:process";
 import type { TestProject } from "vitest/node";
 import { PATH } from "../../../kube/paths.ts";

@@ -135,8 +135,8 @@ export async function deadWebhook(k8s: K8s, namespace: string): Promise<DeadWebh
       const end = async (): Promise<void> => {
         for (const one of ends) await one();
       };
-      // A priority level without seats still serves one request at a time. Block it with a request that waits for the
-      // dead webhook. To confirm the block, wait until the handlers get a 429 for their next Lease renewal (a PUT).
+      // A priority level without seats still serves one request at a time. Keep the level busy with a request that
+      // waits for the dead webhook. Then wait until the handlers get a 429 for their next Lease renewal (a PUT).
       const before = await refusedOf(k8s, "PUT");
       let holders = 0;
       let heldAt = 0;

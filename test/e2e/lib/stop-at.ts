@@ -1,6 +1,6 @@
 /**
- * Stops or kills a replica of the handlers exactly when a failover or a hand-over reaches a step. Works only in
- * clusters that test/cluster has created.
+ * Sets a debugger breakpoint that pauses the handlers' process in one pod at a step of a failover or a hand-over. The
+ * test can then kill or resume the process. Works only in clusters that test/cluster has created.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
@@ -45,10 +45,7 @@ export async function stopAt(k8s: K8s, pod: string, moment: Moment): Promise<Bre
   };
 }
 
-/**
- * Returns a function that waits for an output line of the child process. It fails if the child ends or the time is
- * over.
- */
+/** Returns a function that waits until the child prints a given line. The wait fails on timeout or child exit. */
 function listen(child: ChildProcess): (word: string, withinMs: number) => Promise<void> {
   const lines = new Set<string>();
   let changed = Promise.withResolvers<void>();

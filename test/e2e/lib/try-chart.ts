@@ -31,7 +31,7 @@ export interface Chart {
 }
 
 export const RELEASE = "shop";
-/** The time limit of one chart, in ms. */
+/** The time limit for testing one chart, in ms. */
 export const CHART_MS = 900_000;
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = Array.from({ length: 1000 }, (_, at) => `key-${at}`);

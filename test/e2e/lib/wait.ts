@@ -16,8 +16,8 @@ export function say(text: string): void {
 }
 
 /**
- * Calls `ask` until it returns without an error. An error means "not yet", and its message says what is missing. After
- * `withinMs` an error with the last message is thrown.
+ * Calls `ask` until it succeeds. An error from `ask` means "not yet", and its message says what is missing. After
+ * `withinMs`, this function throws an error that includes the last message.
  */
 export async function waitUntil<T>(what: string, withinMs: number, ask: () => Promise<T>): Promise<T> {
   const start = performance.now();

@@ -19,7 +19,11 @@ export interface SentinelAnswer {
   readonly fields: ReadonlyMap<string, string>;
 }
 
-/** The result of best_answer. `voters` is the number of sentinels, and `agreeing` is how many report this master. */
+/**
+ * The result of best_answer. Only the sentinels with the highest epoch count.
+ * - `agreeing`: how many of them report this master
+ * - `voters`: the highest number of sentinels that one of them knows, including itself
+ */
 export interface Best {
   readonly ip: string;
   readonly epoch: number;
@@ -36,7 +40,7 @@ export interface Asker {
 
 const ANSWER_MS = 1000;
 
-/** ask_sentinels: asks the sentinels at these addresses at once */
+/** ask_sentinels: asks the sentinels at these addresses in parallel which server is the master */
 export async function askSentinels(asker: Asker, addresses: readonly string[]): Promise<SentinelAnswer[]> {
   const answers = await Promise.all(
     addresses.map(async (from): Promise<SentinelAnswer | undefined> => {

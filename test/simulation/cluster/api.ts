@@ -58,13 +58,13 @@ function parts(path: string): { plural: string; namespace: string; name: string 
 export class ApiServer {
   readonly world: World;
   readonly host: Host;
-  /** "refuses": its process is down; "hangs": it accepts requests and does not answer */
+  /** "refuses" means that the API server is down. "hangs" means that it accepts requests but does not answer. */
   state: "well" | "refuses" | "hangs" = "well";
   /** the mean additional time until a request arrives, in ms */
   slowMs = 0;
   /** delay of the handlers' watches, in ms */
   staleMs = 0;
-  /** by plural, then by NAMESPACE/NAME */
+  /** the stored objects, indexed by resource (such as "pods") and then by NAMESPACE/NAME */
   readonly #things = new Map<string, Map<string, Thing>>();
   readonly #watchers = new Set<Watcher>();
   readonly #removed: { plural: string; thing: Thing }[] = [];
@@ -142,7 +142,7 @@ export class ApiServer {
     }
   }
 
-  /** Ends all watches: the process of the API server is down. */
+  /** Ends all watches, as happens when the API server goes down. */
   breakWatches(): void {
     for (const watcher of [...this.#watchers]) watcher.broken();
   }
@@ -184,7 +184,7 @@ export class ApiServer {
 
   #listing(plural: string, namespace: string, query: URLSearchParams): unknown {
     const matches = selector(query);
-    // Return shallow copies, because the product's watch deletes the fields that it does not need from each object.
+    // Return shallow copies, because kube/watch.ts deletes the fields that it does not need from each object.
     const items = this.list(plural)
       .filter((one) => (namespace === "" || one.metadata.namespace === namespace) && matches(one))
       .map((one) => ({ ...one, metadata: { ...one.metadata } }));

@@ -40,8 +40,9 @@ const otherSentinels = (pod: Pod): string[] => pod.sentinels().filter((address) 
 const isPlaceholder = (ip: string): boolean => ip === PLACEHOLDER.host;
 
 /**
- * server.sh: returns the address from which a starting server replicates. A server never starts as a master (law 1 of
- * docs/principles.md). If no master confirms its role, the result is a placeholder address, at which nothing answers.
+ * Models server.sh: returns the address from which a starting server replicates. A server never starts as a master (law
+ * 1 of docs/principles.md). If no master confirms its role, the result is a placeholder address, at which nothing
+ * answers.
  */
 export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number }> {
   const answers = await askSentinels(pod, pod.sentinels());
@@ -72,13 +73,13 @@ export class Watcher {
 
   async run(): Promise<void> {
     for (;;) {
-      await this.#look();
+      await this.#actOnRole();
       await sleep(this.#settled ? 10_000 : 1000);
     }
   }
 
   /** Returns for how many ms `fact` has been unchanged. A call with a different `fact` restarts the timer. */
-  #hold(fact: string): number {
+  #timeObservation(fact: string): number {
     if (this.#fact !== fact) {
       this.#fact = fact;
       this.#factSince = Date.now();
@@ -95,7 +96,7 @@ export class Watcher {
     return this.#best !== undefined && this.#best.agreeing * 2 > this.#best.voters;
   }
 
-  async #look(): Promise<void> {
+  async #actOnRole(): Promise<void> {
     const pod = this.#pod;
     const [role, ip = "", , state] = await roleOf(pod, pod.ip);
     if (role === undefined) return;
@@ -130,7 +131,7 @@ export class Watcher {
 
   async #attach(named: string): Promise<void> {
     const pod = this.#pod;
-    if (this.#hold(`named ${named}`) < 3000 || !this.#majority) return;
+    if (this.#timeObservation(`named ${named}`) < 3000 || !this.#majority) return;
     if ((await roleOf(pod, named))[0] !== "master" || !isReached(this.#answers, named, otherSentinels(pod))) return;
     pod.log(`attaching to ${named}`);
     await call(pod, pod.ip, REDIS_PORT, [["REPLICAOF", named, String(REDIS_PORT)]], 2000);
@@ -149,7 +150,7 @@ export class Watcher {
     return lacking > 0 && absent === 0 && !(await hasKeys(pod, pod.ip));
   }
 
-  /** failover_is_on: whether any sentinel reports a failover in progress. Asks one sentinel after the other. */
+  /** Returns whether any sentinel reports a failover in progress. Asks the sentinels one at a time. */
   async #failoverIsOn(): Promise<boolean> {
     for (const address of this.#pod.sentinels()) {
       const [answer] = await askSentinels(this.#pod, [address]);
@@ -160,7 +161,7 @@ export class Watcher {
 
   async #askFailover(): Promise<void> {
     const pod = this.#pod;
-    const held = this.#hold("own");
+    const held = this.#timeObservation("own");
     if (held < pod.downAfterMs || Date.now() - this.#askedAt < 2 * pod.downAfterMs + 1000) return;
     await this.#ask();
     if (this.#best?.ip !== pod.ip || !this.#majority) return;

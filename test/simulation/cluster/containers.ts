@@ -1,4 +1,4 @@
-/** The processes in the containers of a pod: the scripts, Redis and the sentinel. */
+/** Simulates the processes in a pod's containers: the shell scripts of redis-ha, Redis and the sentinel. */
 import { ANNOTATION, MARK, REDIS_PORT } from "../../../model/names.ts";
 import { RedisServer } from "../servers/redis.ts";
 import type { SentinelFile } from "../servers/sentinel.ts";
@@ -37,7 +37,7 @@ export class Containers {
     this.#events = events;
   }
 
-  /** Starts the process of a script in a container. */
+  /** Creates a simulated process and an environment for a shell script. The caller runs the script's logic. */
   script(what: string, container: "redis" | "sentinel" = "redis"): { proc: Proc; pod: Pod } {
     const { world, network, api, settings } = this.#shared;
     const proc = new Proc(world, `${this.#pod.name}/${what}`, this.#pod.host, true);
@@ -178,7 +178,7 @@ export class Containers {
     return { ...file, myId: identity(slot), master: master === undefined ? undefined : { ...master, sentinels } };
   }
 
-  /** Kills the sentinel and keeps its file for the next start. Returns false if no sentinel runs. */
+  /** Kills the sentinel and keeps its configuration file for the next start. Returns false if no sentinel runs. */
   killSentinel(): boolean {
     const { sentinel } = this;
     if (sentinel === undefined || !sentinel.proc.alive) return false;
@@ -187,7 +187,10 @@ export class Containers {
     return true;
   }
 
-  /** Kills all processes, and keeps the sentinel's file. `lostPower`: the node has lost power. */
+  /**
+   * Kills all processes, and keeps the sentinel's configuration file.
+   * @param lostPower whether the node has lost power
+   */
   killAll(lostPower: boolean): void {
     if (this.sentinel?.proc.alive === true) this.#sentinelFile = this.sentinel.file;
     for (const proc of this.#procs.splice(0)) proc.kill(lostPower);

@@ -123,7 +123,7 @@ export class NodeProxy {
     );
   }
 
-  /** The address of one endpoint, at random. Undefined if the Service has none: the connection is refused. */
+  /** Returns the address of a random ready endpoint, or undefined if the Service has no ready endpoint. */
   target(service: string): string | undefined {
     const all = this.#targets.get(service) ?? [];
     return all.length === 0 ? undefined : all[this.#world.random.integer(0, all.length - 1)];

@@ -1,4 +1,4 @@
-/** A model of docker/boot/guard-task, the script that the guard (guard.ts) runs. Each function is one of its tasks. */
+/** Simulates docker/boot/guard-task, the script that the guard (guard.ts) runs. Each exported function is one task. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { infoFields } from "../../../handlers/observe/replies.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";

@@ -27,7 +27,7 @@ interface Connection {
 const REFRESH_MS = { least: 1000, most: 30_000 };
 /** After this many failed calls of `peers()` in a row, the guard disarms: it no longer pauses an isolated master. */
 const TRIES = 3;
-/** The time that the script of a task (guard-task.ts) needs to start. */
+/** The simulated start-up time of a task, in ms. The real guard runs each task (guard-task.ts) as a shell script. */
 const START_MS = 10;
 
 const guards = new WeakMap<Site, Guard>();

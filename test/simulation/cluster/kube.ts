@@ -89,7 +89,7 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
       const onEvent = (type: string, thing: Thing): void => {
         if (isCutOff()) {
           // This event cannot be delivered. Close the watch when the network is back, so that the client lists again.
-          // Real TCP would retransmit the event, but the only difference is the extra list request.
+          // Real TCP would retransmit the event instead. The client reaches the same state in both cases.
           stop();
           const wait = (): void => {
             if (isCutOff()) proc.after(300, wait);

@@ -22,7 +22,7 @@ export interface MembershipOptions {
   readonly workload: Workload;
   /** the name of the master Service, which exists already */
   readonly service: string;
-  /** number of pods of the whole group */
+  /** the number of pods after the Deployment has joined the group */
   readonly replicas: number;
   /** whether the webhook answers. If it does not, the API server refuses to change the Deployment's annotation */
   readonly admitted: () => boolean;

@@ -47,7 +47,7 @@ export class Neighbour {
     return this.#workload.living;
   }
 
-  /** Returns what is not healthy yet in this group, or undefined if the group is healthy. */
+  /** Returns the reason why this group is unhealthy, or undefined if the group is healthy. */
   unwell(proxies: readonly NodeProxy[]): string | undefined {
     const servers = this.pods.flatMap(({ redis }) => (redis?.proc.alive === true ? [redis] : []));
     if (servers.length !== REPLICAS) return `the neighbour has ${servers.length} servers`;

@@ -23,14 +23,14 @@ export interface PodSettings {
   readonly volume: boolean;
   readonly downAfterMs: number;
   readonly graceS: number;
-  /** how long a server reads its data at the start, and saves it at the end, in ms */
+  /** the time in ms that Redis needs to load its data at startup, or to save its data at shutdown */
   readonly diskMs: number;
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** The processes in a pod, and its annotation `role`. */
+/** Describes which servers a pod runs, and the value of the pod's `role` annotation. */
 export interface Part {
-  /** a Redis without redis-ha, before its workload joins the group or after it has left */
+  /** true if Redis runs without redis-ha, because the workload has not joined the group yet or has left it */
   readonly plain?: boolean;
   readonly redis: boolean;
   readonly sentinel: boolean;

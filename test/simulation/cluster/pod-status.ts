@@ -1,4 +1,4 @@
-/** The kubelet's reports of a pod's status to the API server. */
+/** Simulates how the kubelet reports a pod's status to the API server. */
 import { IN_SYNC_GATE } from "../../../model/names.ts";
 import type { Json } from "./api.ts";
 import type { PodState, PodWorld } from "./pod-world.ts";

@@ -1,4 +1,4 @@
-/** What the pods of a run share, and what other parts of the simulation read from a pod. */
+/** Defines the interfaces between a simulated pod and the rest of the simulation. */
 import type { Disk } from "../servers/data.ts";
 import type { RedisServer } from "../servers/redis.ts";
 import type { Network, Site } from "../world/network.ts";
@@ -9,7 +9,7 @@ import type { Part, PodSettings } from "./pod-object.ts";
 /** the first password of the group */
 export const PASSWORD = "the-password-of-the-group";
 
-/** The readable state of a pod (pod.ts). */
+/** The state of a pod (pod.ts) that other parts of the simulation can read. */
 export interface PodState {
   readonly name: string;
   readonly uid: string;
@@ -24,7 +24,7 @@ export interface PodState {
   readonly object: Thing | undefined;
 }
 
-/** What all pods of a run share. */
+/** The environment that all pods of a simulation run share. */
 export interface PodWorld {
   readonly world: World;
   readonly network: Network;

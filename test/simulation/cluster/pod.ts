@@ -1,4 +1,4 @@
-/** A pod of the group with its containers, which the kubelet of its node starts, restarts and ends. */
+/** Simulates one pod of the group, and the kubelet's work of starting, restarting and stopping its containers. */
 import { type Disk, EMPTY } from "../servers/data.ts";
 import type { RedisServer } from "../servers/redis.ts";
 import type { SentinelServer } from "../servers/sentinel-commands.ts";
@@ -95,7 +95,7 @@ export class SimPod implements PodState {
     if (this.part.redis) this.#containers.startRedis();
   }
 
-  /** Kills the container's process. The kubelet restarts the container. Without a volume the data is lost. */
+  /** Kills the Redis process. The kubelet restarts the container. Without a volume the data is lost. */
   killRedis(): void {
     const { redis } = this;
     if (redis === undefined || !redis.proc.alive) return;
@@ -130,15 +130,15 @@ export class SimPod implements PodState {
     });
   }
 
-  /** The pod's node has lost power. */
+  /** Simulates a power loss of the pod's node. */
   powerOff(): void {
     this.#powerless = true;
     this.#stop(true);
   }
 
   /**
-   * The node has power again. The pod gets a new sandbox, usually with another address. Without a volume, the data is
-   * lost.
+   * Restarts the pod after a power loss. The pod gets a new sandbox, usually with another address. Without a volume,
+   * the data is lost.
    */
   powerOn(): void {
     this.#powerless = false;
@@ -159,7 +159,7 @@ export class SimPod implements PodState {
     this.site = undefined;
   }
 
-  /** kubectl delete pod: preStop, SIGTERM, the end of the sentinel, then the deletion of the object. */
+  /** Simulates `kubectl delete pod`: runs preStop, stops Redis, stops the sentinel, and deletes the Pod object. */
   deleteGracefully(): void {
     const { api, world, settings } = this.#shared;
     const { object } = this;
@@ -201,7 +201,7 @@ export class SimPod implements PodState {
     script.after(50 + world.random.next() * 150, () => void preStop(pod, settings.graceS * 1000).then(end));
   }
 
-  /** kubectl delete pod --force: the object is deleted at once, the processes end a little later. */
+  /** Simulates `kubectl delete pod --force`. The Pod object is deleted at once. The processes end a little later. */
   deleteByForce(): void {
     const { api, world } = this.#shared;
     if (this.object === undefined) return;

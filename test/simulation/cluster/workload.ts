@@ -1,4 +1,4 @@
-/** A workload with the group's pods: a Deployment, or a StatefulSet whose pods can have volumes. */
+/** Simulates the Deployment or StatefulSet that creates a group's pods. Only a StatefulSet's pods can have volumes. */
 import type { Disk } from "../servers/data.ts";
 import { EMPTY } from "../servers/data.ts";
 import type { Host } from "../world/world.ts";
@@ -13,7 +13,7 @@ export interface WorkloadOptions {
   readonly replicas: number;
   /** If true, the workload starts with one plain Redis pod and ignores `replicas`. */
   readonly plain?: boolean;
-  /** a StatefulSet: stable names, and volumes that belong to them */
+  /** If true, the workload is a StatefulSet. A replaced pod keeps its name and its volume. */
   readonly stateful: boolean;
   readonly hosts: readonly Host[];
   /** whether a node accepts new pods now */
@@ -72,8 +72,8 @@ export class Workload {
   #newName(): string {
     this.#made += 1;
     const letter = "abcdefghijklmnopqrstuvwxyz"[this.#made % 26];
-    // Use the real format DEPLOYMENT-HASH-SUFFIX. When a Deployment stops using redis-ha, the handlers derive its name
-    // from a pod name.
+    // The pod name has the Kubernetes format DEPLOYMENT-HASH-SUFFIX. The handlers need this format to find the
+    // Deployment's name when the Deployment stops using redis-ha.
     if (this.#options.plain === true) return `${this.#options.name}-7d9c5b8f64-${letter}${String(this.#made).padStart(4, "0")}`;
     return `${this.#options.name}-${letter}${this.#made}`;
   }

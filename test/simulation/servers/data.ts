@@ -37,7 +37,7 @@ export function recounted(before: Entry, offset: number): Entry {
 }
 
 /**
- * Searches a chain backwards for the entry with this offset. Returns undefined if there is no such entry, or if the
+ * Searches backwards from `head` for the entry with this offset. Returns undefined if there is no such entry, or if the
  * search reaches a point at which the offsets were reset (see `recounted`).
  */
 export function entryAt(head: Entry, offset: number): Entry | undefined {
@@ -61,6 +61,6 @@ export interface Disk {
   readonly kind: "rdb" | "aof" | "none";
   head: Entry;
   replid: string;
-  /** by the node's clock, in ms since 1970; 0: no file yet */
+  /** the file's modification time by the node's clock, in ms since 1970; 0 if there is no file yet */
   modifiedAt: number;
 }

@@ -34,7 +34,7 @@ export class Followers {
     return [...this.#all.values()].filter(({ online }) => online).length;
   }
 
-  /** whether min-replicas-to-write is met (refreshGoodSlavesCount) */
+  /** whether min-replicas-to-write is met (see refreshGoodSlavesCount in replication.c) */
   get enough(): boolean {
     const wanted = Number(this.#server.parameters.get("min-replicas-to-write") ?? "0");
     return wanted === 0 || this.#good >= wanted;
@@ -153,7 +153,10 @@ export class Followers {
     });
   }
 
-  /** masterTryPartialResynchronization: the entry to continue from, or undefined for a full copy. */
+  /**
+   * Returns the entry from which the replica can continue, or undefined if it needs a full synchronization. Simulates
+   * masterTryPartialResynchronization in replication.c.
+   */
   #continuation(psync: Psync["psync"]): Entry | undefined {
     const server = this.#server;
     const same = psync.replid === server.replid;

@@ -60,7 +60,7 @@ export class Following {
     return this.up || this.#cached ? this.#server.offset : 1;
   }
 
-  /** Sets the master from the configuration at the start. */
+  /** Sets the master that the server's configuration names at startup. */
   start(master: { ip: string; port: number } | undefined): void {
     this.master = master;
   }
@@ -207,7 +207,7 @@ export class Following {
     });
   }
 
-  /** writes that arrive before the copy is loaded */
+  /** the writes that arrive during a full sync, before the snapshot is loaded */
   #early: Entry[] = [];
 
   #apply(entries: readonly Entry[]): void {

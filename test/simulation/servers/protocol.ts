@@ -1,13 +1,13 @@
 /** The messages on a connection to a simulated redis or sentinel. */
 
-/** from the client */
+/** A message from the client to the server. */
 export interface Commands {
-  /** AUTH and CLIENT SETNAME, which come first */
+  /** the arguments of AUTH and CLIENT SETNAME, which a client sends before other commands */
   readonly hello?: { readonly password: string | undefined; readonly name: string };
   readonly commands?: readonly (readonly string[])[];
 }
 
-/** from the server */
+/** A message from the server to the client. */
 export interface Answers {
   readonly replies?: readonly unknown[];
   readonly push?: { readonly channel: string; readonly text: string };

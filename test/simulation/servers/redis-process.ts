@@ -137,16 +137,14 @@ export abstract class RedisProcess extends Server {
     if (this.disk.kind === "rdb" && !this.loading) this.#write();
   }
 
-  /**
-   * Stores the data after a full sync: the received file becomes the snapshot, or the append-only file is rewritten.
-   */
+  /** Writes the data to disk after a full sync. Real Redis keeps the received RDB file or rewrites its AOF. */
   keepCopy(): void {
     if (this.disk.kind !== "none") this.#write();
   }
 
   /**
-   * Writes new keys to the append-only file, and sets the file's mtime to the time of the last write. On a real server,
-   * a later fsync, restart, ping or Sentinel hello does not change the mtime either (test/boot/data.test.ts).
+   * Writes new keys to the append-only file. The file's mtime becomes the time of the last write command. Real Redis
+   * behaves alike: an fsync, restart, ping or Sentinel hello leaves the mtime unchanged (test/boot/data.test.ts).
    */
   #append(): void {
     if (this.disk.kind === "aof" && !this.loading && this.head.keys !== this.disk.head.keys) this.#write(this.#changedAt);

@@ -9,7 +9,7 @@ import { info, role } from "./redis-info.ts";
 import { RedisProcess } from "./redis-process.ts";
 import { type Connection, LATER } from "./server.ts";
 
-/** Size of a hello (PUBLISH) and of a small SET in the replication stream, in bytes. */
+/** The sizes of a Sentinel hello message (PUBLISH) and of a small SET in the replication stream, in bytes. */
 const HELLO_BYTES = 230;
 const WRITE_BYTES = 90;
 const LOADING = "LOADING Redis is loading the dataset in memory";

@@ -39,8 +39,9 @@ export interface Stream {
   readonly full?: { readonly replid: string };
   readonly snapshot?: { readonly head: Entry; readonly replid: string };
   /**
-   * why the master refuses to sync: "stale" for the error MASTERDOWN, "no" for a wrong password, LOADING or
-   * NOMASTERLINK
+   * Set if the master refuses to sync.
+   * - "stale": the error is MASTERDOWN.
+   * - "no": the password is wrong, or the error is LOADING or NOMASTERLINK.
    */
   readonly refused?: "stale" | "no";
 }

@@ -1,4 +1,4 @@
-/** The commands of a sentinel, as far as this project uses them (sentinel.c, sentinelCommand). */
+/** Simulates the Sentinel commands that this project uses (sentinel.c, sentinelCommand). */
 import { error } from "./protocol.ts";
 import { Sentinel } from "./sentinel.ts";
 import { HELLO } from "./sentinel-constants.ts";
@@ -102,7 +102,7 @@ function subcommand(sentinel: Sentinel, name: string, rest: readonly string[]): 
   }
 }
 
-/** CONFIG SET sentinel-pass: the links to the other sentinels are opened again (sentinelDropConnections) */
+/** Handles CONFIG SET sentinel-pass, which forces a reconnect to the other sentinels (sentinelDropConnections). */
 function configure(sentinel: Sentinel, [verb = "", option = "", value]: readonly string[]): unknown {
   if (verb.toUpperCase() !== "SET" || option.toLowerCase() !== "sentinel-pass") return error("ERR not simulated");
   sentinel.peerPassword = value;

@@ -1,4 +1,4 @@
-/** Numbers and names of sentinel.c. */
+/** These constants come from sentinel.c in the Redis source code. */
 
 export const HELLO = "__sentinel__:hello";
 /** The periods of a sentinel, in ms (sentinel.c, lines 84 to 103). */

@@ -1,4 +1,7 @@
-/** A sentinel's part in the election of a leader: the objectively down state and the votes (sentinel.c). */
+/**
+ * Simulates how a sentinel marks the master as objectively down and takes part in a leader election. Names such as
+ * sentinelVoteLeader refer to functions in Redis's sentinel.c.
+ */
 import { PERIOD } from "./sentinel-constants.ts";
 import type { SentinelContext } from "./sentinel-context.ts";
 import type { MasterInstance } from "./sentinel-instance.ts";
@@ -37,7 +40,7 @@ export class Election {
     this.#startTime = 0;
   }
 
-  /** sentinelCheckObjectivelyDown */
+  /** Sets or clears the master's objectively down state (sentinelCheckObjectivelyDown). */
   checkObjectivelyDown(): void {
     const master = this.#master;
     const count = master.sDown ? 1 + master.sentinels.filter((one) => one.masterDown).length : 0;
@@ -104,7 +107,7 @@ export class Election {
     }
   }
 
-  /** sentinelVoteLeader */
+  /** Handles a request to vote for `runId`, and returns this sentinel's latest vote (sentinelVoteLeader). */
   vote(epoch: number, runId: string): { leader: string | undefined; epoch: number } {
     const sentinel = this.#sentinel;
     const master = this.#master;
@@ -122,7 +125,7 @@ export class Election {
     return { leader: master.leader, epoch: master.leaderEpoch };
   }
 
-  /** sentinelGetLeader */
+  /** Casts this sentinel's vote and counts all votes. Returns the winner's run ID, if any (sentinelGetLeader). */
   leader(): string | undefined {
     const epoch = this.#epoch;
     const sentinel = this.#sentinel;

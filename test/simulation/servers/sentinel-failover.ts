@@ -58,7 +58,7 @@ export class Failover {
     this.#stateTime = 0;
   }
 
-  /** The master's part of sentinelHandleRedisInstance. */
+  /** the part of sentinelHandleRedisInstance that runs only for a master */
   step(): void {
     this.#election.checkObjectivelyDown();
     const started = this.#startIfNeeded();

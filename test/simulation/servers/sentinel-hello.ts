@@ -3,13 +3,13 @@ import type { SentinelContext } from "./sentinel-context.ts";
 import type { WatchedMaster } from "./sentinel-failover.ts";
 import { Instance, type MasterInstance } from "./sentinel-instance.ts";
 
-/** The message of sentinelSendHello. */
+/** Builds a hello message, as sentinelSendHello in sentinel.c does. */
 export function helloText(sentinel: SentinelContext, master: WatchedMaster): string {
   const { ip, port } = master.failover.currentAddress;
   return [sentinel.site.ip, 26379, sentinel.myId, sentinel.currentEpoch, sentinel.group, ip, port, master.configEpoch].join(",");
 }
 
-/** sentinelProcessHelloMessage */
+/** Handles a received hello message, as sentinelProcessHelloMessage in sentinel.c does. */
 export function processHello(sentinel: SentinelContext, text: string): void {
   const token = text.split(",");
   const { master } = sentinel;

@@ -1,10 +1,10 @@
-/** How a sentinel reads the INFO of a master or a replica, and corrects a wrong role or master (sentinel.c). */
+/** Simulates how a sentinel reads a server's INFO, and how it reconfigures a replica with a wrong role or master. */
 import { PERIOD } from "./sentinel-constants.ts";
 import type { SentinelContext } from "./sentinel-context.ts";
 import { sendSlaveOf, type WatchedMaster } from "./sentinel-failover.ts";
 import type { Instance } from "./sentinel-instance.ts";
 
-/** sentinelRefreshInstanceInfo */
+/** Updates the state of the server `one` from its INFO reply (sentinel.c: sentinelRefreshInstanceInfo). */
 export function refresh(sentinel: SentinelContext, one: Instance, master: WatchedMaster, info: string): void {
   const { now } = sentinel;
   const fields = new Map(info.split("\r\n").map((line) => [line.slice(0, line.indexOf(":")), line.slice(line.indexOf(":") + 1)]));
@@ -76,7 +76,7 @@ function slaveSaysSlave(sentinel: SentinelContext, one: Instance, master: Watche
   }
 }
 
-/** sentinelMasterLooksSane */
+/** Whether the master is up and has recently reported the role master (sentinelMasterLooksSane). */
 function looksSane(sentinel: SentinelContext, master: WatchedMaster): boolean {
   const fresh = sentinel.now - master.infoRefresh < sentinel.infoPeriod * 2;
   return master.roleReported === "master" && !master.sDown && !master.oDown && fresh;

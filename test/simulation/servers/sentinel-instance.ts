@@ -1,6 +1,6 @@
 /**
- * A sentinel's record of one master, replica or other sentinel: links, times and flags, as in sentinelRedisInstance and
- * instanceLink of sentinel.c.
+ * Models a sentinel's record of one master, replica or other sentinel. The fields follow the structs
+ * sentinelRedisInstance and instanceLink of sentinel.c.
  */
 import { End, type Network } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
@@ -14,7 +14,7 @@ export class Instance {
   port: number;
   runId = "";
   gone = false;
-  // instanceLink
+  // fields of the struct instanceLink
   cc: Line | undefined;
   pc: Line | undefined;
   disconnected = true;
@@ -26,7 +26,7 @@ export class Instance {
   lastPingTime = 0;
   lastAvailTime: number;
   lastPongTime: number;
-  // sentinelRedisInstance
+  // fields of the struct sentinelRedisInstance
   lastPubTime: number;
   infoRefresh = 0;
   sDown = false;
@@ -54,7 +54,7 @@ export class Instance {
   leader: string | undefined;
   leaderEpoch = 0;
 
-  /** createSentinelRedisInstance */
+  /** Models createSentinelRedisInstance of sentinel.c. */
   constructor(kind: Kind, ip: string, port: number, now: number) {
     this.kind = kind;
     this.ip = ip;
@@ -68,7 +68,7 @@ export class Instance {
     this.slaveConfChangeTime = now;
   }
 
-  /** Closes both connections, for commands (cc) and for Pub/Sub (pc): instanceLinkCloseConnection. */
+  /** Closes the command connection (cc) and the Pub/Sub connection (pc), like instanceLinkCloseConnection. */
   hangUp(): void {
     this.cc?.close();
     this.pc?.close();

@@ -1,4 +1,7 @@
-/** A sentinel's links to an instance: reconnects, periodic commands and the subjectively down state (sentinel.c). */
+/**
+ * Models a sentinel's connections to a master, a replica or another sentinel: reconnects, periodic commands and the
+ * subjectively down state. The comments below name the corresponding functions in Redis's sentinel.c.
+ */
 import { HELLO, PERIOD } from "./sentinel-constants.ts";
 import type { SentinelContext } from "./sentinel-context.ts";
 import type { WatchedMaster } from "./sentinel-failover.ts";
@@ -45,7 +48,7 @@ export function reconnect(sentinel: SentinelContext, one: Instance, master: Watc
   if (one.cc !== undefined && (one.kind === "sentinel" || one.pc !== undefined)) one.disconnected = false;
 }
 
-/** sentinelSendAuthIfNeeded: sentinel-pass for peers, auth-pass for the master and its replicas */
+/** Connects, and logs in with sentinel-pass to a sentinel or with auth-pass to a Redis (sentinelSendAuthIfNeeded). */
 function openLine(sentinel: SentinelContext, one: Instance, master: WatchedMaster, onClose: () => void): Line {
   const password = one.kind === "sentinel" ? sentinel.peerPassword : master.authPass;
   return new Line(sentinel.network, sentinel.proc, one.ip, one.port, password, onClose);

@@ -1,6 +1,6 @@
 /**
- * A model of Redis Sentinel for one group. It follows `src/sentinel.c` of redis 7 function by function; the comments
- * have the original names. This file has the state and the timer. The files sentinel-*.ts have the other parts.
+ * Models Redis Sentinel for one group, following `src/sentinel.c` of Redis 7. A comment such as `sentinelTimer` names
+ * the matching C function. This file has the state and the timer. The files sentinel-*.ts have the other parts.
  */
 import type { Network, Site } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
@@ -41,9 +41,9 @@ export abstract class Sentinel extends Server {
   onVote: (leader: string) => void = () => undefined;
   /** called when this sentinel begins an election only because of stale "down" replies about the former master */
   onFalseElection: () => void = () => undefined;
-  /** SENTINEL DEBUG ping-period */
+  /** the time between two PING commands, in ms (SENTINEL DEBUG ping-period) */
   pingPeriod = PERIOD.ping;
-  /** SENTINEL DEBUG info-period */
+  /** the usual time between two INFO commands, in ms (SENTINEL DEBUG info-period) */
   infoPeriod = PERIOD.info;
   #tiltStart = 0;
   #previous: number;
@@ -92,7 +92,7 @@ export abstract class Sentinel extends Server {
     return this.proc.wallMs;
   }
 
-  /** sentinelFlushConfig: the current content of the file */
+  /** Returns the state that sentinelFlushConfig would write to the configuration file. */
   get file(): SentinelFile {
     const { master } = this;
     return {

@@ -1,6 +1,6 @@
 /**
- * What a simulated redis and a simulated sentinel share: connections, the password, ordered commands, and blocked
- * connections.
+ * The base class of the simulated Redis and Sentinel servers. It accepts connections, checks passwords, and executes
+ * each connection's commands in order. A command can block its connection.
  */
 import { createHash } from "node:crypto";
 import type { End, Network, Site } from "../world/network.ts";
@@ -17,9 +17,9 @@ function hashOf(password: string): string {
 }
 
 /**
- * What a fault does to a command.
- * lost: the command and all later commands never arrive, and the connection ends.
- * late: the command is carried out, but the answer is delayed by `ms`.
+ * The effect of a fault on a command. `kind` is one of:
+ * - "lost": the command and all later commands never arrive, and the connection ends.
+ * - "late": the server executes the command, but the answer is delayed by `ms`.
  */
 export type CommandFault = { readonly kind: "lost" } | { readonly kind: "late"; readonly ms: number };
 
@@ -75,7 +75,7 @@ export abstract class Server {
     return this.password === undefined || (password !== undefined && this.#accepted.has(hashOf(password)));
   }
 
-  /** ACL GETUSER default, and ACL SETUSER default with `#HASH` and `!HASH` */
+  /** Implements ACL GETUSER and ACL SETUSER for the user `default`. `#HASH` adds a password, `!HASH` removes one. */
   protected acl([, sub = "", , ...changes]: readonly string[]): unknown {
     if (sub.toUpperCase() === "GETUSER")
       return ["flags", [this.password === undefined ? "nopass" : "on"], "passwords", [...this.#accepted]];
@@ -181,8 +181,8 @@ export abstract class Server {
 }
 
 /**
- * Sends one or more commands on a new connection, as redis-cli does. Undefined: the connection failed, or not all
- * answers came in time.
+ * Sends one or more commands on a new connection, as redis-cli does. Resolves to undefined if the connection fails, or
+ * if not all answers arrive in time.
  */
 export function ask(
   network: Network,

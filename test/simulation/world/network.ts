@@ -1,6 +1,6 @@
 /**
- * The network: connections between processes by address. Messages of one connection arrive in order. While a path is
- * cut, connection attempts get no answer, and the data of open connections waits, as with TCP's retransmission.
+ * Simulates TCP connections between processes. Messages of one connection arrive in order. A path is the one-way route
+ * between two hosts. While a path is cut, connection attempts get no answer, and the data of open connections waits.
  */
 import { Random } from "./random.ts";
 import type { Host, Proc, World } from "./world.ts";
@@ -42,7 +42,7 @@ export class End {
     if (!this.closed) this.network.carry(this, () => this.peer?.receive(message));
   }
 
-  /** Closes both sides. The other side is notified when the network allows it. */
+  /** Closes this side now. The other side closes when the notification reaches it through the network. */
   close(): void {
     if (this.closed) return;
     this.closed = true;
@@ -112,16 +112,16 @@ export class Network {
   #stalled: Stalled[] = [];
   readonly #random: Random;
   /** random numbers for resets only, so that resets do not change a seed's other random numbers */
-  readonly #fate: Random;
+  readonly #resetRandom: Random;
 
   constructor(world: World) {
     this.world = world;
     this.#random = world.random;
-    this.#fate = new Random(world.seed, 3);
+    this.#resetRandom = new Random(world.seed, 3);
   }
 
   resets(): boolean {
-    return this.#fate.chance(RESET);
+    return this.#resetRandom.chance(RESET);
   }
 
   #path(from: Host, to: Host): Path {
@@ -229,8 +229,9 @@ export class Network {
   }
 
   /**
-   * Connects. `onEnd` gets the connection, or the reason for a refusal. Without an answer `onEnd` is never called, so
-   * the caller needs its own timeout. A frozen process still accepts connections, because its kernel does so.
+   * Opens a connection, and passes it or the reason for a refusal to `onEnd`. Without an answer `onEnd` is never
+   * called, so the caller needs its own timeout. A frozen process still accepts connections, because its kernel does
+   * so.
    */
   dial(proc: Proc, ip: string, port: number, onEnd: (end: End | Refusal) => void, attempt = 0): void {
     const { world } = this;

@@ -24,7 +24,7 @@ export class Random {
     return low + (high - low) * this.next();
   }
 
-  /** an integer of [low, high] */
+  /** Returns an integer from `low` to `high`, inclusive. */
   integer(low: number, high: number): number {
     return Math.floor(this.between(low, high + 1));
   }

@@ -1,4 +1,4 @@
-/** The parts of the real runtime that the simulation itself needs. Loaded before anything is replaced. */
+/** Saves the real Node functions that the simulation needs. runtime.ts loads this file before it replaces timers. */
 export const immediately = setImmediate;
 
 /**

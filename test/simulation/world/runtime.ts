@@ -10,7 +10,7 @@ import { type Proc, START_TIME_MS, type World } from "./world.ts";
 
 let world: World | undefined;
 
-/** Sets the world in which the product runs from now on. */
+/** Sets the simulated world in which redis-ha runs from now on. */
 export function setWorld(next: World): void {
   world = next;
 }
@@ -100,7 +100,7 @@ function sleep(ms: number, value?: unknown, options: { signal?: AbortSignal } = 
   });
 }
 
-/** Call it once in a thread, before the product is loaded. */
+/** Installs the simulated clock, timers and random numbers. Call it once per thread, before redis-ha is loaded. */
 export function replaceRuntime(): void {
   const stop = (timeout: unknown): void => {
     if (timeout instanceof SimulatedTimeout) timeout.cancel();
@@ -123,7 +123,7 @@ export function replaceRuntime(): void {
     value: () => (world?.current === undefined ? RealDate.now() - startedAt : world.now + 1000),
   });
   Object.defineProperty(performance, "timeOrigin", { value: START_TIME_MS - 1000 });
-  // The handlers measure the CPU time of each namespace. Report none, so that a run does not depend on the machine.
+  // The handlers measure each namespace's CPU time. It is always 0 here, so that a run does not depend on the machine.
   process.threadCpuUsage = () => ({ user: 0, system: 0 });
   Math.random = () => (world === undefined ? 0.5 : world.random.next());
   Object.assign(crypto, { randomBytes: (size: number) => Buffer.from(world?.random.hex(2 * size) ?? "", "hex") });

@@ -103,7 +103,7 @@ export class Proc {
     this.#onKill.push(run);
   }
 
-  /** @param lostPower its machine lost power: the other sides of its connections are not notified */
+  /** @param lostPower true if the machine lost power. The peers of the process's connections are then not notified */
   kill(lostPower = false): void {
     if (!this.alive) return;
     this.alive = false;

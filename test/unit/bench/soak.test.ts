@@ -1,4 +1,4 @@
-/** How the soak test decides whether memory and connections grow over time, and whether the invariants hold. */
+/** Tests how the soak test detects memory leaks, connection leaks and broken invariants. */
 import { describe, expect, test } from "vitest";
 import { FENCE_MS } from "../../../bench/matrix/judge.ts";
 import { judgeFlat, type Sample } from "../../../bench/soak/flat.ts";

@@ -14,7 +14,7 @@ let authority: PemPair;
 const leaf = (lifeMs = 3_600_000): Promise<PemPair> => issueLeaf(authority, ["hook.sys.svc"], lifeMs, Date.now());
 
 let version = 0;
-/** Replaces the files as the kubelet does: a new directory, and one rename of the symbolic link to it. */
+/** Replaces the files as the kubelet does: writes a new directory, then points the link `..data` to it atomically. */
 function mount(files: Record<string, string>): void {
   version += 1;
   const data = join(directory, `..${version}`);

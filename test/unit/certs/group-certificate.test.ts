@@ -1,4 +1,4 @@
-/** Which parts of a group's certificate Secret can be used, and the messages that say what to fix. */
+/** Tests the validation of a group's certificate Secret, and the messages that say what to fix. */
 import { createPrivateKey, generateKeyPairSync, KeyObject, X509Certificate } from "node:crypto";
 import { createSecureContext, rootCertificates } from "node:tls";
 import { beforeAll, expect, test } from "vitest";
@@ -270,9 +270,9 @@ test.each<[string, Parameters<typeof bareCertificate>[1], number]>([
   ["too many CRL distribution points", { extension: sequence(crlPoints(150)) }, 1],
   // A CRL distribution point with a relative name (tag a1) costs memory: OpenSSL copies the issuer's name for it.
   ["without a full name", { extension: sequence(sequence(element(0xa0, element(0xa1)))) }, 1],
-  // Hide 900 names in a list that is tagged as primitive (0x81). They must count, because OpenSSL still parses them.
+  // OpenSSL parses these 900 names although their list is tagged as primitive (0x81). So the limit must apply to them.
   ["more than 512 values", { oid: "551d23", extension: sequence(element(0x81, Buffer.from("a4023000".repeat(900), "hex"))) }, 1],
-  // Name constraints that are tagged as primitive (0x81) must count too, because OpenSSL still parses them.
+  // OpenSSL also parses name constraints that are tagged as primitive (0x81). So the limit must apply to them.
   ["more than 1024 bytes of name constraints", { oid: "551d1e", extension: sequence(element(0x81, Buffer.alloc(400))) }, 3],
 ])("certificates are refused before they are parsed: %s", (problem, parts, count) => {
   const text = toPem(bareCertificate(ecPair("named").publicKey, parts)).repeat(count);

@@ -1,4 +1,4 @@
-/** The admin port, which every pod can reach. */
+/** Tests how the admin server protects itself against clients. Every pod can reach its port. */
 import { once } from "node:events";
 import { type AddressInfo, connect } from "node:net";
 import type { FastifyInstance } from "fastify";

@@ -16,7 +16,7 @@ const LEASE = "/apis/coordination.k8s.io/v1/namespaces/sys/leases/redis-ha-handl
 let api: Server;
 let kube: Kube;
 let dashboard: Dashboard;
-/** the replicas by pod name; undefined: the replica does not answer */
+/** the HTTP server of each handlers pod, by pod name; undefined: the pod does not answer */
 let replicas: Map<string, FastifyInstance | undefined>;
 let leader: string;
 let forbidden: boolean;
@@ -84,7 +84,7 @@ interface Answer {
   readonly body: string;
 }
 
-/** With `until` the request is aborted as soon as that text has arrived. */
+/** Sends a request to the dashboard. If `until` is set, aborts the request as soon as the body contains that text. */
 function ask(path: string, options: { host?: string; method?: string; until?: string } = {}): Promise<Answer> {
   const { host, method = "GET", until } = options;
   return new Promise((resolve, reject) => {

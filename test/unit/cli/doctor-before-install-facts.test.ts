@@ -1,4 +1,4 @@
-/** How `doctor --before-install` reads answers that the test cluster never gives: missing APIs and missing rights. */
+/** Tests `doctor --before-install` with missing APIs and missing rights, which never occur in the test cluster. */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";

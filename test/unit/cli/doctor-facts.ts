@@ -9,7 +9,7 @@ export const NOW = Date.now();
 const DAY = 86_400_000;
 const bundle = async (life: number, from: number): Promise<string> =>
   Buffer.from((await makeAuthority(life, from)).cert).toString("base64");
-/** The caBundle of the webhook: valid for a year, valid for 36 more hours, and expired. */
+/** Three values for the webhook's caBundle. `good` expires in a year, `ending` in 36 hours, and `old` has expired. */
 export const bundles = {
   good: await bundle(365 * DAY, NOW),
   ending: await bundle(10 * DAY, NOW - 8.5 * DAY),
@@ -30,7 +30,7 @@ export function redis(
     labels?: object;
     cluster?: string;
     volume?: boolean;
-    /** absent: the Secret that redis-ha creates */
+    /** The Secret that holds the password. Defaults to the Secret that redis-ha creates. */
     password?: { name: string; key: string } | "none";
   } = {},
 ): Pod {

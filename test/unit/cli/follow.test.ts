@@ -1,4 +1,4 @@
-/** How the command line follows a request for a change of master. */
+/** Tests that the command line notices when the handlers refuse a request for a change of master. */
 import { expect, test } from "vitest";
 import { type Following, follow } from "../../../cli/change/follow.ts";
 import { REASON } from "../../../model/reasons.ts";

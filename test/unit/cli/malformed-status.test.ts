@@ -27,7 +27,8 @@ const GOOD = groupStatus({
 });
 
 /**
- * Renders the handlers' answer as the CLI does. Returns where each group's status came from, such as "x kubernetes".
+ * Renders the handlers' answer as the CLI does. Returns "GROUP SOURCE" for each group. SOURCE says where the group's
+ * status came from: "handlers" or "kubernetes".
  */
 async function sources(answered: unknown): Promise<string[]> {
   const pods = ["good", "x"].map((name) => ({ metadata: { namespace: "shop", name, labels: { [LABEL.cluster]: name } } }));

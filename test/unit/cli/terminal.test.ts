@@ -1,4 +1,4 @@
-/** Names and messages from the cluster may contain escape sequences, which must not reach the terminal. */
+/** Tests that escape sequences in names and messages from the cluster do not reach the terminal. */
 import { afterEach, expect, test, vi } from "vitest";
 import { storedTimelines } from "../../../cli/change/history-command.ts";
 import { runCommand } from "../../../cli/exit.ts";

@@ -7,7 +7,7 @@ const ack = (writer: number, at: number, from = at - 1): Line => ({ ack: `k:${wr
 const failure = (error: string, at: number, from: number, text = error): Line => ({ error, text, writer: 0, from, to: at });
 const DURING = { faultAtMs: 1000, endMs: 5000, writers: 2, stuckAfterMs: 500 };
 
-/** A writer that writes every 100 ms from one time to another. */
+/** Returns the output of a writer that completes a write every 100 ms between the times `from` and `to`. */
 const steady = (writer: number, from: number, to: number): Line[] => {
   const lines: Line[] = [];
   for (let at = from; at <= to; at += 100) lines.push(ack(writer, at));

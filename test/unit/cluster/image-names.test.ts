@@ -1,4 +1,4 @@
-/** Short image names, as on the command line, become full names. */
+/** Tests that short image names, as on the command line, expand to full names. */
 import { expect, test } from "vitest";
 import { fullName } from "../../cluster/images/catalog.ts";
 

@@ -1,6 +1,6 @@
 /**
- * A local server stands in for the release sites, with the same file names and formats. It serves shell scripts instead
- * of the real programs.
+ * Tests the download of the test cluster's binaries. A local server imitates the release sites, with the same file
+ * names and formats. It serves shell scripts instead of the real programs.
  */
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";

@@ -1,4 +1,7 @@
-/** Scripts stand in for kind, minikube, Docker and kubectl. They record their arguments. */
+/**
+ * Tests how the demo gets a cluster. Shell scripts replace kind, minikube, Docker and kubectl, and record their
+ * arguments.
+ */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The pages of the site. `npm run docs` builds it and checks all links. */
+/** Tests the pages of the documentation site. `npm run docs` builds the site and checks all links. */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

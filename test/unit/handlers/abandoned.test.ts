@@ -48,7 +48,7 @@ test("the name of a pod contains the name of its Deployment", () => {
   for (const other of ["store-0", "store-12", "cache", "my-store-0"]) expect(deploymentOf(other)).toBeUndefined();
 });
 
-/** A Deployment with a name of this length, and one of its pods, named as Kubernetes does it. */
+/** Returns a Deployment name of this length, and a name that Kubernetes could generate for one of its pods. */
 function named(length: number): { name: string; pod: string } {
   const name = "-redis".padStart(length, "a");
   return { name, pod: `${`${name}-7d4b9c6f85-`.slice(0, 58)}x2x5z` };

@@ -1,5 +1,6 @@
 /**
- * A pod's IP address can be reused. The new pod gets no write commands, and the handlers soon stop connecting to it.
+ * Tests the case that another pod reuses a member's IP address. The handlers must send no write commands to that pod,
+ * and must soon stop connecting to it.
  */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type AddressState, mayConnect } from "../../../handlers/observe/address-owner.ts";

@@ -23,8 +23,8 @@ const facts = expand({
 type Failure = (words: string) => "late" | "lost" | undefined;
 
 /**
- * A fake Redis server. `failure` decides which commands fail. "late": the server runs the command, but no answer comes.
- * "lost": the server does not run the command.
+ * A fake Redis server. `failure` decides which commands fail. If it returns "late", the server runs the command but
+ * does not answer. If it returns "lost", the server does not run the command.
  */
 class Server {
   role: string;

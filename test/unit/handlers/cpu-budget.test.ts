@@ -1,4 +1,4 @@
-/** The CPU time that the handlers may spend on the servers of a namespace. The tests set the wall and CPU clocks. */
+/** Tests the limit on the handlers' CPU time for the servers of one namespace. The wall and CPU clocks are fake. */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:tls";

@@ -1,6 +1,6 @@
 /**
- * The clients of a former master are disconnected only after the Service has moved. Clients that a slow kube-proxy
- * still sends to the former master are disconnected later.
+ * Tests that the clients of a former master are disconnected only after the Service points to the new master. The
+ * handlers repeat the disconnect, because a slow kube-proxy may still send clients to the former master.
  */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";

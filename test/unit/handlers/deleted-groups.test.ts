@@ -8,7 +8,7 @@ const CACHE = "shop/cache";
 const podOf = (kind: string, name = "cache-1"): Pod =>
   ({ metadata: { ownerReferences: [{ apiVersion: "apps/v1", kind, name, uid: "u", controller: true }] } }) as Pod;
 
-/** `DeletedGroups` with an API server that has the group's workload, or does not have it. */
+/** Creates a `DeletedGroups` with a fake API server, which answers NotFound unless `workloadExists` is true. */
 function deletedGroups(workloadExists: boolean): DeletedGroups {
   const missing = new KubeError({ status: 404, reason: "NotFound", message: "gone" });
   return new DeletedGroups({ get: <T>() => (workloadExists ? Promise.resolve({} as T) : Promise.reject(missing)) });

@@ -1,6 +1,4 @@
-/**
- * When redis-ha creates, corrects and disables a group's PodDisruptionBudget. A budget of the user always has priority.
- */
+/** Tests when redis-ha creates, corrects and disables a group's PodDisruptionBudget. A user's budget has priority. */
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";

@@ -1,6 +1,6 @@
 /**
- * A tenant can create thousands of former master Services, or a huge selector. The handlers must still do only a
- * limited amount of work in each pass of the control loop.
+ * A former master Service is left over from a change of the annotation `master-service`. A tenant can create thousands
+ * of such Services, or a huge selector. The handlers must still do only a limited amount of work in each round.
  */
 import { expect, test } from "vitest";
 import { serviceRepairs } from "../../../handlers/owned/service-repairs.ts";

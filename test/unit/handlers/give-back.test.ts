@@ -4,7 +4,7 @@ import { givenBack, originalOf } from "../../../handlers/act/give-back.ts";
 import type { Service } from "../../../kube/types.ts";
 import { LABEL, MARK, REQUEST } from "../../../model/names.ts";
 
-const taken = (annotations: Record<string, string>): Service => ({
+const serviceWith = (annotations: Record<string, string>): Service => ({
   metadata: { name: "legacy", uid: "s", resourceVersion: "7", annotations },
   spec: { selector: { [LABEL.cluster]: "cache", [LABEL.instance]: "i-a" }, publishNotReadyAddresses: true },
 });
@@ -12,7 +12,7 @@ const patch = (service: Service): object => givenBack(service, originalOf(servic
 const OURS = { [LABEL.cluster]: null, [LABEL.instance]: null };
 
 test("a Service that was taken over gets its former fields back", () => {
-  const body = patch(taken({ [MARK.originalSelector]: '{"app":"legacy"}' }));
+  const body = patch(serviceWith({ [MARK.originalSelector]: '{"app":"legacy"}' }));
   expect(body).toMatchObject({
     metadata: { resourceVersion: "7", labels: { [LABEL.cluster]: null } },
     spec: { selector: { ...OURS, app: "legacy" }, publishNotReadyAddresses: false },
@@ -22,12 +22,12 @@ test("a Service that was taken over gets its former fields back", () => {
 });
 
 test("a Service that published unready addresses before does so again", () => {
-  const service = taken({ [MARK.originalSelector]: '{"app":"legacy"}', [MARK.originalPublish]: "true" });
+  const service = serviceWith({ [MARK.originalSelector]: '{"app":"legacy"}', [MARK.originalPublish]: "true" });
   expect(patch(service)).toMatchObject({ spec: { publishNotReadyAddresses: true } });
 });
 
 test("a Service that redis-ha created keeps its label and selects the pods of the workload", () => {
-  const body = patch(taken({}));
+  const body = patch(serviceWith({}));
   expect(body).toMatchObject({ spec: { selector: { ...OURS, app: "workload" } } });
   expect(body).not.toHaveProperty("metadata.labels");
   expect(body).not.toHaveProperty("spec.publishNotReadyAddresses");
@@ -35,6 +35,6 @@ test("a Service that redis-ha created keeps its label and selects the pods of th
 
 test("only a Service that was taken over stays exposed", () => {
   const exposed = (service: Service): Service => ({ ...service, spec: { ...service.spec, type: "LoadBalancer" } });
-  expect(patch(exposed(taken({})))).toHaveProperty("spec.type", "ClusterIP");
-  expect(patch(exposed(taken({ [MARK.originalSelector]: '{"app":"legacy"}' })))).not.toHaveProperty("spec.type");
+  expect(patch(exposed(serviceWith({})))).toHaveProperty("spec.type", "ClusterIP");
+  expect(patch(exposed(serviceWith({ [MARK.originalSelector]: '{"app":"legacy"}' })))).not.toHaveProperty("spec.type");
 });

@@ -1,4 +1,4 @@
-/** Which objects are created for a group, and that none are created while the group is being removed. */
+/** Tests the Kubernetes objects that the handlers create for a group. A group that is being removed gets none. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import { GroupObjects } from "../../../handlers/group/objects.ts";

@@ -1,4 +1,4 @@
-/** The certificate Secrets of a group: read in the background, renewed, missing, invalid. */
+/** Tests how a group reads its certificate Secrets in the background, also if they are renewed, missing or invalid. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { queryObjects } from "node:v8";
 import { afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";

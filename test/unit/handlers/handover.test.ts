@@ -23,7 +23,11 @@ const DEMOTED = `REPLICAOF ${IP.b} 6379`;
 
 const INFO = `master_repl_offset:500\r\nslave_repl_offset:500\r\nmaster_replid:h\r\nmaster_host:${IP.b}\r\nmaster_link_status:up\r\n`;
 
-/** lost: the command is not carried out. late: it is carried out, but no answer comes. */
+/**
+ * The ways in which a command can fail.
+ * - "lost": the server does not run the command.
+ * - "late": the server runs the command, but sends no answer.
+ */
 type Failure = "lost" | "late" | undefined;
 
 class Server {

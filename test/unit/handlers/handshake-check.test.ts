@@ -1,4 +1,4 @@
-/** The handlers check the certificates of a real TLS server before OpenSSL reads them. */
+/** Tests with real TLS servers that the handlers check a server's certificates before OpenSSL reads them. */
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";

@@ -1,4 +1,4 @@
-/** The index of a watch's objects follows each change. */
+/** Tests the indexes that the handlers use to look up watched Kubernetes objects. */
 import { expect, test } from "vitest";
 import { indexes } from "../../../handlers/watch/indexes.ts";
 import { createStore, type Store } from "../../../kube/store.ts";

@@ -1,4 +1,4 @@
-/** The connection to a real redis-server with TLS: which certificates are accepted, and the state after each fault. */
+/** Tests which certificates a TLS link to a real redis-server accepts, and the link's state after each fault. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-/** The connection's states with a real redis-server: the state after each fault, and how fast it is detected. */
+/** Tests `Link` with a real redis-server: its state after each fault, and how fast it detects the fault. */
 import { connect, createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** Reading which passwords a Redis accepts and uses. */
+/** Tests how the handlers find out which passwords a Redis server accepts and uses. */
 import { expect, test } from "vitest";
 import { hashOf, readLogins } from "../../../handlers/act/logins.ts";
 import type { GroupLinks } from "../../../handlers/observe/group-links.ts";

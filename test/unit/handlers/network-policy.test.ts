@@ -1,6 +1,6 @@
 /**
- * Which pods can reach a group's pods under the NetworkPolicies, and how the group's own policy is created and changed.
- * Policies of other programs stay unchanged.
+ * Tests which pods can reach a group under its NetworkPolicies. Also tests that the handlers create and update the
+ * group's own policy, and leave the policies of other programs unchanged.
  */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { blocking, type End } from "../../../cli/doctor/network.ts";

@@ -1,4 +1,4 @@
-/** When a group's notices are reported, and which process of redis-ha writes them as Events. */
+/** Tests when a group's notices are reported, and which replica of the handlers writes them as Events. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";

@@ -7,8 +7,8 @@ import { FAILOVER } from "../../../model/timing.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 /**
- * Creates a group with one pod. The mock `state` sets the state of the link to the pod's Redis. The link always reports
- * that its state has just changed (`forMs` is 0).
+ * Creates a group with one pod. The returned mock `state` controls the state of the connection (`Link`) to the pod's
+ * Redis. `forMs` is always 0, as if that state had just changed.
  */
 function setUp() {
   vi.useFakeTimers({ toFake: ["Date", "performance"] });

@@ -119,7 +119,7 @@ test("restarts, silent servers and further changes of the Secret lock no contain
   fc.assert(
     fc.property(COMMANDS, (commands) => {
       let secret = "p1";
-      // The former passwords. The test never loses this list, because redis-ha saves it before changing any server.
+      // The former passwords survive a simulated crash, because redis-ha saves them before it changes any server.
       let others: string[] = [];
       const fresh = (pod: string): Container => ({ ...login(pod), startedWith: secret, accepts: [secret], uses: secret });
       const group = Array.from({ length: 6 }, (_, at) => fresh(`c${at}`));

@@ -19,7 +19,7 @@ async function start(options: readonly string[] = []): Promise<TestServer> {
   return server;
 }
 
-/** Starts a replica of the server at this port, and waits until its INFO has this line. */
+/** Starts a replica of the server at `masterPort`, and waits until the replica's INFO contains `line`. */
 async function replicaOf(masterPort: number, line: string): Promise<{ address: Address; client: Redis }> {
   const { port } = await start(["--replicaof", IP, String(masterPort)]);
   const client = new Redis(port, IP);

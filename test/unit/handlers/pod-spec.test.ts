@@ -1,6 +1,6 @@
 /**
- * redis-ha takes a pod's group and Secrets from its spec, because users can change the labels and annotations of a
- * running pod.
+ * redis-ha reads a pod's group and the names of its Secrets from the pod spec, because users can change the labels and
+ * annotations of a running pod.
  */
 import { expect, test } from "vitest";
 import { podFact } from "../../../handlers/watch/pod-fact.ts";
@@ -14,7 +14,7 @@ interface Changes {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** A pod that the webhook admitted, and whose labels or annotations were changed after that. */
+/** Injects a pod with the `admitted` settings, then changes its labels or annotations, and returns its fact. */
 function factOf(admitted: Record<string, string>, { annotations, labels }: Changes = {}): PodFact | undefined {
   const pod = injected(redisPod({ cluster: "cache", ...admitted })) as unknown as Pod;
   const { metadata } = pod;

@@ -1,4 +1,4 @@
-/** A failover or a recovery during which the group changes, on simulated servers and a simulated API server. */
+/** Tests failovers and recoveries during which the group changes. Redis, Sentinel and the API server are stubs. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { CarryOut } from "../../../handlers/group/carry-out.ts";
@@ -15,9 +15,9 @@ const DEAD_MASTER: Situation = {
 };
 const PROMOTED = "b: REPLICAOF NO ONE";
 
-/** What can change while the promotion runs. */
+/** The state that a test can change while the promotion runs. */
 interface World {
-  /** how many times this process has become the leader */
+  /** how many times this replica of the handlers has become the leader */
   term: number;
   masterAnswers: boolean;
 }

@@ -12,7 +12,7 @@ const WHOLE = {
   service: { selects: "a", record: "a epoch 7" },
 };
 
-/** The group, with TLS in the named pods. */
+/** Returns the facts of a whole group in which only the pods in `withTls` use TLS. */
 function facts(withTls: readonly string[]): GroupFacts {
   const plain = expand(WHOLE);
   const members = plain.members.map((member) => {

@@ -1,4 +1,4 @@
-/** Replies as Redis sends them (RESP2) become facts, and invalid replies cause no exception. */
+/** Tests the conversion of Redis and Sentinel replies (RESP2) to facts. An invalid reply must cause no exception. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { flatFields, infoFields, redisFact, sentinelFact } from "../../../handlers/observe/replies.ts";

@@ -1,4 +1,4 @@
-/** Which bytes are passed on to ioredis as replies, and which close the connection. */
+/** Tests which bytes the ReplyReader accepts as replies for ioredis, and which bytes it refuses. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { InvalidReply, REPLY_LIMITS, ReplyReader } from "../../../handlers/observe/reply-reader.ts";

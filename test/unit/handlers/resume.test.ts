@@ -1,4 +1,4 @@
-/** When the pause of an old master ends after a hand-over that failed. */
+/** Tests how the handlers end the old master's write pause after a failed hand-over. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";

@@ -1,4 +1,4 @@
-/** How long a link waits before it connects again. */
+/** Tests the backoff before the handlers reconnect to a Redis or Sentinel. */
 import { expect, test } from "vitest";
 import { RetryPause } from "../../../handlers/observe/retry-pause.ts";
 

@@ -1,4 +1,4 @@
-/** When the rounds of one group's control loop run while there are many other groups. */
+/** Tests how the handlers schedule the rounds of one group's control loop among many other groups. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Rounds, type RoundsOptions } from "../../../handlers/group/rounds.ts";
 import { Schedule } from "../../../handlers/group/schedule.ts";

@@ -1,4 +1,4 @@
-/** The patch of the master Service: its content, and what happens if another program has changed the Service first. */
+/** Tests the patch of the master Service, including conflicts with changes by other programs. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
@@ -51,7 +51,7 @@ interface Stored {
   history: MasterRecord[];
 }
 
-/** An API server with one Service. It reports a conflict for an old version. */
+/** A fake API server with one Service. It rejects a patch that has an old resourceVersion. */
 class Api {
   stored: Stored = {
     version: 1,
@@ -163,7 +163,7 @@ test("a confirmed claim becomes the record of the first master, with the reason 
   expect(api.stored).toMatchObject({ record: { pod: "a", reason: "Bootstrapped" }, history: [] });
 });
 
-/** Collects the messages of a handler that does not hold the Lease. */
+/** Returns the context of a handler that does not hold the Lease. The context appends each notice to `reports`. */
 function listening(api: Api, reports: string[]): ActContext {
   return { ...contextOf(api), leading: () => false, say: (reason, message) => reports.push(`${reason}: ${message}`) };
 }

@@ -1,4 +1,4 @@
-/** How the handlers spread the periodic rounds (passes of a group's control loop) of many groups over time. */
+/** Tests how the handlers spread the periodic rounds of many groups over time. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Schedule, secretPeriodMs } from "../../../handlers/group/schedule.ts";
 import { onCordon } from "../../../handlers/watch/cordons.ts";

@@ -1,4 +1,4 @@
-/** With `--watch-secrets`: when a Secret is requested again. */
+/** Tests when the handlers read a cached Secret from the API server again, with `--watch-secrets`. */
 import { expect, test, vi } from "vitest";
 import { withSecretCache } from "../../../handlers/watch/secret-cache.ts";
 import type { Kube } from "../../../kube/client.ts";

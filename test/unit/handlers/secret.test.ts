@@ -1,4 +1,4 @@
-/** The password of a group whose Secret is created, changed and deleted. */
+/** Tests which password a group uses when its Secret is created, changed or deleted. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import { GroupPasswords } from "../../../handlers/group/passwords.ts";

@@ -1,4 +1,4 @@
-/** The commands that give a sentinel the group's master and password. */
+/** Tests the commands that give a sentinel the group's master and password. */
 import { expect, test } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { type LinkedLogin, use } from "../../../handlers/act/logins.ts";

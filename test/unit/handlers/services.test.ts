@@ -1,6 +1,6 @@
 /**
- * Which Service becomes a group's master Service, which Services are never used, and what is restored after another
- * program's change.
+ * Tests how the handlers choose a group's master Service, and how they repair a Service that another program has
+ * changed.
  */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";

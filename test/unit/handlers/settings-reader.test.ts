@@ -1,4 +1,4 @@
-/** Which settings of a server are read, and when. */
+/** Tests which settings the handlers read from a Redis server, and when they read them. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { redisFact } from "../../../handlers/observe/replies.ts";
 import { SettingsReader } from "../../../handlers/observe/settings-reader.ts";

@@ -1,4 +1,4 @@
-/** When a renewed certificate is reported: only after all servers of a group present it. The servers use real TLS. */
+/** Tests with real TLS that the handlers report a renewed certificate only after all servers of a group present it. */
 import type { AddressInfo } from "node:net";
 import { createServer, type Server } from "node:tls";
 import { afterEach, expect, test } from "vitest";

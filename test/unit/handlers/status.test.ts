@@ -1,4 +1,4 @@
-/** The status that metrics, page and command line show. */
+/** Tests the group status that the metrics, the web page and the command line show. */
 import { expect, test } from "vitest";
 import { decide } from "../../../handlers/policies/decide.ts";
 import { groupStatus } from "../../../handlers/status/group-status.ts";

@@ -1,4 +1,4 @@
-/** Which replies are decoded without ioredis. */
+/** Tests which replies `stringLists` decodes, and which replies it leaves to ioredis. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { stringLists } from "../../../handlers/observe/string-lists.ts";

@@ -1,6 +1,6 @@
 /**
- * Tests a replica that waits on a dead connection to its master. For more cases of when redis-ha makes a replica
- * reconnect, see test/scenarios/attach.yaml.
+ * Tests a replica that waits on a dead connection to its master. test/scenarios/attach.yaml has more cases in which
+ * redis-ha makes a replica reconnect.
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";

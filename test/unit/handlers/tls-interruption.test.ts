@@ -37,7 +37,7 @@ async function startRedis(): Promise<number> {
   return port;
 }
 
-/** Starts a group's control loop as a non-leader. `states` collects the state of the Redis after each pass. */
+/** Starts a group's control loop without the Lease. `states` collects the Redis server's state after each round. */
 function startGroup(supervisor: TlsSupervisor, namespace: string, port: number) {
   const { settings, members } = expand({ settings: { tlsSecret: "tls" }, redis: { a: "master 1000" } });
   const pods = members.map(({ pod }) => ({ ...pod, ip: "127.0.0.1", port, hasSentinel: false }));

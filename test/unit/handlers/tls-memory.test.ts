@@ -19,7 +19,7 @@ const tls = await namespaceTls();
 const authority = await makeAuthority(HOUR_MS, Date.now());
 const leaf = await issueLeaf(authority, ["cache"], HOUR_MS, Date.now());
 
-/** Opens connections until the first fails. Returns the open connections and the code of the error. */
+/** Opens up to 100 connections, and stops when one fails. Returns the open connections and the error's code. */
 async function fill(memory: CertificateMemory, options: TlsOptions): Promise<{ open: Socket[]; code: string | undefined }> {
   const server = createServer({ ...leaf, ...options }, (socket) => socket.on("error", () => undefined));
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -60,10 +60,10 @@ test("large certificates of a server count too", async () => {
 });
 
 /** Opens one connection with a new client, and releases the client. */
-async function releasedClient(addConnections: (bytes: number) => boolean): Promise<Socket> {
+async function releasedClient(addConnectionBytes: (bytes: number) => boolean): Promise<Socket> {
   const server = createServer(leaf, (socket) => socket.on("error", () => undefined));
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const client = tls.client({ material: { authority: authority.cert }, names: ["cache"] }, { addConnections });
+  const client = tls.client({ material: { authority: authority.cert }, names: ["cache"] }, { addConnectionBytes });
   const socket = client.connect({ host: "127.0.0.1", port: (server.address() as AddressInfo).port }, () => 0);
   onTestFinished(() => {
     socket.destroy();
@@ -93,9 +93,9 @@ test("a group keeps the memory of its closed connections until it has no certifi
   const room = new MemoryRoom(40 * MIB);
   const [group, other] = [new CertificateMemory(room, "shop"), new CertificateMemory(room, "evil")];
   group.resize(1000);
-  group.addConnections(30 * MIB);
-  group.addConnections(-30 * MIB);
-  expect(other.addConnections(20 * MIB)).toBe(false);
+  group.addConnectionBytes(30 * MIB);
+  group.addConnectionBytes(-30 * MIB);
+  expect(other.addConnectionBytes(20 * MIB)).toBe(false);
   group.resize(0);
-  expect(other.addConnections(20 * MIB)).toBe(true);
+  expect(other.addConnectionBytes(20 * MIB)).toBe(true);
 });

@@ -30,7 +30,7 @@ describe("the users that all servers of a group need", () => {
     expect(usersOf({ pods, outsiders })).toBe(expected);
   });
 
-  const step = { part: "redis", passwords: ["x"], replicates: true } as const;
+  const step = { part: "redis", passwords: ["x"], setsMasterUser: true } as const;
   const words = (commands: string[][]): string[] => commands.map((command) => command.slice(0, 4).join(" "));
 
   test("a server that started with shared users gets the separate ones, and loses them when all pods have shared users again", () => {
@@ -44,8 +44,8 @@ describe("the users that all servers of a group need", () => {
   });
 
   test("a server that copies from a plain Redis does not get its own login for replication yet", () => {
-    const login = (replicates: boolean): boolean =>
-      words(userCommands({ ...step, startedSeparate: true, users: "both", replicates })).includes(
+    const login = (setsMasterUser: boolean): boolean =>
+      words(userCommands({ ...step, startedSeparate: true, users: "both", setsMasterUser })).includes(
         "CONFIG SET masteruser redis-ha-replica",
       );
     expect([login(true), login(false)]).toEqual([true, false]);

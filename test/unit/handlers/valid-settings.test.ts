@@ -1,4 +1,4 @@
-/** Annotations with errors on running pods have no effect. */
+/** Tests that the handlers never use the settings of a running pod whose annotations are invalid. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startHandlers } from "../../../handlers/manager.ts";
 import { PATH } from "../../../kube/paths.ts";

@@ -1,4 +1,4 @@
-/** A namespace with large objects cannot keep the handlers busy with reading. Other namespaces do not wait. */
+/** Tests that the client throttles reads from a namespace with large objects, without delaying other namespaces. */
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ByteBudget, READ_BYTES } from "../../../kube/byte-budget.ts";
@@ -11,8 +11,8 @@ import { type FakeApi, startFakeApi } from "./fake-api.ts";
 
 const SOON = { timeout: 30_000 };
 /**
- * Creates a pod that takes a quarter of the budget. Keep the metadata fields in the API server's order, because the
- * watch looks for the name and the namespace before `resourceVersion`.
+ * Returns a pod whose size is a quarter of the byte budget. The metadata fields must stay in the API server's order,
+ * because the watch expects the name and the namespace to precede `resourceVersion`.
  */
 const large = (namespace: string, name: string): Pod => ({
   metadata: { name, namespace, uid: name, resourceVersion: "0" },

@@ -1,4 +1,4 @@
-/** Which connections to the API server are used again. Each new one costs a TLS handshake. */
+/** Tests the reuse of connections to the API server. Each new connection costs a TLS handshake. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import { type FakeApi, startFakeApi } from "./fake-api.ts";

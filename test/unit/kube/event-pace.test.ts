@@ -1,4 +1,4 @@
-/** The events of a namespace wait while its budget is used up, and the events of other namespaces do not. */
+/** Watch events wait while their namespace is over its CPU time budget. Events of other namespaces do not wait. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { identityOf, MOST_WAITING, paceEvents } from "../../../kube/event-pace.ts";
 import { PATH } from "../../../kube/paths.ts";

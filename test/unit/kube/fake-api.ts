@@ -1,6 +1,6 @@
 /**
- * A small API server for tests: objects in memory; list, watch, create, replace, patch and delete over plain HTTP.
- * Faults can be turned on.
+ * A small API server for tests. It keeps objects in memory, and serves list, watch, create, replace, patch and delete
+ * over plain HTTP. Tests can inject faults.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";

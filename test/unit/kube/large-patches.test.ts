@@ -1,4 +1,7 @@
-/** The answer to a patch is the whole object. A tenant's large pods must not fill the memory of the handlers. */
+/**
+ * The API server answers a patch with the whole object. These tests check that patches of a tenant's large objects
+ * cannot fill the memory of the handlers.
+ */
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -1,4 +1,4 @@
-/** How the client reads large objects. */
+/** Tests how the Kubernetes client reads large objects. */
 import { expect, onTestFinished, test } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import { startFakeApi } from "./fake-api.ts";

@@ -1,4 +1,4 @@
-/** Objects with oversized lists: the client of the handlers never gives all their values to JSON.parse. */
+/** Tests that the handlers' Kubernetes client never passes an oversized map or key to JSON.parse. */
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { connectKube, type Kube } from "../../../kube/client.ts";

@@ -25,7 +25,7 @@ function start(options: { silentMs?: number; relistMs?: number; onEvent?: () => 
   return watch;
 }
 
-/** A watch that has synced and streams. */
+/** Starts a watch, and waits until it has listed the objects and opened its event stream. */
 async function started(options: Parameters<typeof start>[0] = {}): Promise<ObjectWatch<Pod>> {
   const one = start(options);
   await one.synced;

@@ -77,8 +77,8 @@ describe("TRANSFER", () => {
     ["hand-over by votes", promotedMs + FAILOVER.agreeMs],
     ["hand-over by Sentinel", promoteWithinMs + bySentinelMs.answer + bySentinelMs.promotion],
     ["adoption", promotedMs],
-    // A release (leaving redis-ha) restores the Service's original selector. The first attempt, a GET and a PATCH,
-    // always runs. Only retries must end within `giveBackMs.sincePause`.
+    // When a workload leaves redis-ha (a release), the handlers restore the Service's original selector. The first
+    // attempt, a GET and a PATCH, always runs. Only retries must end within `giveBackMs.sincePause`.
     ["release", Math.max(promotedMs + 2 * giveBackMs.request, giveBackMs.sincePause)],
   ])("%s: the pause lasts longer than all steps until the old master is demoted", (_way, untilDemotionMs) => {
     expect(untilDemotionMs + answerMs).toBeLessThan(pauseMs);

@@ -1,4 +1,7 @@
-/** No third party can change what an image contains, or publish an image under the name that the manifests use. */
+/**
+ * Tests that the inputs of a release are pinned, so that no third party can change what an image contains. Also tests
+ * that no third party can publish an image under a name that the manifests use.
+ */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { execPath, versions } from "node:process";

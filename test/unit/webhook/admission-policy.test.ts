@@ -1,6 +1,6 @@
 /**
- * The CEL expressions of admission-policy.yaml and webhook.yaml in manifests/base, evaluated by a CEL library on
- * typical changes. test/e2e/leave-group.test.ts tests the main cases with a real API server.
+ * Tests the CEL expressions of admission-policy.yaml and webhook.yaml in manifests/base. A CEL library evaluates them
+ * for typical requests. test/e2e/leave-group.test.ts tests the main cases with a real API server.
  */
 import { readFileSync } from "node:fs";
 import { Environment } from "@marcbachmann/cel-js";

@@ -23,7 +23,7 @@ export interface Authority {
   readonly intermediate: () => Promise<Authority>;
 }
 
-/** Writes the files with the names that kubelet and cert-manager use. */
+/** Writes the certificate and its key to `folder`, with the file names of a mounted TLS Secret. */
 export function writePair(folder: string, { cert, key }: CertificatePair): void {
   writeFileSync(join(folder, "tls.crt"), cert);
   writeFileSync(join(folder, "tls.key"), key);

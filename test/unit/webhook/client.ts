@@ -1,4 +1,4 @@
-/** Acts as the API server: posts reviews over TLS on kept-alive connections. */
+/** Acts as the API server: posts AdmissionReviews to the webhook over TLS on kept-alive connections. */
 import { Agent, type AgentOptions, request } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { TLSSocket } from "node:tls";

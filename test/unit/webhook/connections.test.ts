@@ -1,4 +1,4 @@
-/** The webhook's server: the size of requests, its certificates, and its connections. */
+/** Tests how the webhook's server handles large requests, certificates and connections. */
 import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -128,8 +128,8 @@ describe("connections", () => {
     const first = await client.post("/mutate/pods", review(redisPod()));
     const second = await client.post("/mutate/pods", review(redisPod()));
     expect(second.port).toBe(first.port);
-    // The webhook must not close an idle connection before the API server does, which is after 90 s. Check all three
-    // timeouts, because Node applies the last two to a connection that has not sent a request yet.
+    // The API server closes an idle connection after 90 s, and the webhook must not close it earlier. Until a
+    // connection sends its first request, Node applies `headersTimeout` and `requestTimeout`, so check those too.
     const { keepAliveTimeout, headersTimeout, requestTimeout } = served.webhook.app.server;
     for (const limit of [keepAliveTimeout, headersTimeout, requestTimeout]) expect(limit).toBeGreaterThan(91_000);
   });

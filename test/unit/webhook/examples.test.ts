@@ -1,4 +1,4 @@
-/** The example manifests: each workload and its pods are accepted, without an unexpected warning. */
+/** Tests that the webhook accepts each example workload and its pods without an unexpected warning. */
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";

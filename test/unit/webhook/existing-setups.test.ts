@@ -1,4 +1,4 @@
-/** What the webhook says about set-ups that ran without redis-ha before. */
+/** Tests how the webhook treats Redis workloads that previously ran without redis-ha. */
 import { describe, expect, test } from "vitest";
 import { injectPod } from "../../../webhook/inject/pod.ts";
 import { injectWorkload } from "../../../webhook/inject/workload.ts";

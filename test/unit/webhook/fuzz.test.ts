@@ -1,4 +1,4 @@
-/** The short form of `npm run fuzz:webhook`. */
+/** Tests the webhook with mutated and malformed requests. For a longer run, use `npm run fuzz:webhook`. */
 import type { AddressInfo } from "node:net";
 import fc from "fast-check";
 import { Registry } from "prom-client";

@@ -1,4 +1,4 @@
-/** Which bytes reach the HTTP parser of the webhook. */
+/** Tests the limits that protect the webhook's HTTP server from abusive connections. */
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

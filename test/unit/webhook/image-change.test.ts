@@ -1,4 +1,4 @@
-/** Which changes of an image are reported because the new server cannot read the data. */
+/** Tests that the webhook warns about an image change if the new server cannot read the existing data. */
 import { expect, test } from "vitest";
 import { checkImages } from "../../../webhook/inject/image-change.ts";
 import type { JsonObject } from "../../../webhook/json.ts";

@@ -8,9 +8,9 @@ import type { TLSSocket } from "node:tls";
 
 export interface LoadOptions {
   readonly perSecond: number;
-  /** the ports of the replicas that are called now */
+  /** returns the ports of the webhook replicas that currently receive requests */
   readonly ports: () => readonly number[];
-  /** the CAs that the caller trusts now, in PEM */
+  /** returns the CA certificates that this client currently trusts, in PEM */
   readonly ca: () => string;
   readonly servername: string;
   readonly body: string;
@@ -31,7 +31,7 @@ export interface Load {
   stop(): Promise<LoadResult>;
 }
 
-const MOST_FLYING = 50;
+const MAX_IN_FLIGHT = 50;
 
 export function startLoad(options: LoadOptions): Load {
   const agents = new Map<string, Agent>();
@@ -100,7 +100,7 @@ export function startLoad(options: LoadOptions): Load {
       const now = performance.now();
       // If this process has stalled, skip the missed requests. Sending them in a burst would distort the measurement.
       if (now - due > 100) due = now;
-      for (; due <= now && flying.size < MOST_FLYING; due += everyMs) {
+      for (; due <= now && flying.size < MAX_IN_FLIGHT; due += everyMs) {
         const one = send();
         sent += 1;
         flying.add(one);

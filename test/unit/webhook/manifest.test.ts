@@ -1,4 +1,4 @@
-/** The webhook configuration matches the code. */
+/** Tests that the webhook configuration in manifests/base/webhook.yaml matches the code. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { LABEL, SERVICES_WEBHOOK } from "../../../model/names.ts";

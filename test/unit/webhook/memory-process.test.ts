@@ -1,6 +1,6 @@
 /**
- * The bundled server, started as in the manifest, stays well below its memory limit while it gets many of the largest
- * reviews at once.
+ * Tests that the webhook server stays well below its memory limit when it receives many very large AdmissionReviews at
+ * once. The test starts the bundled program with the environment variables from the manifest.
  */
 
 import { once } from "node:events";
@@ -17,8 +17,8 @@ import { review } from "./review.ts";
 import { redisPod } from "./support.ts";
 
 /**
- * The limit for the test. The server needs 114 to 116 MiB. If it read the bodies of all callers at once, it would need
- * 171 to 200 MiB. The container's limit is 256 MiB.
+ * The server's peak memory must stay below this value. The server needs 114 to 116 MiB. If it read the bodies of all
+ * callers at once, it would need 171 to 200 MiB. The container's limit is 256 MiB.
  */
 const MOST_MIB = 145;
 const CALLERS = 24;

@@ -1,6 +1,6 @@
 /**
- * A flood of reviews from one namespace must not harm other namespaces. The webhook cannot tell the namespaces apart by
- * the caller's address, because all reviews come from the API server.
+ * Tests that a flood of AdmissionReviews from one namespace does not harm other namespaces. The webhook cannot tell the
+ * namespaces apart by the caller's address, because all reviews come from the API server.
  */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
@@ -82,7 +82,7 @@ async function times(count: number, call: (index: number) => Promise<Call>): Pro
 const stall = (namespace: string, bytes: number, from = API_SERVER): Promise<Call> =>
   send(reviewOf(namespace), bytes, { sent: 4 * KIB, from });
 
-/** Ends the stalled review, and returns how many reviews the webhook answers before the one of `shop`. */
+/** Aborts the stalled review. Returns how many reviews the webhook answers before the review from namespace `shop`. */
 async function answeredBeforeShop(stalled: Call | undefined, waiting: readonly Call[]): Promise<number> {
   stalled?.socket.destroy();
   for (const { answer } of waiting) expect(await answer).toMatch(/^HTTP\/1.1 200/);

@@ -58,7 +58,7 @@ async function replica(...flags: string[]): Promise<Replica> {
   return one;
 }
 
-/** The CAs that an API server trusts: the caBundle as it was LAG_MS ago. */
+/** Returns a function that gives the CAs that an API server trusts: the caBundle as it was LAG_MS ago. */
 function trust(): () => string {
   const bundle = (): string => {
     const { webhooks } = api.objects.get(CONFIGURATION) as MutatingWebhookConfiguration;

@@ -110,7 +110,7 @@ describe("a pod", () => {
 
   test("keeps unknown fields: no operation contains them, and they exist afterwards", () => {
     check((object) => {
-      // Skip pods that already have a sentinel container. The patch may replace it, including its unknown fields.
+      // Skip pods that already have a sentinel container. The patch may replace that container and its unknown fields.
       if (namesOf(at(object, "spec", "initContainers")).includes("redis-ha-sentinel")) return;
       const result = injectPod(object, contextAt());
       expect(JSON.stringify(result.operations)).not.toContain(UNKNOWN);

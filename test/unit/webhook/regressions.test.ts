@@ -9,8 +9,8 @@ const spec = (pod: JsonObject, key: string) => at(pod, "spec", key);
 
 describe("not idempotent (istio#25931, #55691), injected twice (istio#21862)", () => {
   /**
-   * What other webhooks and the API server do to an injected pod before the API server calls this webhook again for the
-   * same request.
+   * Changes that other webhooks or the API server can make to an injected pod. The API server then calls this webhook
+   * again for the same request.
    */
   const others: [string, (pod: { spec: Record<string, unknown[]>; metadata: Record<string, Record<string, string>> }) => void][] =
     [

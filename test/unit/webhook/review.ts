@@ -1,7 +1,7 @@
 /** AdmissionReviews as API servers send them, for the tests, the fuzz test and the benchmark. */
 import type { JsonObject } from "../../../webhook/json.ts";
 
-/** A review for the creation of this object, unless `more` changes it. */
+/** Builds an AdmissionReview for the creation of `object`. `more` overrides fields of the request. */
 export function review(object: JsonObject | null, more: JsonObject = {}): JsonObject {
   const workload = object?.kind === "Deployment" || object?.kind === "StatefulSet";
   const kind = workload ? { group: "apps", version: "v1", kind: object.kind ?? "" } : { group: "", version: "v1", kind: "Pod" };

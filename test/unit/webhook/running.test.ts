@@ -1,4 +1,4 @@
-/** Which changes the webhook refuses while a workload runs (webhook/inject/running.ts). */
+/** Tests which changes the webhook refuses while a workload runs (webhook/inject/running.ts). */
 import { describe, expect, test } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";
 import { injectWorkload } from "../../../webhook/inject/workload.ts";

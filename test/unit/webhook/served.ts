@@ -1,4 +1,4 @@
-/** The real server with real TLS on this machine, for tests, with its metrics and log lines. */
+/** Starts the real webhook server with TLS on localhost. Tests can read its metrics and log lines. */
 import { pino } from "pino";
 import { Registry } from "prom-client";
 import { injectConfig } from "../../../webhook/config.ts";
@@ -12,7 +12,7 @@ import { NOW } from "./support.ts";
 export interface Served {
   readonly webhook: Webhook;
   readonly authority: Authority;
-  /** its first certificate, with the common name "first" */
+  /** the server's initial certificate, with the common name "first" */
   readonly pair: CertificatePair;
   /** a client that trusts the certificate */
   readonly client: Client;

@@ -1,4 +1,4 @@
-/** The answers to valid reviews and to invalid requests. */
+/** Tests how the webhook server answers valid AdmissionReviews and invalid requests. */
 import fastJsonPatch from "fast-json-patch";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";

@@ -1,4 +1,4 @@
-/** Objects that would take the webhook seconds to check. */
+/** Tests the webhook's size limits. Without these limits, the webhook would need seconds to check a huge object. */
 import { expect, test } from "vitest";
 import { admit } from "../../../webhook/admit.ts";
 import { type JsonObject, parseAnnotation } from "../../../webhook/json.ts";

@@ -1,4 +1,4 @@
-/** How the pods of a group are spread. The user's own constraints always have priority. */
+/** Tests how the webhook spreads the pods of a group over nodes and zones. The user's constraints have priority. */
 import { describe, expect, test } from "vitest";
 import { uninject } from "../../../cli/inject/uninject.ts";
 import { injectPod } from "../../../webhook/inject/pod.ts";

@@ -17,7 +17,9 @@ export function yaml(text: string): JsonObject {
 }
 
 /**
- * A pod with one redis container, with these annotations (without their prefix) and optionally more fields in its spec.
+ * Returns a pod with one Redis container.
+ * @param annotations the pod's annotations, without the prefix `redis-ha.io/`
+ * @param spec fields to add to or replace in the pod's spec
  */
 export function redisPod(
   annotations: Readonly<Record<string, string>> = { cluster: "cache" },
@@ -39,7 +41,7 @@ export function apply(object: JsonObject, { operations }: Pick<InjectResult, "op
     .newDocument as JsonObject;
 }
 
-/** The injected pod. Throws if there are errors. */
+/** Returns the pod with the webhook's patch applied. Throws if the webhook refuses the pod. */
 export function injected(pod: JsonObject, context = contextAt()): JsonObject {
   const result = injectPod(pod, context);
   if (result.errors.length > 0) throw new Error(result.errors.join("\n"));
@@ -48,7 +50,11 @@ export function injected(pod: JsonObject, context = contextAt()): JsonObject {
 
 type Maps = { readonly annotations?: Record<string, string>; readonly labels?: Record<string, string> };
 
-/** A Deployment with one Redis container. */
+/**
+ * Returns a workload, by default a Deployment with one Redis container.
+ * @param own the annotations and labels of the workload itself
+ * @param template the annotations and labels of its pod template
+ */
 export function workload(
   own: Maps,
   template: Maps = {},

@@ -1,6 +1,7 @@
 /**
- * A request must wait for its turn before the webhook reads its body. That limits the bytes in memory. The tests with a
- * real server send large reviews from many callers, some of which disconnect or never send the whole body.
+ * Tests the webhook's request queue. A request waits for its turn before the webhook reads the whole body, which limits
+ * memory use. The tests with a real server send large AdmissionReviews from many callers. Some callers disconnect or
+ * never send the whole body.
  */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";

@@ -1,4 +1,4 @@
-// Writers with go-redis: one client, its pool shared by goroutines. The contract is in test/clients/README.md.
+// Writes keys from several goroutines that share one go-redis client. The contract is in test/clients/README.md.
 package main
 
 import (

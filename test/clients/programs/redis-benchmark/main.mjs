@@ -1,7 +1,7 @@
 /**
- * Converts the output of redis-benchmark to the format of test/clients/README.md. redis-benchmark prints no single
- * writes, only its request rate, four times a second. Each rate above 0 is reported as one acknowledged write.
- * redis-benchmark exits at the first error. The exit is reported as one failed write.
+ * Converts the output of redis-benchmark to the format of test/clients/README.md. redis-benchmark prints only its
+ * request rate, four times a second. This script reports each rate above 0 as one acknowledged write. redis-benchmark
+ * exits at the first error, so this script reports an exit as one failed write.
  */
 import { spawn } from "node:child_process";
 import { argv, env, stdin, stdout } from "node:process";

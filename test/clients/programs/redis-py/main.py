@@ -1,4 +1,4 @@
-"""Writers with redis-py: one client, its pool shared by threads. The contract is in test/clients/README.md."""
+"""Runs writer threads that share one redis-py client and its pool. The contract is in test/clients/README.md."""
 
 import json
 import os

@@ -21,7 +21,10 @@ final class Writers {
     System.out.flush();
   }
 
-  /** Calls `set` in WRITERS threads until stdin ends. Then ends the process, even if a call hangs. */
+  /**
+   * Calls `set` in a loop until stdin ends. Then ends the process, even if a call hangs. The environment variable
+   * WRITERS sets the number of threads.
+   */
   static void write(BiConsumer<String, String> set) throws Exception {
     int writers = Integer.parseInt(System.getenv("WRITERS"));
     for (int writer = 0; writer < writers; writer++) {

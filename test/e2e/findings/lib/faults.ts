@@ -93,7 +93,7 @@ export async function untilConfigured(group: Group, pod: string): Promise<void> 
   });
 }
 
-/** The addresses of the handlers, as the elements of a set for `drop`. */
+/** Returns the handlers' IP addresses, separated by commas, for an nftables set in a call of `drop`. */
 export async function handlerAddresses({ kube }: K8s): Promise<string> {
   return (await handlerPods({ kube, system: SYSTEM })).flatMap(({ status }) => status?.podIP ?? []).join(", ");
 }

@@ -1,4 +1,4 @@
-/** The group of these tests: a StatefulSet whose servers do not start while the file HOLD exists. */
+/** Sets up the group for test/e2e/findings: a StatefulSet in which Redis does not start while the file HOLD exists. */
 import { expect } from "vitest";
 import { ANNOTATION, masterServiceName, REQUEST } from "../../../../model/names.ts";
 import { type Group, WHOLE_MS } from "../../lib/group.ts";
@@ -6,7 +6,7 @@ import type { Space } from "../../lib/scenario.ts";
 import { untilSettled } from "../../lib/settled.ts";
 import { waitUntil } from "../../lib/wait.ts";
 
-/** The pods. A is the master when a test begins. */
+/** The pod names. Pod `A` is the master when a test begins. */
 export const [A, B, C] = ["store-0", "store-1", "store-2"] as const;
 export const SERVICE = masterServiceName("store");
 export const HOLD = "/data/hold";
@@ -20,7 +20,7 @@ export interface Store {
   readonly files?: keyof typeof FILES;
   /** true: /data is a persistent volume; false: an emptyDir */
   readonly volumes?: boolean;
-  /** true: a shell is the first process and ignores SIGTERM, so a deleted pod runs until its grace period is over */
+  /** true: a shell runs as PID 1 and ignores SIGTERM, so a deleted pod runs until its grace period is over */
   readonly endsSlowly?: boolean;
   readonly annotations?: Readonly<Record<string, string>>;
 }

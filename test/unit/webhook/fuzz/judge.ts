@@ -1,4 +1,4 @@
-/** What must be true for the answer to any review. */
+/** Checks the rules that the webhook's answer to every AdmissionReview must follow. */
 import fastJsonPatch from "fast-json-patch";
 import { admit } from "../../../../webhook/admit.ts";
 import { injectConfig } from "../../../../webhook/config.ts";

@@ -1,4 +1,4 @@
-/** Requests as raw bytes over TLS. No client library would send most of them. */
+/** Sends requests to the webhook as raw bytes over TLS. A client library would not send most of these requests. */
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type TLSSocket } from "node:tls";

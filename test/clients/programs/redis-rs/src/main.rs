@@ -1,4 +1,4 @@
-//! Writers with redis-rs: one connection cloned for all tasks. The contract is in test/clients/README.md.
+//! Runs writer tasks that share one redis-rs connection. test/clients/README.md defines the input and output.
 use redis::aio::{ConnectionManager, ConnectionManagerConfig};
 use redis::io::tcp::TcpSettings;
 use redis::{AsyncCommands, Client, ConnectionAddr, ConnectionInfo, IntoConnectionInfo, RedisConnectionInfo, RedisResult};

@@ -5,7 +5,7 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.executors.RetryableCommandExecutor;
 import redis.clients.jedis.providers.PooledConnectionProvider;
 
-/** Writers with Jedis: one client, its pool shared by threads. */
+/** Runs the write loop with Jedis. All threads share one client and its connection pool. */
 final class Main {
   public static void main(String[] args) throws Exception {
     var target = new HostAndPort(Writers.HOST, Writers.PORT);

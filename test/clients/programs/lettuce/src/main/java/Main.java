@@ -8,7 +8,7 @@ import io.lettuce.core.resource.Delay;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Writers with Lettuce: one connection shared by threads. */
+/** Writes to Redis with Lettuce. All writer threads share one connection. */
 final class Main {
   public static void main(String[] args) throws Exception {
     var address = RedisURI.builder().withHost(Writers.HOST).withPort(Writers.PORT);
