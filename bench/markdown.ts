@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 
 /** The formatter's minimum width of a column. */
-const LEAST_WIDTH = 3;
+const MIN_WIDTH = 3;
 
 /** A Markdown table with aligned columns, as the formatter writes it. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const widths = head.map((title, at) => Math.max(LEAST_WIDTH, title.length, ...rows.map((row) => row[at]?.length ?? 0)));
+  const widths = head.map((title, at) => Math.max(MIN_WIDTH, title.length, ...rows.map((row) => row[at]?.length ?? 0)));
   const line = (cells: readonly string[]): string => `| ${cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(" | ")} |`;
   return [line(head), line(widths.map((width) => "-".repeat(width))), ...rows.map(line)].join("\n");
 }

@@ -17,11 +17,11 @@ const MOST = {
 } as const;
 
 /**
- * The maximum size of one file of a TLS Secret, in KiB. MOST_BASE64 is the same limit in base64 characters.
+ * The maximum size of one file of a TLS Secret, in KiB. MAX_BASE64 is the same limit in base64 characters.
  * A CA certificate has about 2 KiB. Reading 1 MiB of certificates would take seconds.
  */
-export const MOST_KIB = 32;
-export const MOST_BASE64 = Math.floor((MOST_KIB * 1024 * 4) / 3);
+export const MAX_KIB = 32;
+export const MAX_BASE64 = Math.floor((MAX_KIB * 1024 * 4) / 3);
 
 /**
  * The estimated bytes of memory that OpenSSL needs for a parsed certificate: per byte of DER, per ASN.1 value, and per

@@ -4,14 +4,14 @@
  */
 
 /** A garbage collection is forced each time the parsed certificates add up to this many bytes. */
-const MOST_GARBAGE = 8 * 1024 * 1024;
+const MAX_GARBAGE = 8 * 1024 * 1024;
 
 let garbage = 0;
 
 /** Call this after parsing certificates. `bytes` is the estimated memory of these certificates (costs.ts). */
 export function collectParsed(bytes: number): void {
   garbage += bytes;
-  if (garbage < MOST_GARBAGE) return;
+  if (garbage < MAX_GARBAGE) return;
   garbage = 0;
   globalThis.gc?.();
 }

@@ -7,8 +7,8 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { TLS_FILES } from "../model/names.ts";
 import { short } from "../model/short.ts";
-import { MOST_BASE64, MOST_KIB, whyCostly } from "./costs.ts";
-import { authoritiesOf, blocksOf, certificatesIn, isSignedBy, lifeOfPair, MOST_CERTIFICATES } from "./inspect.ts";
+import { MAX_BASE64, MAX_KIB, whyCostly } from "./costs.ts";
+import { authoritiesOf, blocksOf, certificatesIn, isSignedBy, lifeOfPair, MAX_CERTIFICATES } from "./inspect.ts";
 import { ALLOWED_KEYS, isKeyRefused, readPrivateKey } from "./keys.ts";
 
 export interface GroupCertificate {
@@ -38,13 +38,13 @@ export interface InspectedCertificate {
 
 /** Error messages truncate a certificate's subjectAltName to this many characters. */
 const LONGEST_NAMES = 768;
-/** The maximum number of certificates in one file. About 50 typical certificates fit into the size limit MOST_KIB. */
-const MOST_BLOCKS = 64;
+/** The maximum number of certificates in one file. About 50 typical certificates fit into the size limit MAX_KIB. */
+const MAX_BLOCKS = 64;
 /**
  * The maximum number of signature checks for one Secret. It is enough for the longest allowed chain, and for several
  * CAs with the same name.
  */
-const MOST_SIGNATURES = 2 * MOST_CERTIFICATES;
+const MAX_SIGNATURES = 2 * MAX_CERTIFICATES;
 
 /**
  * @param data the data of the Secret, in base64 as the API returns it
@@ -58,10 +58,10 @@ export function inspectGroupCertificate(
 ): InspectedCertificate {
   const missing = Object.values(TLS_FILES).filter((key) => (data[key] ?? "") === "");
   if (missing.length > 0) return unusable(missing.map((key) => `has no key ${key}`));
-  const large = Object.values(TLS_FILES).filter((key) => (data[key] ?? "").length > MOST_BASE64);
+  const large = Object.values(TLS_FILES).filter((key) => (data[key] ?? "").length > MAX_BASE64);
   if (large.length > 0)
     return unusable(
-      large.map((key) => `has more than ${MOST_KIB} KiB in ${key}; keep only the certificates that the group needs`),
+      large.map((key) => `has more than ${MAX_KIB} KiB in ${key}; keep only the certificates that the group needs`),
     );
   const text = (key: string): string => Buffer.from(data[key] ?? "", "base64").toString();
   const costly = [TLS_FILES.certificate, TLS_FILES.authority].flatMap((key) => problemOfBlocks(key, blocksOf(text(key))) ?? []);
@@ -121,7 +121,7 @@ function leadsTo(
       const isTrusted = authorities.includes(issuer);
       if (issuer.subject !== certificate.issuer || (reached.has(issuer) && !isTrusted)) continue;
       checks += 1;
-      if (checks > MOST_SIGNATURES) return false;
+      if (checks > MAX_SIGNATURES) return false;
       if (!isSignedBy(certificate, issuer)) continue;
       if (isTrusted) return true;
       reached.add(issuer);
@@ -131,7 +131,7 @@ function leadsTo(
 
 /** Returns why the certificates of this file would take too long to parse, or undefined if they can be parsed. */
 function problemOfBlocks(file: string, blocks: readonly Buffer[]): string | undefined {
-  if (blocks.length > MOST_BLOCKS) return `has more than ${MOST_BLOCKS} certificates in ${file}`;
+  if (blocks.length > MAX_BLOCKS) return `has more than ${MAX_BLOCKS} certificates in ${file}`;
   const why = whyCostly(blocks);
   return why === undefined ? undefined : `is not usable: ${file} has ${why}`;
 }
@@ -152,7 +152,7 @@ type Material = Pick<GroupCertificate, "certificate" | "key" | "authority">;
  */
 function problemOfPair(material: Material, chain: readonly X509Certificate[], nowMs: number): string | undefined {
   const { certificate, key, authority } = material;
-  if (chain.length > MOST_CERTIFICATES) return `${TLS_FILES.certificate} has more than ${MOST_CERTIFICATES} certificates`;
+  if (chain.length > MAX_CERTIFICATES) return `${TLS_FILES.certificate} has more than ${MAX_CERTIFICATES} certificates`;
   const life = lifeOfPair(certificate, key, nowMs);
   if (!life.ok) {
     const later = chain.slice(1).some((one) => lifeOfPair(one.toString(), key, nowMs).ok);

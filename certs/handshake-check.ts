@@ -8,7 +8,7 @@ import { ByteQueue } from "./byte-queue.ts";
 import { memoryOf, whyCostly } from "./costs.ts";
 import { collectParsed } from "./garbage.ts";
 import { HandshakeKeys } from "./handshake-keys.ts";
-import { isSignedBy, MOST_CERTIFICATES, parseCertificate } from "./inspect.ts";
+import { isSignedBy, MAX_CERTIFICATES, parseCertificate } from "./inspect.ts";
 import { ALLOWED_KEYS, isKeyRefused } from "./keys.ts";
 
 const RECORD = { header: 5, changeCipherSpec: 20, handshake: 22, encrypted: 23 } as const;
@@ -25,7 +25,7 @@ const MESSAGE = {
 const MOST = {
   /**
    * The maximum size of a record, a ClientHello or a Certificate message. This is enough for every accepted certificate
-   * chain, which has at most 24 KiB as DER (see MOST_KIB in costs.ts).
+   * chain, which has at most 24 KiB as DER (see MAX_KIB in costs.ts).
    */
   bytes: 32 * 1024,
   /** The maximum size of any other handshake message. */
@@ -140,7 +140,7 @@ function certificatesOf(body: Buffer, isTls13: boolean): Buffer[] {
 
 /** Throws if the chain is refused. Returns the memory that OpenSSL needs for the chain, in bytes. */
 function checkChain(chain: readonly Buffer[], clientCas: readonly X509Certificate[] | undefined): number {
-  const why = chain.length > MOST_CERTIFICATES ? `more than ${MOST_CERTIFICATES} certificates` : whyCostly(chain);
+  const why = chain.length > MAX_CERTIFICATES ? `more than ${MAX_CERTIFICATES} certificates` : whyCostly(chain);
   if (why !== undefined) throw new Error(`the chain has ${why}`);
   const memory = memoryOf(chain);
   collectParsed(memory);

@@ -43,7 +43,7 @@ export interface Inspection {
  * The maximum number of certificates in a chain, including the server's certificate. The chain is limited because each
  * signature check takes some milliseconds.
  */
-export const MOST_CERTIFICATES = 8;
+export const MAX_CERTIFICATES = 8;
 
 const PEM_BLOCK = /-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----/g;
 

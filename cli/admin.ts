@@ -32,20 +32,20 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
     logger: false,
     forceCloseConnections: true,
     connectionTimeout: idleMs,
-    maxRequestsPerSocket: MOST_REQUESTS,
+    maxRequestsPerSocket: MAX_REQUESTS,
   });
-  limitConnections(app.server, MOST_CONNECTIONS);
+  limitConnections(app.server, MAX_CONNECTIONS);
   gateRequests(app.server, { bodies: false });
   app.addHook("onRequest", async ({ headers, hostname }, reply) => {
     if (mayBeRebound(hostname, headers)) return reply.code(421).send("use localhost, an address, or a name that ends in .svc\n");
     return undefined;
   });
-  const countUnsent = connectionLimit(MOST_UNSENT);
+  const countUnsent = connectionLimit(MAX_UNSENT);
   app.addHook("onSend", async ({ socket }, reply, answer) => {
-    // Track the bytes of unsent responses: above MOST_UNSENT, connections are closed. Cap the counted size, so that one
+    // Track the bytes of unsent responses: above MAX_UNSENT, connections are closed. Cap the counted size, so that one
     // very large response cannot exceed the limit by itself.
     if (Buffer.isBuffer(answer) && !socket.destroyed)
-      reply.raw.once("close", countUnsent(socket, Math.min(answer.length, MOST_UNSENT / 4)));
+      reply.raw.once("close", countUnsent(socket, Math.min(answer.length, MAX_UNSENT / 4)));
   });
   // The probe only shows that the event loop runs. An unreachable API server or Redis is no reason to restart this
   // process.
@@ -95,11 +95,11 @@ export function mayBeRebound(hostname: string, headers: IncomingHttpHeaders): bo
 }
 
 /** The maximum number of open connections. Probes, Prometheus and the status page need only a few. */
-const MOST_CONNECTIONS = 100;
+const MAX_CONNECTIONS = 100;
 /** The maximum number of requests per connection. This limits the memory for responses that a client does not read. */
-const MOST_REQUESTS = 10;
+const MAX_REQUESTS = 10;
 /** The limit for all unsent responses together, in bytes. Each slow client can keep a different response in memory. */
-const MOST_UNSENT = 24 * 1024 * 1024;
+const MAX_UNSENT = 24 * 1024 * 1024;
 
 /**
  * Caches the result of `make` in one shared Buffer, so that a flood of requests cannot use up the CPU.

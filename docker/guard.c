@@ -22,7 +22,7 @@
 enum { TICK_MS = 100 };
 /* Time limits, all in ticks. Most mirror model/timing/guard.ts, which has their reasons. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
-enum { REFRESH_LEAST = 10, REFRESH_MOST = 300, REFRESH_DELAY = 5 };
+enum { REFRESH_MIN = 10, REFRESH_MAX = 300, REFRESH_DELAY = 5 };
 /*
  * After this many consecutive failures of the task `peers`, the guard disarms: it no longer pauses a cut-off master. A
  * busy Redis must not disarm the guard. Three tries take 2 s, so check_server can detect a busy Redis first.
@@ -33,8 +33,8 @@ enum { TRIES = 3 };
  * IS_STOPPED and IS_BUSY give the state of that server (check_server). PORT_BITS masks the hash from port_bits.
  */
 enum { IS_ARMED = 1, IS_STOPPED = 2, IS_BUSY = 4, PORT_BITS = 0xf8 };
-enum { MOST_PEERS = 16 };
-_Static_assert((MOST_PEERS + 1) * (INET6_ADDRSTRLEN + sizeof "=stopped ") < TEXT, "the longest report must fit");
+enum { MAX_PEERS = 16 };
+_Static_assert((MAX_PEERS + 1) * (INET6_ADDRSTRLEN + sizeof "=stopped ") < TEXT, "the longest report must fit");
 
 /*
  * Each pair of guards has one TCP connection, and both guards send one byte in each tick. The peer's kernel
@@ -51,7 +51,7 @@ struct peer {
   long heard_at;     /* the tick of the last heartbeat, or of the last attempt to connect */
 };
 
-static struct peer peers[MOST_PEERS];
+static struct peer peers[MAX_PEERS];
 static int peer_count;
 /* How many peers a master must reach to take writes. 0: the guard never pauses. */
 static int needed;
@@ -65,7 +65,7 @@ static int open_socket(const char *ip, bool listens) {
   int fd = socket(to->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), on = 1;
   setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  bool is_open = listens ? bind(fd, to->ai_addr, to->ai_addrlen) == 0 && listen(fd, MOST_PEERS) == 0
+  bool is_open = listens ? bind(fd, to->ai_addr, to->ai_addrlen) == 0 && listen(fd, MAX_PEERS) == 0
                          : connect(fd, to->ai_addr, to->ai_addrlen) == 0 || errno == EINPROGRESS;
   freeaddrinfo(to);
   if (!is_open) close(fd);
@@ -82,7 +82,7 @@ static int port_bits(int fd) {
 
 static void replace_socket(struct peer *peer, int fd) {
   if (peer->is_connected) changed_at = tick;
-  if (peer->is_connected && tick - closed_at > REFRESH_LEAST) closed_at = tick;
+  if (peer->is_connected && tick - closed_at > REFRESH_MIN) closed_at = tick;
   if (peer->socket >= 0) close(peer->socket);
   peer->socket = fd;
   peer->is_connected = false;
@@ -113,15 +113,15 @@ static void refresh_peers(int own_state, bool is_armed) {
     changed_at = tick;
   }
   char *text = finish(task);
-  long interval = is_armed && tick - changed_at > CLOSE ? REFRESH_MOST : REFRESH_LEAST + (tick - changed_at) / 8;
+  long interval = is_armed && tick - changed_at > CLOSE ? REFRESH_MAX : REFRESH_MIN + (tick - changed_at) / 8;
   /* Delay the task after a connection has closed. The master may have died, and the failover needs the CPU. */
-  if (tick - closed_at >= REFRESH_DELAY) start(task, interval < REFRESH_MOST ? interval : REFRESH_MOST, NULL);
+  if (tick - closed_at >= REFRESH_DELAY) start(task, interval < REFRESH_MAX ? interval : REFRESH_MAX, NULL);
   if (text == NULL) return;
-  struct peer listed[MOST_PEERS];
+  struct peer listed[MAX_PEERS];
   int count = 0;
   needed = (int)strtol(text, &text, 10);
   char *ip = strtok(text, " \n");
-  for (; ip != NULL && count < MOST_PEERS; ip = strtok(NULL, " \n")) {
+  for (; ip != NULL && count < MAX_PEERS; ip = strtok(NULL, " \n")) {
     struct peer *known = find_peer(ip);
     listed[count] = known != NULL ? *known : (struct peer){.socket = -1};
     snprintf(listed[count++].ip, INET6_ADDRSTRLEN, "%s", ip);
@@ -139,7 +139,7 @@ static void refresh_peers(int own_state, bool is_armed) {
  * was opened from the lower address.
  */
 static void accept_peers(int listener, bool is_armed) {
-  for (int i = 0; i < MOST_PEERS; i++) {
+  for (int i = 0; i < MAX_PEERS; i++) {
     struct sockaddr_storage from;
     socklen_t size = sizeof from;
     char ip[INET6_ADDRSTRLEN] = "";
@@ -153,7 +153,7 @@ static void accept_peers(int listener, bool is_armed) {
      * An unknown address may be a new pod, so refresh the peers soon. Rate-limit this while the guard is not armed. In
      * a service mesh, every connection comes from an unknown address and would trigger a refresh.
      */
-    if (peer == NULL && (is_armed || tick - changed_at > REFRESH_MOST)) changed_at = tick;
+    if (peer == NULL && (is_armed || tick - changed_at > REFRESH_MAX)) changed_at = tick;
   }
 }
 
@@ -264,7 +264,7 @@ static void report_states(int own_state) {
    * Repeat the task often after a state has changed. The task shortens Sentinel's down-after for a lost master. After a
    * failover, the short value also applies to the new master until the task runs again.
    */
-  long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_LEAST;
+  long interval = tick - reported_since < CLOSE ? REPEAT : REFRESH_MIN;
   if (!start(task, has_changed ? 0 : is_empty ? CLOSE : interval, text)) return;
   strcpy(reported, text);
   has_succeeded = false;

@@ -40,7 +40,7 @@ const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
  * need a factor above 1, because the handlers may get only a quarter of a core on a busy node. If only CPU time
  * counted, one namespace could use that whole quarter and stay within its budget.
  */
-const MOST_SLOWDOWN = { servers: 1, changes: 4 } as const;
+const MAX_SLOWDOWN = { servers: 1, changes: 4 } as const;
 
 const MESSAGE = {
   servers:
@@ -161,7 +161,7 @@ export class NamespaceBudgets {
 
   #budgetOf(namespace: string, what: "servers" | "changes"): CpuBudget {
     const budget =
-      this.#cpu[what].get(namespace) ?? new CpuBudget(() => this.#exceeded.set(namespace, what), undefined, MOST_SLOWDOWN[what]);
+      this.#cpu[what].get(namespace) ?? new CpuBudget(() => this.#exceeded.set(namespace, what), undefined, MAX_SLOWDOWN[what]);
     this.#cpu[what].set(namespace, budget);
     return budget;
   }

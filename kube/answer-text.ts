@@ -7,7 +7,7 @@
  * Limits in bytes for each top-level field of an object, such as `metadata` or `spec`. The limits leave room for the
  * 256 KiB of annotations that Kubernetes allows, even if JSON must escape a quote at every second character.
  */
-export const MOST_BYTES = {
+export const MAX_BYTES = {
   /** once a top-level field exceeds this size, each further inner field that is larger than `short` is emptied */
   fields: 512 * 1024,
   /** an inner field up to this size stays, even if its top-level field exceeds `fields` */
@@ -34,12 +34,12 @@ export class AnswerText {
   add(piece: Buffer): void {
     this.received += piece.length;
     this.#pieces.push(piece);
-    if (this.#depth === undefined || this.received <= MOST_BYTES.fields) return;
+    if (this.#depth === undefined || this.received <= MAX_BYTES.fields) return;
     this.#shortener ??= new Shortener(this.#depth);
     for (const waiting of this.#pieces.splice(0)) this.#shortener.add(waiting);
   }
 
-  /** The first bytes as a text. Call it only while `received` is at most `MOST_BYTES.fields`. */
+  /** The first bytes as a text. Call it only while `received` is at most `MAX_BYTES.fields`. */
   beginning(bytes: number): string {
     return Buffer.concat(this.#pieces, Math.min(bytes, this.received)).toString();
   }
@@ -54,7 +54,7 @@ export class AnswerText {
 /** Copies JSON and empties oversized fields. A string counts as one level of nesting, like a list or a map. */
 class Shortener {
   readonly #topLevel: number;
-  #kept = Buffer.allocUnsafe(2 * MOST_BYTES.fields);
+  #kept = Buffer.allocUnsafe(2 * MAX_BYTES.fields);
   #length = 0;
   #level = 0;
   #inString = false;
@@ -102,9 +102,9 @@ class Shortener {
     const [top, starts] = [this.#topLevel, this.#starts];
     if (step === 1 && this.#level === top) starts.top = this.#length;
     if (step === 1 && this.#level === top + 1) starts.inner = this.#length;
-    if (this.#level < top || this.#length - starts.top <= MOST_BYTES.fields) return;
-    if (this.#level > top && this.#length - starts.inner > MOST_BYTES.short) this.#drop(top + 1, starts.inner);
-    else if (this.#length - starts.top > MOST_BYTES.all) this.#drop(top, starts.top);
+    if (this.#level < top || this.#length - starts.top <= MAX_BYTES.fields) return;
+    if (this.#level > top && this.#length - starts.inner > MAX_BYTES.short) this.#drop(top + 1, starts.inner);
+    else if (this.#length - starts.top > MAX_BYTES.all) this.#drop(top, starts.top);
   }
 
   #drop(level: number, start: number): void {

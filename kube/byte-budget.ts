@@ -18,7 +18,7 @@ export const READ_BYTES = { burst: 32 * 1024 * 1024, perSecond: 4 * 1024 * 1024 
  */
 const PARSING = { bytesPerMs: 20 * 1024, quick: 32 * 1024 } as const;
 /** Caps the parsing time that is charged for one response. A longer time means that the Node process was stalled. */
-const MOST_PARSE_MS = 1000;
+const MAX_PARSE_MS = 1000;
 
 const msFor = (bytes: number): number => (bytes / READ_BYTES.perSecond) * 1000;
 
@@ -49,7 +49,7 @@ export class ByteBudget {
   async parse(namespace: string, text: string, parse: (text: string) => unknown, wait: Wait): Promise<unknown> {
     const measured = async (): Promise<unknown> => {
       const began = performance.now();
-      const count = (): void => this.take(namespace, Math.min(performance.now() - began, MOST_PARSE_MS) * PARSING.bytesPerMs);
+      const count = (): void => this.take(namespace, Math.min(performance.now() - began, MAX_PARSE_MS) * PARSING.bytesPerMs);
       const parsed = parse(text);
       if (text.length > PARSING.quick) return await Promise.resolve(parsed).finally(count);
       // Charge the time now. After an `await`, the measured time could include the parsing of other answers.

@@ -2,7 +2,7 @@
  * Collects one line (one event) of a watch. Keeps only the beginning of a large line if its namespace has used up its
  * byte budget. Processing the whole line would be slow, and would delay all other namespaces on the same stream.
  */
-import { AnswerText, MOST_BYTES } from "./answer-text.ts";
+import { AnswerText, MAX_BYTES } from "./answer-text.ts";
 import type { ByteBudget } from "./byte-budget.ts";
 import { DEPTH } from "./parse.ts";
 
@@ -32,7 +32,7 @@ export class EventLine {
 
   add(piece: Buffer): void {
     const budget = this.#budget;
-    if (budget !== undefined && this.#namespace === undefined && this.#text.received + piece.length > MOST_BYTES.fields) {
+    if (budget !== undefined && this.#namespace === undefined && this.#text.received + piece.length > MAX_BYTES.fields) {
       const beginning = this.#text.beginning(BEGINNING_BYTES);
       this.#namespace = NAMESPACE.exec(beginning)?.[1] ?? "";
       if (budget.waitMs(this.#namespace) > 0) this.#beginning = beginning;

@@ -6,7 +6,7 @@ import { copyOf } from "../model/short.ts";
 import type { KubeObject } from "./types.ts";
 
 /** The maximum total length of all queued events, in characters. The event of a typical pod has about 20,000. */
-export const MOST_WAITING = 4 * 1024 * 1024;
+export const MAX_WAITING = 4 * 1024 * 1024;
 
 export interface Budget {
   waitMs(): number;
@@ -32,7 +32,7 @@ interface Queue {
 
 /**
  * Returns a function that applies an event now or later. A newer event replaces the waiting event of its object. If the
- * waiting events exceed MOST_WAITING, the largest queue drops its oldest event. The watch's next list request repairs
+ * waiting events exceed MAX_WAITING, the largest queue drops its oldest event. The watch's next list request repairs
  * that loss. Until then the object counts as outdated (outdated.ts).
  */
 export function paceEvents(budgetOf: (namespace: string) => Budget): (event: PacedEvent) => void {
@@ -69,7 +69,7 @@ export function paceEvents(budgetOf: (namespace: string) => Budget): (event: Pac
     count(queue, line.length - (queue.events.get(key)?.line.length ?? 0));
     // Copy the line. It is a slice of a longer text, and would keep that text in memory.
     queue.events.set(key, { ...event, line: copyOf(line) });
-    while (characters > MOST_WAITING)
+    while (characters > MAX_WAITING)
       takeOldest([...queues.values()].reduce((one, other) => (other.characters > one.characters ? other : one)));
   };
 }

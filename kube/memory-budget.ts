@@ -8,7 +8,7 @@ import { type KubeObject, keyOf } from "./types.ts";
  * A group is refused if one of its objects does not fit into the budget. At most this many refused groups are
  * remembered for each namespace. Beyond that, the entry ALL marks every group of the namespace as refused.
  */
-const MOST_REFUSED = 1000;
+const MAX_REFUSED = 1000;
 const ALL = "*";
 
 /** The part of the budget that one watch uses. */
@@ -101,7 +101,7 @@ export class MemoryBudget {
     };
     const refuse = ({ namespace, group }: Held): void => {
       const groups = refused.get(namespace) ?? new Map<string, number>();
-      refused.set(namespace, groups.set(groups.has(group) || groups.size < MOST_REFUSED ? group : ALL, lists));
+      refused.set(namespace, groups.set(groups.has(group) || groups.size < MAX_REFUSED ? group : ALL, lists));
       this.#options.onRefused?.(namespace, group);
     };
     const admit = (object: KubeObject): boolean => {

@@ -6,7 +6,7 @@ import { parseJson, scan, withoutLongValues } from "../model/long-values.ts";
  * The maximum number of JSON values to parse in one step. The webhook allows only 20,000 values in an object. This
  * limit is higher because a pod grows after admission, for example when it gets a status.
  */
-const MOST_VALUES = 30_000;
+const MAX_VALUES = 30_000;
 /** A text with fewer characters than this is parsed in one step. */
 const SHORT_TEXT = 128 * 1024;
 
@@ -15,14 +15,14 @@ export const DEPTH = { alone: 1, inEvent: 2, inList: 3 } as const;
 
 /**
  * Parses one object. In a long text, second-level lists and maps such as `metadata.labels` share a budget of
- * MOST_VALUES values. A large list or map that does not fit is emptied. trim.ts also empties oversized fields.
+ * MAX_VALUES values. A large list or map that does not fit is emptied. trim.ts also empties oversized fields.
  */
 export function parseObject(text: string, depth: number = DEPTH.alone): unknown {
   if (text.length < SHORT_TEXT) return parseJson(text);
-  const short = withoutLongValues(text, depth + 2, inAll(MOST_VALUES));
+  const short = withoutLongValues(text, depth + 2, inAll(MAX_VALUES));
   // If too many values remain, also empty the top-level fields, such as the `data` of a Secret.
   return parseJson(
-    short.values > 2 * MOST_VALUES ? withoutLongValues(short.text, depth + 1, inAll(2 * MOST_VALUES)).text : short.text,
+    short.values > 2 * MAX_VALUES ? withoutLongValues(short.text, depth + 1, inAll(2 * MAX_VALUES)).text : short.text,
   );
 }
 
@@ -42,7 +42,7 @@ export async function parseList(text: string, onItem?: (item: unknown) => void):
   let inStep = 0;
   for (const { start, end, values } of found) {
     inStep += values;
-    if (inStep > MOST_VALUES) {
+    if (inStep > MAX_VALUES) {
       await nextTurn();
       inStep = values;
     }

@@ -46,7 +46,7 @@ export function selectorText({ matchLabels = {}, matchExpressions = [] }: Select
 /**
  * The maximum number of label comparisons in one pass over a group. Ten pods and 1,000 typical selectors need fewer.
  */
-const MOST_COMPARISONS = 50_000;
+const MAX_COMPARISONS = 50_000;
 
 const termsOf = readOnce(({ matchLabels = {}, matchExpressions = [] }: Selector): number =>
   matchExpressions.reduce((sum, { values = [] }) => sum + 1 + values.length, Object.keys(matchLabels).length),
@@ -54,7 +54,7 @@ const termsOf = readOnce(({ matchLabels = {}, matchExpressions = [] }: Selector)
 
 /** Whether matching these selectors against this many pods would take too long. A tenant controls both numbers. */
 export const areCostly = (selectors: readonly (Selector | undefined)[], pods: number): boolean =>
-  pods * selectors.reduce((sum, one) => sum + 1 + (one === undefined ? 0 : termsOf(one)), 0) > MOST_COMPARISONS;
+  pods * selectors.reduce((sum, one) => sum + 1 + (one === undefined ? 0 : termsOf(one)), 0) > MAX_COMPARISONS;
 
 /** The query for objects with these labels. */
 export const withLabels = (matchLabels: Labels): { labelSelector: string } => ({ labelSelector: selectorText({ matchLabels }) });

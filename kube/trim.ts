@@ -6,7 +6,7 @@ import { PREFIX } from "../model/names.ts";
 import type { KubeObject } from "./types.ts";
 
 /** The maximum total length of the annotations that an object keeps. The annotations of redis-ha fit within it. */
-const MOST_CHARACTERS = 32_768;
+const MAX_CHARACTERS = 32_768;
 
 /** Longer strings are emptied, except in annotations. The strings that redis-ha uses are all shorter. */
 const LONGEST_TEXT = 4096;
@@ -14,7 +14,7 @@ const LONGEST_TEXT = 4096;
  * The maximum number of JSON values that an object keeps. The object's status is counted separately. A typical object
  * has a few hundred values.
  */
-const MOST_VALUES = 10_000;
+const MAX_VALUES = 10_000;
 
 /**
  * Drops the annotations of other programs and, optionally, `managedFields` from `object`. Empties oversized values.
@@ -28,7 +28,7 @@ export function trim(object: KubeObject, { keepManagedFields }: { readonly keepM
   delete metadata?.annotations;
   shorten(object);
   if (metadata === undefined || annotations === undefined) return;
-  let remaining = MOST_CHARACTERS;
+  let remaining = MAX_CHARACTERS;
   metadata.annotations = Object.fromEntries(
     Object.entries(annotations).filter(([key, text]) => {
       if (!key.startsWith(PREFIX) || key.length + text.length > remaining) return false;
@@ -39,14 +39,14 @@ export function trim(object: KubeObject, { keepManagedFields }: { readonly keepM
 }
 
 function shorten(object: object): void {
-  let remaining = MOST_VALUES;
+  let remaining = MAX_VALUES;
   const walk = (parent: Record<string, unknown>): void => {
     for (const [key, value] of Object.entries(parent)) {
       if (typeof value === "string" && value.length > LONGEST_TEXT) parent[key] = "";
       if (typeof value !== "object" || value === null) continue;
-      // Give the status its own limit. Otherwise a pod with many labels could use up MOST_VALUES and lose its status.
+      // Give the status its own limit. Otherwise a pod with many labels could use up MAX_VALUES and lose its status.
       // redis-ha needs the status to see whether the pod has ended.
-      if (parent === object && key === "status") remaining = MOST_VALUES;
+      if (parent === object && key === "status") remaining = MAX_VALUES;
       const size = Object.keys(value).length;
       if (size > remaining) parent[key] = Array.isArray(value) ? [] : {};
       else {

@@ -32,7 +32,7 @@ const PAGE = 100;
  * A periodic list is aborted if more watch events than this arrive meanwhile. Each event takes memory until the list
  * has finished.
  */
-export const MOST_EVENTS_IN_LIST = 10_000;
+export const MAX_EVENTS_IN_LIST = 10_000;
 const BACKOFF_MS = { first: 50, most: 2000 } as const;
 /** After a stream that lasted longer than this, the next one starts without a pause. */
 const HEALTHY_MS = 5000;
@@ -106,7 +106,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       if (object !== undefined) items.set(keyOf(object), object);
     };
     for await (metadata of pagesOf(kube, path, PAGE, options, visit))
-      if (receivedEvents - eventsBefore > MOST_EVENTS_IN_LIST) throw new Error("too many objects changed during the list");
+      if (receivedEvents - eventsBefore > MAX_EVENTS_IN_LIST) throw new Error("too many objects changed during the list");
     return { items: [...items.values()], ...(metadata === undefined ? {} : { metadata }) };
   }
 

@@ -49,11 +49,11 @@ const RESOURCE = /^([a-z0-9][-a-z0-9./]{0,100})=(\d{1,15}(\.\d{1,9})?([mkMGT]|[K
  * The maximum number of entries in the annotation `injected-resources`. The list must stay small: the handlers keep a
  * copy in memory for each pod, and the webhook copies the list into its patches.
  */
-const MOST_RESOURCES = 16;
+const MAX_RESOURCES = 16;
 
 export function parseResources(text: string): Readonly<Record<string, string>> | undefined {
-  const entries = text.split(",", MOST_RESOURCES + 1);
-  if (entries.length > MOST_RESOURCES) return undefined;
+  const entries = text.split(",", MAX_RESOURCES + 1);
+  if (entries.length > MAX_RESOURCES) return undefined;
   const found = entries.map((one) => RESOURCE.exec(one.trim()));
   const pairs = found.flatMap((match) => (match?.[1] === undefined || match[2] === undefined ? [] : [[match[1], match[2]]]));
   return pairs.length === found.length ? Object.fromEntries(pairs) : undefined;

@@ -34,11 +34,11 @@ export function selectorDifference(selector: Labels, cluster: string, instance: 
   const removed = Object.keys(wanted).filter((key) => !(key in selector));
   const differences = [...added, ...removed.map((key) => `no ${key}`)];
   if (differences.length === 0) return undefined;
-  return listed(differences, MOST_SHOWN);
+  return listed(differences, MAX_SHOWN);
 }
 
 /** A message names at most this many differences. */
-const MOST_SHOWN = 4;
+const MAX_SHOWN = 4;
 
 /**
  * Returns a short text that says why the Service may not send clients to this pod. Returns undefined if the Service

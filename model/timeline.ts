@@ -29,7 +29,7 @@ export const TIMELINES = 20;
 export const TIMELINES_BYTES = 8192;
 const CAUSE_LENGTH = 240;
 /** The maximum number of steps to read of one timeline. Real timelines have fewer, but a tenant can forge many more. */
-const MOST_STEPS = 24;
+const MAX_STEPS = 24;
 
 const KINDS: ReadonlySet<string> = new Set<Timeline["kind"]>(["failover", "handover", "recovery", "bootstrap", "sentinel"]);
 const isKind = (text: unknown): text is Timeline["kind"] => typeof text === "string" && KINDS.has(text);
@@ -83,7 +83,7 @@ function unpack(one: unknown): Timeline | undefined {
   if (!isKind(kind) || startedAt === undefined || !isTime(startedAt) || from === undefined || to === undefined) return undefined;
   if (outcome === undefined || cause === undefined) return undefined;
   const steps: TimelineStep[] = [];
-  for (let index = 5; index + 1 < rest.length && steps.length < MOST_STEPS; index += 2) {
+  for (let index = 5; index + 1 < rest.length && steps.length < MAX_STEPS; index += 2) {
     const [step, ms] = [rest[index], rest[index + 1]];
     if (typeof step === "string" && typeof ms === "number") steps.push({ step, ms });
   }

@@ -6,7 +6,7 @@
 import pino from "pino";
 
 /** The size of the log buffer, in bytes. If standard output is slow and the buffer is full, new lines are dropped. */
-const MOST_UNWRITTEN = 8 * 1024 * 1024;
+const MAX_UNWRITTEN = 8 * 1024 * 1024;
 
 export type Logger = pino.Logger;
 
@@ -43,7 +43,7 @@ export function createLog(
   };
   if (options.stream) return { log: pino(settings, options.stream), flush: () => undefined };
   // Write asynchronously, so that a slow reader of standard output cannot block a failover.
-  const out = pino.destination({ dest: 1, sync: false, maxLength: MOST_UNWRITTEN });
+  const out = pino.destination({ dest: 1, sync: false, maxLength: MAX_UNWRITTEN });
   // Ignore write errors. They mean that the reader closed the pipe, so they cannot be logged.
   out.on("error", () => undefined);
   return {

@@ -14,7 +14,7 @@ import { textOf } from "./body-text.ts";
 import { connectionLimit } from "./connections.ts";
 import { namespaceOf } from "./namespace.ts";
 import { Pauses } from "./pauses.ts";
-import { MOST_VALUES, OVERSIZED } from "./size-limits.ts";
+import { MAX_VALUES, OVERSIZED } from "./size-limits.ts";
 import { createTurns, type Turn } from "./turns.ts";
 
 /**
@@ -51,7 +51,7 @@ const OBJECT_DEPTH = 3;
  * `all` must be large enough for both `object` and `oldObject`. The webhook needs `oldObject` to refuse an unsafe
  * change of a running workload.
  */
-const VALUES = { each: MOST_VALUES, all: 2.5 * MOST_VALUES } as const;
+const VALUES = { each: MAX_VALUES, all: 2.5 * MAX_VALUES } as const;
 const NOTHING = Buffer.alloc(0);
 const TOO_MANY = "HTTP/1.1 429 Too Many Requests\r\nconnection: close\r\ncontent-length: 0\r\n\r\n";
 
@@ -141,7 +141,7 @@ export function readBodies(app: FastifyInstance<Server>, logger: pino.Logger, ma
 
 /** Returns the parsed body, or undefined if it is not JSON or would take long to parse. */
 function parseBody(text: string): unknown {
-  const short = mayHaveMoreValues(text, MOST_VALUES)
+  const short = mayHaveMoreValues(text, MAX_VALUES)
     ? withoutLongValues(text, OBJECT_DEPTH, VALUES, JSON.stringify(OVERSIZED))
     : { text, values: 0, hasLongKey: withoutLongKeys(text) !== text };
   try {

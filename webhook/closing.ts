@@ -7,10 +7,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
 
 /**
- * New connections extend the wait of `untilQuiet` by at most MOST_WAITS × `quietMs`. Without this limit, any pod could
+ * New connections extend the wait of `untilQuiet` by at most MAX_WAITS × `quietMs`. Without this limit, any pod could
  * delay the shutdown by connecting again and again.
  */
-const MOST_WAITS = 4;
+const MAX_WAITS = 4;
 
 export interface Closing {
   /** Resolves when no new connection has arrived for `quietMs`, or at the latest after 5 × `quietMs`. */
@@ -37,7 +37,7 @@ export function prepareClosing(server: Server): Closing {
   return {
     untilQuiet: async (quietMs) => {
       const startedAt = performance.now();
-      const quietAt = (): number => quietMs + Math.min(startedAt + MOST_WAITS * quietMs, Math.max(startedAt, connectedAt));
+      const quietAt = (): number => quietMs + Math.min(startedAt + MAX_WAITS * quietMs, Math.max(startedAt, connectedAt));
       for (let remainingMs = quietMs; remainingMs > 0; remainingMs = quietAt() - performance.now()) await sleep(remainingMs);
     },
     closeUnused: () => {

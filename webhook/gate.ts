@@ -17,7 +17,7 @@ const END_OF_HEAD = "\n\r\n";
  * The maximum number of unsent responses when the next request begins. A client with more is not reading its responses,
  * so the gate disconnects it. The limit is not 0, because Node can be late in reporting a response as sent.
  */
-const MOST_UNSENT = 1;
+const MAX_UNSENT = 1;
 
 /**
  * Lets each connection send one request at a time, with a body of an announced length. Closes a connection that sends
@@ -94,7 +94,7 @@ class Gate {
         return;
       }
       if (this.#bodyLeft > 0) rest = rest.subarray(this.#passBody(rest));
-      else if (this.#requestsLeft <= 0 || this.#unsent > MOST_UNSENT) socket.destroy();
+      else if (this.#requestsLeft <= 0 || this.#unsent > MAX_UNSENT) socket.destroy();
       else if (this.#response?.writableEnded === false) {
         // The client sent another request before it got its answer (pipelining). Drop that request, and close the
         // connection after the pending answer.

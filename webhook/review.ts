@@ -73,7 +73,7 @@ export function parseReview(body: unknown): ReviewRequest | { readonly problem: 
 /** Kubernetes recommends at most 120 characters for a warning, and may shorten one of more than 256. */
 const WARNING_LENGTH = 120;
 /** Kubernetes accepts 4096 characters of warnings in total. This many warnings of WARNING_LENGTH fit into that. */
-const MOST_WARNINGS = 30;
+const MAX_WARNINGS = 30;
 
 /** Returns the AdmissionReview that answers the request with this `uid`, as JSON text. */
 export function answer(uid: string, { denied, operations, warnings, auditAnnotations }: Verdict): string {
@@ -93,7 +93,7 @@ export function answer(uid: string, { denied, operations, warnings, auditAnnotat
 }
 
 /** The warnings within the limits of Kubernetes. */
-export const shortWarnings = (warnings: readonly string[]): string[] => warnings.slice(0, MOST_WARNINGS).map(cut);
+export const shortWarnings = (warnings: readonly string[]): string[] => warnings.slice(0, MAX_WARNINGS).map(cut);
 
 function cut(warning: string): string {
   return warning.length > WARNING_LENGTH ? `${warning.slice(0, WARNING_LENGTH - 3)}...` : warning;

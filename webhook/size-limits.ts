@@ -6,11 +6,11 @@ import { asArray, asObject, asString, at, field, type Json, objects } from "./js
  * The maximum number of entries in a map or list, such as labels, containers or mounts. No real object has this many.
  * The API server validates an object only after the mutating webhooks, so this webhook needs its own limit.
  */
-const MOST_ENTRIES = 2000;
+const MAX_ENTRIES = 2000;
 
 /** The maximum number of JSON values to parse in one object. A typical pod has a few hundred. */
-export const MOST_VALUES = 20_000;
-/** bodies.ts puts this string into a review in place of an object that has more than MOST_VALUES values. */
+export const MAX_VALUES = 20_000;
+/** bodies.ts puts this string into a review in place of an object that has more than MAX_VALUES values. */
 export const OVERSIZED = "oversized";
 
 const MAPS: readonly (readonly string[])[] = [
@@ -27,7 +27,7 @@ const LISTS_OF_CONTAINER: readonly string[] = ["env", "volumeMounts", "ports"];
 
 /** Returns which size limit the object exceeds, and what to change. undefined: the object is within all limits. */
 export function sizeProblem(object: unknown, kind: string): string | undefined {
-  if (object === OVERSIZED) return `the ${kind} has more than ${MOST_VALUES} values. Shorten its longest lists and maps`;
+  if (object === OVERSIZED) return `the ${kind} has more than ${MAX_VALUES} values. Shorten its longest lists and maps`;
   if (asObject(object) === undefined) return undefined;
   const many = oversizedField(object);
   if (many !== undefined) return `the ${kind} has thousands of entries in ${many}. Remove most of them`;
@@ -35,7 +35,7 @@ export function sizeProblem(object: unknown, kind: string): string | undefined {
   return hasLongAnnotations(object) ? `the annotations of the ${kind} exceed 256 KiB. Shorten them` : undefined;
 }
 
-/** The name of a map or list with more than MOST_ENTRIES entries; undefined: there is none. */
+/** The name of a map or list with more than MAX_ENTRIES entries; undefined: there is none. */
 function oversizedField(object: unknown): string | undefined {
   const found = MAPS.find((path) => hasMany(at(object, ...path)));
   if (found !== undefined) return found.join(".");
@@ -82,13 +82,13 @@ function hasLongName(object: unknown): boolean {
 const podSpecsOf = (object: unknown): unknown[] =>
   [at(object, "spec", "template", "spec"), at(object, "spec")].filter((spec) => spec !== undefined);
 
-/** Whether a map or list has more than MOST_ENTRIES entries. Counts in a loop, because Object.keys() is slow. */
+/** Whether a map or list has more than MAX_ENTRIES entries. Counts in a loop, because Object.keys() is slow. */
 function hasMany(map: Json | undefined): boolean {
-  if (Array.isArray(map)) return map.length > MOST_ENTRIES;
+  if (Array.isArray(map)) return map.length > MAX_ENTRIES;
   let count = 0;
   for (const _ in asObject(map)) {
     count += 1;
-    if (count > MOST_ENTRIES) return true;
+    if (count > MAX_ENTRIES) return true;
   }
   return false;
 }

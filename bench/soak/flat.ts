@@ -32,7 +32,7 @@ export interface Flat {
 /** The warm-up, in ms. Its measurements are ignored, because the process still loads code and its heap still grows. */
 const WARM_UP_MS = 180_000;
 /** The minimum time that the samples after the warm-up must cover, in ms. */
-const LEAST_MS = 300_000;
+const MIN_MS = 300_000;
 /**
  * Samples are grouped into buckets of this length, in ms. Garbage collection runs at least once per bucket, so a
  * bucket's minimum shows the memory that is really in use.
@@ -42,18 +42,18 @@ const BUCKET_MS = 60_000;
  * The maximum allowed memory growth over the measured time, in MiB. For example, a leak of 100 KiB for each fault
  * exceeds this limit after about 120 measured faults.
  */
-const MOST_GROWTH_MIB = 12;
+const MAX_GROWTH_MIB = 12;
 /**
  * How many more sockets may be open at the end than at the start. The margin allows for connections to pods that have
  * just started or ended, and for a request in progress.
  */
-const MOST_SOCKETS_MORE = 4;
+const MAX_SOCKETS_MORE = 4;
 
 /**
  * Checks the samples of one process for growth. Returns undefined if they cover less than `leastMs` after the warm-up.
  * @param warmUpMs the time at the beginning that is ignored
  */
-export function judgeFlat(samples: readonly Sample[], warmUpMs = WARM_UP_MS, leastMs = LEAST_MS): Flat | undefined {
+export function judgeFlat(samples: readonly Sample[], warmUpMs = WARM_UP_MS, leastMs = MIN_MS): Flat | undefined {
   const startedAt = samples[0]?.at ?? 0;
   const warm = samples.filter(({ at }) => at - startedAt >= warmUpMs);
   const [first, last] = [warm[0], warm.at(-1)];
@@ -72,8 +72,8 @@ export function judgeFlat(samples: readonly Sample[], warmUpMs = WARM_UP_MS, lea
     rssPerHour: round(perMs * 3_600_000),
     socketsFrom,
     socketsTo,
-    memoryFlat: perMs * span <= MOST_GROWTH_MIB,
-    connectionsFlat: calm.length >= 3 && socketsTo - socketsFrom <= MOST_SOCKETS_MORE,
+    memoryFlat: perMs * span <= MAX_GROWTH_MIB,
+    connectionsFlat: calm.length >= 3 && socketsTo - socketsFrom <= MAX_SOCKETS_MORE,
   };
 }
 

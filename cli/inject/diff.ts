@@ -7,13 +7,13 @@ export interface DiffLine {
 
 const AROUND = 2;
 /** The longest text to compare, in lines. The memory for the comparison grows with the square of this number. */
-const MOST_LINES = 5000;
+const MAX_LINES = 5000;
 
 /** Compares two texts by their longest common subsequence of lines. This is fast enough for a few hundred lines. */
 export function diffLines(before: string, after: string): DiffLine[] {
   const [a, b] = [before.split("\n"), after.split("\n")];
-  if (Math.max(a.length, b.length) > MOST_LINES)
-    return [{ mark: "@", text: `more than ${MOST_LINES} lines, so the difference is not shown` }];
+  if (Math.max(a.length, b.length) > MAX_LINES)
+    return [{ mark: "@", text: `more than ${MAX_LINES} lines, so the difference is not shown` }];
   const length = commonLengths(a, b);
   const all: DiffLine[] = [];
   let [i, j] = [0, 0];

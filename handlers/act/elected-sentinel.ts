@@ -9,7 +9,7 @@ import { flatFields } from "../observe/replies.ts";
 import { type ActContext, sentinelLink } from "./context.ts";
 
 /** How many times the sentinels are asked again, at most. */
-const MOST_RETRIES = 2;
+const MAX_RETRIES = 2;
 /**
  * The failover state of a sentinel that has started an election, but has not won it yet (sentinel.c,
  * SENTINEL_FAILOVER_STATE_WAIT_START).
@@ -24,7 +24,7 @@ export async function sentinelWasElected(context: ActContext, sentinels: readonl
   for (let retries = 0; ; retries += 1) {
     const states = await Promise.all(sentinels.map((member) => failoverState(context, member)));
     if (states.some((state) => state !== undefined && state !== WAIT_START)) return true;
-    if (!states.includes(WAIT_START) || retries === MOST_RETRIES) return false;
+    if (!states.includes(WAIT_START) || retries === MAX_RETRIES) return false;
     await sleep(FAILOVER.countVotesMs);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Changes the selector of the master Service and writes the master record, in one conditional patch. Retries until the
- * patch succeeds or the Service records a newer master. MOST_FAILURES and ROUTING.patchMs limit the retries.
+ * patch succeeds or the Service records a newer master. MAX_FAILURES and ROUTING.patchMs limit the retries.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isConflict, isNotFound, KubeError } from "../../kube/error.ts";
@@ -20,7 +20,7 @@ import { Stopwatch } from "./keep-timeline.ts";
 import { Late, Tries } from "./tries.ts";
 
 /** Give up after this many failed patches. A patch that is only slow (ROUTING.tryMs) does not count as failed. */
-const MOST_FAILURES = 6;
+const MAX_FAILURES = 6;
 
 export function recordOf(pod: PodFact, epoch: number, reason: string, replid: string, since: string): MasterRecord {
   return {
@@ -82,7 +82,7 @@ async function patchUntilTaken(
     return DONE;
   };
   let failures = 0;
-  for (let attempt = 0; failures < MOST_FAILURES && performance.now() - startedAt < ROUTING.patchMs; attempt += 1) {
+  for (let attempt = 0; failures < MAX_FAILURES && performance.now() - startedAt < ROUTING.patchMs; attempt += 1) {
     if (service === undefined) return failed("the master Service is gone");
     const before = service.record;
     if (before !== undefined && before.epoch > epoch && before.uid !== pod.uid && attempt > 0)

@@ -14,7 +14,7 @@ export type Election =
   /** `electing`: a sentinel voted for another candidate in this epoch or a later one */
   | { readonly won: false; readonly electing: boolean; readonly granted: number; readonly epoch: number };
 
-const MOST_ATTEMPTS = 4;
+const MAX_ATTEMPTS = 4;
 
 /** Asks all sentinels to vote in `epoch`. Retries with a higher epoch if enough answer but too few grant a vote. */
 export async function winVotes(
@@ -27,7 +27,7 @@ export async function winVotes(
   let nextEpoch = epoch;
   let ahead = false;
   let granted = 0;
-  for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt += 1) {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     const thisEpoch = nextEpoch;
     const votes = (ballots: readonly (Ballot | undefined)[]): number =>
       ballots.filter((ballot) => ballot?.leader === candidate && ballot.epoch === thisEpoch).length;

@@ -31,7 +31,7 @@ const BY_EVERY_PROCESS: ReadonlySet<Reason> = new Set([
  * The maximum number of conditions to remember. The limit is needed because each Service name gets its own condition,
  * and users can choose any number of names.
  */
-const MOST_REPORTED = 200;
+const MAX_REPORTED = 200;
 
 /**
  * The rate limit for reports. It applies to each reason separately, so that frequent reports cannot suppress a report
@@ -43,7 +43,7 @@ const RATE = { reports: 100, periodMs: 60_000 } as const;
  * The maximum number of objects that get an Event for one report. Without this limit, a group with one workload per pod
  * would cause one Event per pod.
  */
-const MOST_INVOLVED = 16;
+const MAX_INVOLVED = 16;
 
 interface Reported {
   readonly message: string;
@@ -84,7 +84,7 @@ export class GroupNotifier {
     if (!this.#admit(reason)) return;
     this.#reported.set(key, { message, led });
     const [oldest] = this.#reported.keys();
-    if (oldest !== undefined && this.#reported.size > MOST_REPORTED) this.#reported.delete(oldest);
+    if (oldest !== undefined && this.#reported.size > MAX_REPORTED) this.#reported.delete(oldest);
     this.#send(reason, message, led || BY_ONE_PROCESS.has(reason));
   }
 
@@ -122,7 +122,7 @@ export class GroupNotifier {
 
   #send(reason: Reason, message: string, event: boolean, fields?: Readonly<Record<string, unknown>>): void {
     const { reporter, group, source } = this.#options;
-    const involved = event ? source.involved().slice(0, MOST_INVOLVED) : [];
+    const involved = event ? source.involved().slice(0, MAX_INVOLVED) : [];
     reporter.report({ reason, message, ...group, involved, ...(fields === undefined ? {} : { fields }) });
   }
 }

@@ -19,7 +19,7 @@ import { secretPeriodMs } from "./schedule.ts";
 import type { GroupOptions } from "./source.ts";
 
 /** The maximum number of logins to keep. A tenant can replace the Secret any number of times. */
-const MOST_LOGINS = 16;
+const MAX_LOGINS = 16;
 
 export class SystemSecret {
   readonly #options: GroupOptions;
@@ -98,7 +98,7 @@ export class SystemSecret {
     this.#halted = undefined;
     if (this.#logins[0]?.password === password) return true;
     const former = this.#logins.filter((one) => one.password !== password);
-    this.#logins = [{ username: USER.system, password }, ...former].slice(0, MOST_LOGINS);
+    this.#logins = [{ username: USER.system, password }, ...former].slice(0, MAX_LOGINS);
     return true;
   }
 

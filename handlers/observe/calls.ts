@@ -19,14 +19,14 @@ export interface Calls {
 }
 
 /** New commands fail while the socket's write buffer exceeds this many bytes, so that the buffer stops growing. */
-const MOST_UNSENT = 64 * 1024;
+const MAX_UNSENT = 64 * 1024;
 
 /**
  * Sends all commands in one write. Resolves to an answer or an error for each. There is one timer for all commands,
  * because each group sends dozens of commands in each round.
  */
 export function callAll(redis: Redis, { commands, withinMs, server, onLate }: Calls): Promise<(unknown | Error)[]> {
-  if ((redis.stream?.writableLength ?? 0) > MOST_UNSENT)
+  if ((redis.stream?.writableLength ?? 0) > MAX_UNSENT)
     return Promise.resolve(commands.map(() => new LinkError(`${server}: does not read the earlier commands`)));
   return new Promise((resolve) => {
     const answers: (unknown | Error)[] = [];

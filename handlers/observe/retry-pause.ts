@@ -7,9 +7,9 @@
 const RETRY_MS = [0, 20, 50, 100, 200, 200, 500];
 /** The pauses after invalid replies, longer each time. */
 const INVALID_MS = [5000, 15_000, 60_000];
-/** The backoff after more than MOST_HANDSHAKES TLS connections in a row have failed or ended early. */
+/** The backoff after more than MAX_HANDSHAKES TLS connections in a row have failed or ended early. */
 const HANDSHAKE_MS = [1000, 5000, 15_000];
-const MOST_HANDSHAKES = 20;
+const MAX_HANDSHAKES = 20;
 /**
  * How long a connection must stay up to reset each backoff. `lost` applies to RETRY_MS, `handshake` to HANDSHAKE_MS,
  * and `invalid` to INVALID_MS.
@@ -51,7 +51,7 @@ export class RetryPause {
       if (upForMs >= GOOD_MS.invalid) this.#invalidTimes = 0;
     }
     if (invalid) return step(INVALID_MS, this.#invalidTimes++);
-    if (handshake && this.#handshakes > MOST_HANDSHAKES) return step(HANDSHAKE_MS, this.#handshakes - MOST_HANDSHAKES - 1);
+    if (handshake && this.#handshakes > MAX_HANDSHAKES) return step(HANDSHAKE_MS, this.#handshakes - MAX_HANDSHAKES - 1);
     const pauseMs = step(RETRY_MS, Math.max(this.#attempts, this.#losses));
     this.#attempts += 1;
     if (upForMs !== undefined) this.#losses += 1;

@@ -5,7 +5,7 @@
 import { isAscii } from "node:buffer";
 
 /** Longer replies are left to ioredis, because each substring can keep the text of the whole reply in memory. */
-const MOST_BYTES = 16 * 1024;
+const MAX_BYTES = 16 * 1024;
 const ARRAY = "*".charCodeAt(0);
 
 type Value = string | Value[];
@@ -15,7 +15,7 @@ type Value = string | Value[];
  * @param bytes a reply that `ReplyReader` has checked
  */
 export function stringLists(bytes: Buffer): Value | undefined {
-  if (bytes[0] !== ARRAY || bytes.length > MOST_BYTES || !isAscii(bytes)) return undefined;
+  if (bytes[0] !== ARRAY || bytes.length > MAX_BYTES || !isAscii(bytes)) return undefined;
   const text = bytes.toString("latin1");
   let at = 0;
   function next(): Value | undefined {

@@ -46,7 +46,7 @@ const WITHOUT_PODS_MS = 10_000;
 /** The number of pods that one request lists. It is small, because a tenant's pod can be a megabyte in size. */
 const PAGE = 10;
 /** No further page is requested after this many outsiders were found. */
-const MOST_OUTSIDERS = 50;
+const MAX_OUTSIDERS = 50;
 
 /** Parses a Service's master record. The result is cached, because each check may read thousands of Services. */
 const recordOf = readOnce(masterRecord);
@@ -170,7 +170,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
       if (isOutsider(pod)) outsiders.push(listedOutsider(pod, listedAt));
     };
     for await (const _ of pagesOf(kube, PATH.pods(namespace), PAGE, { query: { labelSelector } }, visit))
-      if (outsiders.length >= MOST_OUTSIDERS) break;
+      if (outsiders.length >= MAX_OUTSIDERS) break;
     if (outsiders.length === 0) return;
     await promotePlainReplicas(service, record.ip, outsiders);
     // The patch contains the resourceVersion. So the API server refuses the patch if the Service has changed meanwhile,

@@ -7,7 +7,7 @@ import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, masterServiceName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { shell } from "../../model/shell.ts";
-import { MOST_ORIGINAL_LABELS, ownerOf, serviceFact } from "../service/service-fact.ts";
+import { MAX_ORIGINAL_LABELS, ownerOf, serviceFact } from "../service/service-fact.ts";
 import type { Rival } from "../watch/rivals.ts";
 
 /** The possible names of the master Service: the one in the annotation, then the default. */
@@ -49,8 +49,8 @@ export function objection({ group, service, byAnnotation, pods, endpointsByHand 
   if (owner !== undefined && owner !== group.cluster) return usedBy(owner, another);
   if (namespace === "default" && name === "kubernetes") return `it leads to the Kubernetes API; ${another}`;
   if (service.spec?.type === "ExternalName") return `its type is ExternalName, so it cannot lead to pods; ${another}`;
-  if (Object.keys(service.spec?.selector ?? {}).length > MOST_ORIGINAL_LABELS)
-    return `its selector has more than ${MOST_ORIGINAL_LABELS} labels, so redis-ha could not restore it; ${another}`;
+  if (Object.keys(service.spec?.selector ?? {}).length > MAX_ORIGINAL_LABELS)
+    return `its selector has more than ${MAX_ORIGINAL_LABELS} labels, so redis-ha could not restore it; ${another}`;
   if (endpointsByHand) return `it has no selector, and its endpoints were made by hand; ${another}`;
   const port = pods.find(({ hasRedis }) => hasRedis)?.port;
   if (port !== undefined && !leadsToPort(service, pods))

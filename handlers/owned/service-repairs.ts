@@ -11,17 +11,17 @@ import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import type { GroupSource } from "../group/source.ts";
 import { selectorManager } from "../service/selector-manager.ts";
-import { MOST_IN_SERVICE } from "../watch/used-fields.ts";
+import { MAX_IN_SERVICE } from "../watch/used-fields.ts";
 import type { Change, Pace } from "./change.ts";
 import { type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 
 const PACE: Pace = { done: 1000, conflict: 0, failed: 10_000 };
 
 /** The maximum number of former master Services to change in one round. A tenant can create thousands of them. */
-const MOST_FORMER = 8;
+const MAX_FORMER = 8;
 
 /** Whether the selector is so large that the watch cache may have truncated it. Such a selector is not repaired. */
-const hasHugeSelector = ({ spec }: Service): boolean => Object.keys(spec?.selector ?? {}).length > MOST_IN_SERVICE;
+const hasHugeSelector = ({ spec }: Service): boolean => Object.keys(spec?.selector ?? {}).length > MAX_IN_SERVICE;
 
 /** The changes that the Services of a group need. */
 export function serviceRepairs(
@@ -52,7 +52,7 @@ function follow(master: Service | undefined, cluster: string, formerMasterServic
   if (instance === undefined) return [];
   return formerMasterServices()
     .filter((service) => service.spec?.selector?.[LABEL.instance] !== instance && !hasHugeSelector(service))
-    .slice(0, MOST_FORMER)
+    .slice(0, MAX_FORMER)
     .map(({ metadata: { name = "", resourceVersion } = {}, spec }) => {
       const selector = selectorPatch(cluster, instance, spec?.selector ?? {});
       const patch = { metadata: { resourceVersion, annotations: { [MARK.master]: record } }, spec: { selector } };
@@ -91,7 +91,7 @@ function repair(service: Service | undefined, { spec: wanted }: ServiceSpec, wit
   }
   const ports = spec.ports ?? [];
   const [port] = wanted.ports;
-  if (ports.length < MOST_IN_SERVICE && !ports.some((one) => isPort(one, port))) {
+  if (ports.length < MAX_IN_SERVICE && !ports.some((one) => isPort(one, port))) {
     const present = ports.find((one) => one.port === port.port);
     // Keep the other ports, because clients may use them. Rename them if needed: port names must be unique.
     const others = ports.filter((one) => one !== present);

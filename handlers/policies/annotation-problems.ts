@@ -11,7 +11,7 @@ import { ROLL_OUT } from "../../model/timing.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 
 /** A notice lists at most this many pods. Its text is rebuilt every round, and a pod can have kilobytes of errors. */
-const MOST_LISTED = 20;
+const MAX_LISTED = 20;
 
 /** The settings that may differ between pods. */
 const OF_POD: ReadonlySet<string> = new Set<keyof GroupSettings>([
@@ -36,7 +36,7 @@ export const annotationProblems: Policy = ({ facts }) => {
 function invalid({ members }: GroupFacts): Notice | undefined {
   const wrong = members.filter(({ pod }) => living(pod) && pod.settingErrors.length > 0);
   if (wrong.length === 0) return undefined;
-  const each = wrong.slice(0, MOST_LISTED).map(({ pod }) => `pod ${pod.name}: ${pod.settingErrors.join("; ")}`);
+  const each = wrong.slice(0, MAX_LISTED).map(({ pod }) => `pod ${pod.name}: ${pod.settingErrors.join("; ")}`);
   return {
     reason: REASON.InvalidSettings,
     message: `some annotations are invalid, and have no effect. ${each.join(". ")}. Correct them in the workload's pod template`,

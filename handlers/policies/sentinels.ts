@@ -206,7 +206,7 @@ function differing(has: Monitored, wanted: SentinelSettings): Partial<SentinelSe
 }
 
 /** The maximum number of dead peers to track in a group. The rest are tracked after resets have removed some. */
-const MOST_DEAD = 500;
+const MAX_DEAD = 500;
 
 interface DeadEntry {
   readonly key: string;
@@ -238,7 +238,7 @@ export function deadEntries(facts: GroupFacts): DeadEntry[] {
  */
 export const forget: Policy = (context): Step => {
   const { facts, found, memory } = context;
-  const dead = deadEntries(facts).slice(0, MOST_DEAD);
+  const dead = deadEntries(facts).slice(0, MAX_DEAD);
   const deadSince = new Map(dead.map(({ key }) => [key, memory.deadSince.get(key) ?? facts.at]));
   const remember = { memory: { deadSince } };
   if (found.kind !== "confirmed" || !facts.leading || !sentinelsAgree(context)) return { actions: [], ...remember };

@@ -14,7 +14,7 @@ import { sizeOf } from "../../model/size.ts";
 const ASK_MS = 1500;
 const PAGE = 100;
 /** `askSlices` stops after this many bytes, or about 500 endpoints. A master Service normally has one endpoint. */
-const MOST_BYTES = 256 * 1024;
+const MAX_BYTES = 256 * 1024;
 
 /** Strips an EndpointSlice down to the fields that say which pods are behind the Service. */
 export const usedOfSlice = (slice: EndpointSlice): EndpointSlice =>
@@ -29,14 +29,14 @@ export async function askSlices(kube: Kube, namespace: string, service: string):
   const slices: EndpointSlice[] = [];
   let bytes = 0;
   const visit = (whole: EndpointSlice): void => {
-    if (bytes > MOST_BYTES) return;
+    if (bytes > MAX_BYTES) return;
     const slice = usedOfSlice(whole);
     slices.push(slice);
     bytes += sizeOf(slice);
   };
   try {
     const options = { query, timeoutMs: ASK_MS, inTurns: true };
-    for await (const _ of pagesOf(kube, PATH.endpointSlices(namespace), PAGE, options, visit)) if (bytes > MOST_BYTES) break;
+    for await (const _ of pagesOf(kube, PATH.endpointSlices(namespace), PAGE, options, visit)) if (bytes > MAX_BYTES) break;
     return slices;
   } catch {
     return undefined;

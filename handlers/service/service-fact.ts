@@ -88,12 +88,12 @@ function parse(text: string | undefined): unknown {
  * A saved selector (MARK.originalSelector) with more labels than this is ignored, to limit memory use. The memory
  * budget counts only the annotation's text, and the parsed selector is ten times as large.
  */
-export const MOST_ORIGINAL_LABELS = 64;
+export const MAX_ORIGINAL_LABELS = 64;
 
 function asSelector(value: unknown): Record<string, string> | undefined {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
   const labels = Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string");
-  return labels.length > MOST_ORIGINAL_LABELS ? undefined : Object.fromEntries(labels);
+  return labels.length > MAX_ORIGINAL_LABELS ? undefined : Object.fromEntries(labels);
 }
 
 /** How many former masters the master Service stores. */

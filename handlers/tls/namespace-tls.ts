@@ -1,6 +1,6 @@
 /** Gives the groups of one namespace access to the TLS process, a child process of the handlers. */
 import type { Socket } from "node:net";
-import { MOST_BASE64, memoryOfPem } from "../../certs/costs.ts";
+import { MAX_BASE64, memoryOfPem } from "../../certs/costs.ts";
 import type { InspectedCertificate } from "../../certs/group-certificate.ts";
 import { TLS_FILES } from "../../model/names.ts";
 import type { Peer, Receiver, TlsConnector } from "../observe/charged-socket.ts";
@@ -35,7 +35,7 @@ export class NamespaceTls {
     const namespace = this.#namespace;
     // Truncate each file, because a Secret can hold 1 MiB. Keep one character more than the limit, so that the TLS
     // process still detects an oversized file.
-    const data = Object.fromEntries(Object.values(TLS_FILES).map((key) => [key, (secret[key] ?? "").slice(0, MOST_BASE64 + 1)]));
+    const data = Object.fromEntries(Object.values(TLS_FILES).map((key) => [key, (secret[key] ?? "").slice(0, MAX_BASE64 + 1)]));
     const process = this.#supervisor.processFor(namespace);
     return new Promise((resolve) => {
       if (process === undefined) resolve(undefined);

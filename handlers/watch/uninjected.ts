@@ -42,7 +42,7 @@ const AGAIN_MS = 1_800_000;
 /** How long to wait while the workloads are looked up. */
 const LOOKUP_MS = 1000;
 /** The maximum number of pods that one check reports. All pods of a cluster may have restarted without redis-ha. */
-const MOST_REPORTS = 50;
+const MAX_REPORTS = 50;
 
 /** Returns the pods that ask to be in a group but were not injected. Skips terminating pods. Pure. */
 export function findUninjected<P extends Pick<Pod, "metadata">>(pods: readonly P[]): P[] {
@@ -90,7 +90,7 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
     for await (const pod of listUninjected(kube, options.namespace, stopping.signal)) {
       uids.add(uidOf(pod));
       const isDue = startedAt - (reported.get(uidOf(pod)) ?? Number.NEGATIVE_INFINITY) > AGAIN_MS;
-      if (isDue && due.length < MOST_REPORTS) due.push(pod);
+      if (isDue && due.length < MAX_REPORTS) due.push(pod);
     }
     metrics.uninjectedPods.set(uids.size);
     const now = performance.now();

@@ -63,18 +63,18 @@ export function usedOfPod(whole: Pod): Pod {
  * The maximum number of ports that the handlers support in a Service. The same limit applies to its selector keys.
  * The limit keeps facts and patches small.
  */
-export const MOST_IN_SERVICE = 100;
+export const MAX_IN_SERVICE = 100;
 const OF_MANAGER = { manager: true, time: true, fieldsV1: { "f:spec": { "f:selector": {} } } as object } as const;
 
 /**
  * Shrinks a Service. Of `managedFields`, keeps only the parts that show who wrote the selector. Truncates the ports and
- * the selector to MOST_IN_SERVICE + 1 entries. The extra entry lets callers detect an oversized Service.
+ * the selector to MAX_IN_SERVICE + 1 entries. The extra entry lets callers detect an oversized Service.
  */
 export function usedOfService(service: Service): Service {
   const [metadata, spec] = [{ ...service.metadata }, { ...service.spec }];
   if (metadata.managedFields) metadata.managedFields = pick(metadata.managedFields, OF_MANAGER);
-  if (spec.ports) spec.ports = spec.ports.slice(0, MOST_IN_SERVICE + 1);
-  if (spec.selector) spec.selector = Object.fromEntries(Object.entries(spec.selector).slice(0, MOST_IN_SERVICE + 1));
+  if (spec.ports) spec.ports = spec.ports.slice(0, MAX_IN_SERVICE + 1);
+  if (spec.selector) spec.selector = Object.fromEntries(Object.entries(spec.selector).slice(0, MAX_IN_SERVICE + 1));
   return { ...service, metadata, spec };
 }
 

@@ -25,7 +25,7 @@ type Labels = Readonly<Record<string, string>>;
 const MOST = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: LONGEST_NAME, selector: 8192 } as const;
 
 /** The maximum number of distinct selectors among a group's Deployments. Each selector needs its own list request. */
-const MOST_SELECTORS = 32;
+const MAX_SELECTORS = 32;
 
 /**
  * Pods are listed in small pages, because one pod can be as large as a megabyte. The pause between pages leaves time
@@ -124,7 +124,7 @@ export class WorkloadRefs {
       if (owner?.isTooLong) throw new Error(`the selector of Deployment ${owner.ref.name} is too long`);
       own ??= owner?.selector;
       if (owner?.text !== undefined) selectors.add(owner.text);
-      if (selectors.size > MOST_SELECTORS) throw new Error(`the group has more than ${MOST_SELECTORS} Deployments`);
+      if (selectors.size > MAX_SELECTORS) throw new Error(`the group has more than ${MAX_SELECTORS} Deployments`);
     }
     selectors.add(original);
     // An empty selector would select every pod of the namespace.

@@ -12,7 +12,7 @@ export const hrefOf = ({ namespace, cluster }: GroupRow): string =>
 /** The search field appears if there are at least this many groups. */
 const SEARCH_FROM = 6;
 /** The list shows at most this many groups, because it is drawn again every second. */
-const MOST_ROWS = 100;
+const MAX_ROWS = 100;
 
 /** @param search words that must all be in the namespace, the name or the state of a group */
 export function overviewView({ groups, replica }: Overview, now: number, search: string): Piece[] {
@@ -36,7 +36,7 @@ export function overviewView({ groups, replica }: Overview, now: number, search:
     h(
       "ul",
       { class: "groups", "aria-describedby": "summary" },
-      sorted.slice(0, MOST_ROWS).map((row) => rowView(row, now)),
+      sorted.slice(0, MAX_ROWS).map((row) => rowView(row, now)),
     ),
   ];
 }
@@ -61,7 +61,7 @@ function searchView(search: string, found: number): Piece {
       "aria-label": "Search groups",
       placeholder: "Name, namespace or state",
     }),
-    h("span", { class: "quiet", role: "status" }, count, found > MOST_ROWS && `The list shows the first ${MOST_ROWS}.`),
+    h("span", { class: "quiet", role: "status" }, count, found > MAX_ROWS && `The list shows the first ${MAX_ROWS}.`),
   );
 }
 

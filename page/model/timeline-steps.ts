@@ -21,8 +21,8 @@ export interface StepChart {
 }
 
 /** The smallest width of a bar in percent, so that a step of 0 ms is visible. */
-const LEAST_WIDTH = 0.8;
-const MOST_TICKS = 5;
+const MIN_WIDTH = 0.8;
+const MAX_TICKS = 5;
 
 /** What each step means. */
 const MEANING: Readonly<Record<string, string>> = {
@@ -52,7 +52,7 @@ export function chartOf({ steps }: Timeline): StepChart {
     total,
     bars: steps.map(({ step, ms }, at) => {
       const took = durations[at] ?? 0;
-      const width = Math.max(LEAST_WIDTH, percent(took));
+      const width = Math.max(MIN_WIDTH, percent(took));
       return {
         step,
         at: ms,
@@ -69,7 +69,7 @@ export function chartOf({ steps }: Timeline): StepChart {
 /** Returns the axis ticks from 0 to `total`. Their spacing is 1, 2 or 5 times a power of ten. */
 function ticksOf(total: number): number[] {
   if (total <= 0) return [0];
-  const power = 10 ** Math.floor(Math.log10(total / MOST_TICKS));
-  const distance = [1, 2, 5, 10].map((factor) => factor * power).find((one) => total / one <= MOST_TICKS) ?? total;
+  const power = 10 ** Math.floor(Math.log10(total / MAX_TICKS));
+  const distance = [1, 2, 5, 10].map((factor) => factor * power).find((one) => total / one <= MAX_TICKS) ?? total;
   return Array.from({ length: Math.floor(total / distance) + 1 }, (_, at) => Math.round(at * distance * 1000) / 1000);
 }

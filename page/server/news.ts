@@ -7,7 +7,7 @@ import type { NewsItem } from "../wire.ts";
 /** The number of notices that are kept for all groups together. */
 const CAPACITY = 300;
 /** The maximum total length of the stored messages. Each browser that opens the page receives all of them. */
-const MOST_CHARACTERS = 100_000;
+const MAX_CHARACTERS = 100_000;
 
 export interface News {
   /** stores a notice. Never throws */
@@ -30,7 +30,7 @@ export function createNews(now: () => number = Date.now): News {
         at: now(),
         reason,
         // Replace control characters. JSON escapes each with up to six characters, so the news could otherwise be much
-        // larger than MOST_CHARACTERS.
+        // larger than MAX_CHARACTERS.
         message: withoutInvisible(message),
         level: levelOf(reason),
         ...(namespace === undefined ? {} : { namespace }),
@@ -38,7 +38,7 @@ export function createNews(now: () => number = Date.now): News {
         ...(typeof lostBytes === "number" ? { lostBytes } : {}),
       });
       characters += items.at(-1)?.message.length ?? 0;
-      while (items.length > CAPACITY || characters > MOST_CHARACTERS) characters -= items.shift()?.message.length ?? 0;
+      while (items.length > CAPACITY || characters > MAX_CHARACTERS) characters -= items.shift()?.message.length ?? 0;
     },
     after: (lastSeq) => items.filter((item) => item.seq > lastSeq),
     get newest() {

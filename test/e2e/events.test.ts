@@ -21,7 +21,7 @@ const RESTORED_MS = 60_000;
 /** The handlers must restore the NetworkPolicy within this time, in ms. They check the policy in every round. */
 const POLICY_MS = 30_000;
 /** The maximum number of Events with the same reason after a start, a failover and a total outage. */
-const MOST_LINES = 12;
+const MAX_LINES = 12;
 const OF_THE_GROUP: readonly Reason[] = [
   REASON.ServiceCreated,
   REASON.Bootstrapped,
@@ -77,7 +77,7 @@ test("a start, a failover, a deleted Secret and the loss of all pods: the Events
   const events = await eventsSoFar(k8s, space.namespace, "Service", "cache-master");
   for (const { reason, type, count, message } of events) say(`${type} ${reason} ×${count}: ${message}`);
   for (const [reason, lines] of Map.groupBy(events, (event) => event.reason))
-    expect(lines.length, `lines that tell ${reason}`).toBeLessThanOrEqual(MOST_LINES);
+    expect(lines.length, `lines that tell ${reason}`).toBeLessThanOrEqual(MAX_LINES);
   // The Deployment has the later Events too.
   for (const reason of OF_THE_WORKLOAD) await waitForEvent(k8s, space.namespace, "Deployment", "cache", reason);
   const { stdout } = await k8s.kubectl(["-n", space.namespace, "describe", "service", "cache-master"]);

@@ -86,7 +86,7 @@ test("another pod uses the DNS name and the Secret's password during a failover;
 
 const RESETS_MS = 4000;
 /** Repairs are rate-limited. Each of the two handler replicas may make a burst of three, then one per second. */
-const MOST_REPAIRS = 2 * (3 + RESETS_MS / 1000 + 1);
+const MAX_REPAIRS = 2 * (3 + RESETS_MS / 1000 + 1);
 
 test("another program resets the selector again and again: it is repaired, counted and reported, without a race", async ({
   k8s,
@@ -141,7 +141,7 @@ test("another program resets the selector again and again: it is repaired, count
   const repairs = (await counted()) - before;
   say(`the selector was reset ${resets} times in ${RESETS_MS} ms, counted ${repairs} times`);
   expect(resets, "repaired again and again").toBeGreaterThan(3);
-  expect(resets, "but not in a race").toBeLessThanOrEqual(MOST_REPAIRS);
+  expect(resets, "but not in a race").toBeLessThanOrEqual(MAX_REPAIRS);
   // The metric may be lower than the number of resets, because the handlers can count two quick resets as one.
   expect(repairs).toBeGreaterThanOrEqual(resets / 2);
   await waitUntil("the Events about all of it", 5000, async () => expect(await countEvents()).toBeGreaterThanOrEqual(resets / 2));

@@ -10,7 +10,7 @@ import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../..");
 const FILES = globSync("{certs,cli,handlers,kube,model,page,report,webhook}/**/*.ts", { cwd: ROOT });
-const MOST_LINES = 300;
+const MAX_LINES = 300;
 
 interface Layer {
   readonly folder: string;
@@ -67,8 +67,8 @@ test("the table allows no import between watch/, policies/ and act/", () => {
   expect(layers.flatMap(({ mayImport }) => mayImport).filter(overlaps)).toEqual([]);
 });
 
-test(`no TypeScript file of the program has more than ${MOST_LINES} lines`, () => {
-  const long = FILES.filter((file) => readFileSync(join(ROOT, file), "utf8").split("\n").length - 1 > MOST_LINES);
+test(`no TypeScript file of the program has more than ${MAX_LINES} lines`, () => {
+  const long = FILES.filter((file) => readFileSync(join(ROOT, file), "utf8").split("\n").length - 1 > MAX_LINES);
   expect(long).toEqual([]);
 });
 

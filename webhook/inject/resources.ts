@@ -6,7 +6,7 @@ import { asObject, at, field, type JsonObject, objects } from "../json.ts";
 import { thousandths } from "./quantity.ts";
 
 /** The minimum CPU limit with which the boot container and a sentinel work well, in millicores. */
-const LEAST_CPU_LIMIT = 100;
+const MIN_CPU_LIMIT = 100;
 
 /**
  * Returns the resources of one injected container.
@@ -30,7 +30,7 @@ function adaptedTo(pod: JsonObject, configured: JsonObject): JsonObject {
   const [requests, limits] = [asObject(field(configured, "requests")), asObject(field(configured, "limits"))];
   if (requests === undefined) return configured;
   const { cpu } = requests;
-  const enough = thousandths(cpu) >= LEAST_CPU_LIMIT ? { cpu } : { cpu: `${LEAST_CPU_LIMIT}m` };
+  const enough = thousandths(cpu) >= MIN_CPU_LIMIT ? { cpu } : { cpu: `${MIN_CPU_LIMIT}m` };
   if (isGuaranteed(pod)) {
     const both: JsonObject = { ...requests, ...enough, ...limits };
     return { ...configured, requests: both, limits: both };

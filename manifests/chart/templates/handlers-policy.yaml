@@ -139,7 +139,7 @@ spec:
       expression: variables.oldAnnotations[?'redis-ha.io/original-selector'].orValue('')
     # Whether the annotation original-selector holds the Service's old selector. CEL cannot parse JSON, so the
     # expression splits the text at commas. That is safe, because labels contain no commas or quotes.
-    # The limit of 64 labels is MOST_ORIGINAL_LABELS in handlers/service/service-fact.ts.
+    # The limit of 64 labels is MAX_ORIGINAL_LABELS in handlers/service/service-fact.ts.
     - name: recordsOldSelector
       expression: >-
         variables.oldSelector.size() == 0 ? variables.original == '{}' : variables.oldSelector.size() <= 64 &&

@@ -6,7 +6,7 @@ import { setImmediate } from "node:timers/promises";
 import { createServer as createTlsServer, type PeerCertificate, type TlsOptions } from "node:tls";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
-import { MOST_CERTIFICATES } from "../../../certs/inspect.ts";
+import { MAX_CERTIFICATES } from "../../../certs/inspect.ts";
 import { tlsOptions } from "../../../handlers/tls/child/tls-options.ts";
 import { connectChargedTls } from "../../../handlers/tls/child/tls-socket.ts";
 import { bareCertificate, crlPoints, ecPair, sequence, toPem } from "../certs/bare-certificate.ts";
@@ -71,7 +71,7 @@ describe.each<[string, TlsOptions]>([
   ["TLS 1.3 with a CertificateRequest", { requestCert: true, rejectUnauthorized: false }],
 ])("%s", (_title, options) => {
   test("the longest allowed chain is accepted, also if it arrives in small pieces", async () => {
-    const port = await serve(named.repeat(MOST_CERTIFICATES - 1), options);
+    const port = await serve(named.repeat(MAX_CERTIFICATES - 1), options);
     expect(await firstWords(port)).toBe("hello");
     expect(await firstWords(await inPieces(port))).toBe("hello");
   });
@@ -83,7 +83,7 @@ describe.each<[string, TlsOptions]>([
   });
 
   test("a longer chain is refused", async () => {
-    expect(await firstWords(await serve(named.repeat(MOST_CERTIFICATES), options))).toMatch(/more than 8 certificates/);
+    expect(await firstWords(await serve(named.repeat(MAX_CERTIFICATES), options))).toMatch(/more than 8 certificates/);
   });
 });
 

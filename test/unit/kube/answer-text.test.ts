@@ -1,7 +1,7 @@
 /** Oversized fields of an answer are dropped as its bytes arrive, so they never become a string. */
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { AnswerText, MOST_BYTES } from "../../../kube/answer-text.ts";
+import { AnswerText, MAX_BYTES } from "../../../kube/answer-text.ts";
 import { connectKube } from "../../../kube/client.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
@@ -37,7 +37,7 @@ test("without a depth, nothing is dropped", () => {
 });
 
 test("fields that are too large only together are emptied from the first that does not fit", () => {
-  const almostHalf = "a".repeat(MOST_BYTES.fields / 2 - 100);
+  const almostHalf = "a".repeat(MAX_BYTES.fields / 2 - 100);
   const data = { a: almostHalf, b: almostHalf, c: almostHalf, password: "p" };
   expect(collected({ data }, 1)).toEqual({ data: { ...data, c: "" } });
 });

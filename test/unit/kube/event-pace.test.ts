@@ -1,6 +1,6 @@
 /** Watch events wait while their namespace is over its CPU time budget. Events of other namespaces do not wait. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { identityOf, MOST_WAITING, paceEvents } from "../../../kube/event-pace.ts";
+import { identityOf, MAX_WAITING, paceEvents } from "../../../kube/event-pace.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { keyOf } from "../../../kube/types.ts";
 import { watchObjects } from "../../../kube/watch.ts";
@@ -81,7 +81,7 @@ test("an object whose event was dropped is outdated until a list replaces it", a
   await vi.waitFor(() => expect(events).toHaveLength(1));
   drain();
   expect(watch.outdatedForMs("busy/a")).toBe(0);
-  send("MODIFIED", "busy", "a", { large: "x".repeat(MOST_WAITING) });
+  send("MODIFIED", "busy", "a", { large: "x".repeat(MAX_WAITING) });
   send("MODIFIED", "calm", "c");
   await vi.waitFor(() => expect(events).toHaveLength(3), 5000);
   drain();
@@ -119,7 +119,7 @@ test("if too many characters wait, the namespace with the most loses its oldest 
   const send = (namespace: string, key: string, length: number): void =>
     pace({ namespace, key, line: "x".repeat(length), apply: () => applied.push(key) });
   send("small", "first", 100);
-  for (const key of ["a", "b", "b", "c"]) send("large", key, MOST_WAITING / 3);
+  for (const key of ["a", "b", "b", "c"]) send("large", key, MAX_WAITING / 3);
   drain();
   expect(applied.sort()).toEqual(["b", "c", "first"]);
 });

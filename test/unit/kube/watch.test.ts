@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
-import { MOST_EVENTS_IN_LIST, type ObjectWatch, watchObjects } from "../../../kube/watch.ts";
+import { MAX_EVENTS_IN_LIST, type ObjectWatch, watchObjects } from "../../../kube/watch.ts";
 import { silentLog } from "../../../report/log.ts";
 import { type FakeApi, startFakeApi } from "./fake-api.ts";
 
@@ -145,7 +145,7 @@ describe("watchObjects", () => {
     list.mockResolvedValueOnce({ items: [], metadata: { resourceVersion: "1" } }).mockReturnValueOnce(firstPage.promise);
     await started({ relistMs: 100 });
     await vi.waitFor(() => expect(list).toHaveBeenCalledTimes(2), { interval: 5 });
-    for (let at = 0; at < MOST_EVENTS_IN_LIST; at += 1) api.sendLine(JSON.stringify({ type: "DELETED", object: pod(`p${at}`) }));
+    for (let at = 0; at < MAX_EVENTS_IN_LIST; at += 1) api.sendLine(JSON.stringify({ type: "DELETED", object: pod(`p${at}`) }));
     api.put(at("last"), pod("last"));
     await vi.waitFor(() => expect(events).toEqual(["ADDED last"]), 20_000);
     firstPage.resolve(page as never);

@@ -9,7 +9,7 @@ import { CONTENT_SECURITY_POLICY, servePage } from "../../../page/server/routes.
 import { createStreams, type Sink } from "../../../page/server/server-sent-events.ts";
 import { type Feed, sampleFeed } from "../../page/feed.ts";
 
-const MOST_BYTES = 60_000;
+const MAX_BYTES = 60_000;
 const START = Date.parse("2026-03-01T12:00:00Z");
 
 let app: FastifyInstance | undefined;
@@ -38,7 +38,7 @@ describe("the page's files", () => {
       expect(answer.headers["content-encoding"], url).toBe("gzip");
       total += answer.rawPayload.length;
     }
-    expect(total).toBeLessThanOrEqual(MOST_BYTES);
+    expect(total).toBeLessThanOrEqual(MAX_BYTES);
     expect(total).toBeGreaterThan(5000);
   });
 

@@ -20,7 +20,7 @@ import { redisPod } from "./support.ts";
  * The server's peak memory must stay below this value. The server needs 114 to 116 MiB. If it read the bodies of all
  * callers at once, it would need 171 to 200 MiB. The container's limit is 256 MiB.
  */
-const MOST_MIB = 145;
+const MAX_MIB = 145;
 const CALLERS = 24;
 
 /** Starts the bundled server, which ends with the test. */
@@ -45,7 +45,7 @@ test("a flood of the largest reviews from many callers stays far below the conta
   const { mostMiB } = server.memory();
   console.log(`${latenciesMs.length} reviews of ${largest.name} from ${CALLERS} callers: ${mostMiB.toFixed(0)} MiB at most`);
   expect(latenciesMs.length).toBeGreaterThanOrEqual(CALLERS);
-  expect(mostMiB).toBeLessThan(MOST_MIB);
+  expect(mostMiB).toBeLessThan(MAX_MIB);
 }, 60_000);
 
 test("callers that do not read their long answers cannot fill the heap", async () => {
