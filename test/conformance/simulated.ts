@@ -101,7 +101,7 @@ export async function simulatedServers(seed: number, password?: string): Promise
       procs.set(server, next);
       const disk = { kind: "rdb" as const, head, replid, modifiedAt: 0 };
       startRedis(server, next, { disk, diskMs: 6000, replicaof: { ip: "127.0.0.1", port: 1 } });
-      await world.run(200);
+      await world.run(world.now + 200);
     },
     end: () => Promise.resolve(),
   };

@@ -36,7 +36,7 @@ function touched(action: Action): readonly { readonly uid: string }[] {
     case "handover":
       return pods([action.from, ...action.candidates, ...action.others, ...action.sentinels]);
     case "sentinel-failover":
-      return pods([action.sentinel]);
+      return pods([action.sentinel, ...action.voters]);
     case "route":
     case "claim":
     case "give-slot":

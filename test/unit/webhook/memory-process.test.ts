@@ -18,9 +18,10 @@ import { redisPod } from "./support.ts";
 
 /**
  * The server's peak memory must stay below this value. The server needs 114 to 116 MiB. If it read the bodies of all
- * callers at once, it would need 171 to 200 MiB. The container's limit is 256 MiB.
+ * callers at once, it would need 171 to 200 MiB.
  */
 const MAX_MIB = 145;
+const CONTAINER_MIB = 256;
 const CALLERS = 24;
 
 /** Starts the bundled server, which ends with the test. */
@@ -49,16 +50,20 @@ test("a flood of the largest reviews from many callers stays far below the conta
 }, 60_000);
 
 test("callers that do not read their long answers cannot fill the heap", async () => {
-  const { target } = await start(22_490);
+  const { server, target } = await start(22_490);
   // The webhook's patch contains the command, so a long command makes a long answer.
   const containers = [{ name: "redis", image: "redis:7", command: ["a".repeat(5_500_000)] }];
-  const body = JSON.stringify(review(redisPod(undefined, { containers, tolerations: Array(490_000).fill({}) })));
+  const body = JSON.stringify(review(redisPod(undefined, { containers })));
   const options = { ...target, host: "127.0.0.1", servername: "localhost", method: "POST", path: "/mutate/pods" };
-  for (let caller = 0; caller < 10; caller += 1) {
+  for (let caller = 0; caller < CALLERS; caller += 1) {
     const call = request({ ...options, headers: { "content-type": "application/json" } }).end(body);
     const [answer] = await once(call, "response");
     // The server may close the connections of earlier callers.
     call.on("error", () => undefined);
     expect(answer).toHaveProperty("statusCode", 200);
+    expect(Number(answer.headers["content-length"]), "a long answer, not a denial").toBeGreaterThan(5_500_000);
   }
+  const { mostMiB } = server.memory();
+  console.log(`${CALLERS} unread answers: ${mostMiB.toFixed(0)} MiB at most`);
+  expect(mostMiB).toBeLessThan(CONTAINER_MIB);
 }, 60_000);
