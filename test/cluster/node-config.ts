@@ -18,6 +18,13 @@ disabled_plugins = [
 [grpc]
   address = "/run/containerd/containerd.sock"
 
+# The next two settings turn off fsync. A test cluster need not survive a crash of the host.
+[plugins.'io.containerd.metadata.v1.bolt']
+  no_sync = true
+
+[plugins.'io.containerd.snapshotter.v1.overlayfs']
+  mount_options = ["volatile"]
+
 [plugins.'io.containerd.cri.v1.images']
   snapshotter = "overlayfs"
   [plugins.'io.containerd.cri.v1.images'.pinned_images]
@@ -27,6 +34,7 @@ disabled_plugins = [
   # Give no container a lower OOM score than containerd has. The host may forbid that, and runc would then fail.
   restrict_oom_score_adj = true
   [plugins.'io.containerd.cri.v1.runtime'.cni]
+    use_internal_loopback = true
     bin_dirs = [${text(binaries.cni)}]
     conf_dir = ${text(join(node.dir, "cni"))}
   [plugins.'io.containerd.cri.v1.runtime'.containerd]
