@@ -32,10 +32,10 @@ async function wholeAgain(group: Group, what: string): Promise<void> {
   );
 }
 
-test("all three sentinels are deleted at once under traffic, the master is killed 30 s later", { timeout: TEST_MS }, async ({
-  k8s,
-  space,
-}) => {
+// This test mostly waits, and does not limit the gap in writes. So the next test can run at the same time.
+test.concurrent("all three sentinels are deleted at once under traffic, the master is killed 30 s later", {
+  timeout: TEST_MS,
+}, async ({ k8s, space }) => {
   const group = space.group();
   await space.apply({ file: join(EXAMPLES, "three-deployments.yaml") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
@@ -55,7 +55,7 @@ test("all three sentinels are deleted at once under traffic, the master is kille
   expect((await verdict(group)).missing).toBeLessThanOrEqual(KILL_LOST);
 });
 
-test("ten sentinels are replaced one by one", { timeout: TEST_MS }, async ({ k8s, space }) => {
+test.concurrent("ten sentinels are replaced one by one", { timeout: TEST_MS }, async ({ k8s, space }) => {
   const group = space.group();
   await space.apply({ file: join(EXAMPLES, "three-deployments.yaml") });
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));

@@ -134,10 +134,10 @@ describe("all pods of a StatefulSet are deleted at once", () => {
     await nothingLost(group);
   });
 
-  test("one pod after the other: the last master is created last, and the group waits for it", { timeout: TEST_MS }, async ({
-    k8s,
-    space,
-  }) => {
+  // The next two tests cordon no node and measure no time, so they can run side by side.
+  test.concurrent("one pod after the other: the last master is created last, and the group waits for it", {
+    timeout: TEST_MS,
+  }, async ({ k8s, space }) => {
     const group = space.group("store");
     await space.apply({ yaml: manifest(true, {}).replace("Parallel", "OrderedReady") });
     await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
@@ -152,10 +152,9 @@ describe("all pods of a StatefulSet are deleted at once", () => {
     expect(await countOf(group, "old", KEYS, "kept")).toBe(KEYS);
   });
 
-  test("recovery: manual halts and says how to continue; a user's request is carried out", { timeout: TEST_MS }, async ({
-    k8s,
-    space,
-  }) => {
+  test.concurrent("recovery: manual halts and says how to continue; a user's request is carried out", {
+    timeout: TEST_MS,
+  }, async ({ k8s, space }) => {
     const group = space.group("store");
     await space.apply({ yaml: manifest(true, { recovery: "manual" }) });
     await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));

@@ -5,7 +5,7 @@ import { ANNOTATION, SENTINEL_PORT, sentinelServiceName } from "../../model/name
 import { REASON } from "../../model/reasons.ts";
 import { PAUSE_IMAGE } from "../cluster/versions.ts";
 import { waitForEvent } from "./lib/events.ts";
-import { underFault, verdict } from "./lib/fault.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { WHOLE_MS } from "./lib/group.ts";
 import { EXAMPLES, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
@@ -39,7 +39,7 @@ describe("every supported server", () => {
         await signal(k8s, space.namespace, pod, "redis", "SIGKILL");
       });
       expect(killed.gapMs).toBeLessThan(4000);
-      expect((await verdict(group)).missing).toBeLessThanOrEqual(8);
+      expect((await verdict(group)).missing).toBeLessThanOrEqual(KILL_LOST);
     },
   );
 
@@ -50,10 +50,8 @@ describe("every supported server", () => {
     await space.client.startWriters(await group.throughService());
     for (const [image, version] of SERVERS.slice(2)) {
       await k8s.kubectl(["-n", space.namespace, "set", "image", "deployment/cache", `redis=${image}`]);
-      await waitUntil(`a whole group of ${image}`, 2 * WHOLE_MS, async () => {
-        await k8s.kubectl(["-n", space.namespace, "rollout", "status", "deployment/cache", "--timeout=1s"]);
-        await group.whole(EXPECTED, { lists: false });
-      });
+      await k8s.kubectl(["-n", space.namespace, "rollout", "status", "deployment/cache"], { timeoutMs: 2 * WHOLE_MS });
+      await waitUntil(`a whole group of ${image}`, WHOLE_MS, async () => await group.whole(EXPECTED, { lists: false }));
       expect(await space.client.command(await group.throughService(), "INFO", "server")).toMatch(version);
     }
     expect((await verdict(group)).missing).toBe(0);
