@@ -77,14 +77,14 @@ interface Report {
 }
 
 /** Returns a stage that runs a project of vitest.config.ts. A background stage prints its output only at its end. */
-export function vitest(project: string, reporter: string): Run {
+export function vitest(project: string, reporter: string, filter: readonly string[]): Run {
   return async (limits) => {
     const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-"));
     const file = join(folder, "report.json");
     try {
       const reporters = [`--reporter=${reporter}`, "--reporter=json", `--outputFile.json=${file}`];
       const command = ["node_modules/vitest/vitest.mjs", "run", "--project", project, "--passWithNoTests", ...reporters];
-      const { code, output } = await start(command, limits, !limits.inBackground);
+      const { code, output } = await start([...command, ...filter], limits, !limits.inBackground);
       process.stdout.write(output);
       return count(project, code, file);
     } finally {

@@ -6,6 +6,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { IMAGES } from "../test/e2e/lib/images.ts";
+import { baselineFilter } from "./baseline-tests.ts";
 import { both, program, type Result, ROOT, type Run, seconds, vitest } from "./stage-runners.ts";
 
 interface Stage {
@@ -22,6 +23,11 @@ const TSC = "node_modules/typescript/bin/tsc";
 /** A machine-readable file with the test counts and the duration in seconds of each stage. */
 const RESULTS = join(ROOT, "results", "test.json");
 
+const { values } = parseArgs({
+  options: { only: { type: "string" }, baseline: { type: "boolean" }, help: { type: "boolean", short: "h" } },
+});
+const filter = values.baseline === true ? baselineFilter() : [];
+
 const STAGES: Readonly<Record<string, Stage>> = {
   lint: { what: "Biome on all files", limitMinutes: 5, run: program(["node_modules/@biomejs/biome/bin/biome", "check", "."]) },
   types: {
@@ -29,45 +35,45 @@ const STAGES: Readonly<Record<string, Stage>> = {
     limitMinutes: 5,
     run: both(program([TSC, "--noEmit"]), program([TSC, "--noEmit", "-p", "page/browser"])),
   },
-  unit: { what: "unit tests, scenarios", limitMinutes: 10, run: vitest("unit", "default") },
-  hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, run: vitest("hostile", "verbose") },
+  hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, run: vitest("hostile", "verbose", filter) },
   // This stage can run beside the others: the simulator has its own clock, so load does not change its results.
   simulation: {
     what: "2,000 simulated groups with faults",
     limitMinutes: 30,
     inBackgroundUntil: "parts",
     lowestPriority: true,
-    run: vitest("simulation", "verbose"),
+    run: vitest("simulation", "verbose", filter),
   },
+  unit: { what: "unit tests, scenarios", limitMinutes: 10, run: vitest("unit", "default", filter) },
   // The next four stages use little CPU, so they run two at a time (ADR 0097).
   conformance: {
     what: "the simulator's models compared with real servers",
     limitMinutes: 10,
     inBackgroundUntil: "protocol",
-    run: vitest("conformance", "verbose"),
+    run: vitest("conformance", "verbose", filter),
   },
-  process: { what: "the server under load, as a process", limitMinutes: 10, run: vitest("process", "verbose") },
+  process: { what: "the server under load, as a process", limitMinutes: 10, run: vitest("process", "verbose", filter) },
   protocol: {
     what: "the protocol of the sentinels, with every supported version",
     limitMinutes: 10,
     inBackgroundUntil: "boot",
-    run: vitest("protocol", "verbose"),
+    run: vitest("protocol", "verbose", filter),
   },
-  page: { what: "the page in a real Chromium", limitMinutes: 10, run: vitest("page", "verbose") },
-  boot: { what: "the boot scripts with real servers", limitMinutes: 20, run: vitest("boot", "verbose") },
+  page: { what: "the page in a real Chromium", limitMinutes: 10, run: vitest("page", "verbose", filter) },
+  boot: { what: "the boot scripts with real servers", limitMinutes: 20, run: vitest("boot", "verbose", filter) },
   parts: {
     what: "the cluster's programs and images, built from their sources once for each machine",
     limitMinutes: 40,
     run: program(["test/cluster/main.ts", "build", "--project", ...IMAGES.flatMap((image) => ["--image", image])], true),
   },
-  cluster: { what: "everything on a real Kubernetes cluster", limitMinutes: 60, run: vitest("cluster", "verbose") },
+  cluster: { what: "everything on a real Kubernetes cluster", limitMinutes: 60, run: vitest("cluster", "verbose", filter) },
 };
 
 function chosen(): string[] {
-  const names = Object.keys(STAGES);
-  const { values } = parseArgs({ options: { only: { type: "string" }, help: { type: "boolean", short: "h" } } });
+  // The stage `hostile` has no test in the baseline.
+  const names = Object.keys(STAGES).filter((name) => values.baseline !== true || name !== "hostile");
   if (values.help === true) {
-    console.log(`npm test -- [--only ${names.join(",")}]`);
+    console.log(`npm test -- [--baseline] [--only ${names.join(",")}]`);
     for (const name of names) console.log(`  ${name.padEnd(10)} ${STAGES[name]?.what}`);
     process.exit(0);
   }
@@ -121,7 +127,7 @@ store(results);
 console.log("");
 for (const name of Object.keys(STAGES)) {
   const finished = results.get(name);
-  console.log(`${name.padEnd(11)} ${finished === undefined ? "not run (--only)" : summaryOf(finished)}`);
+  console.log(`${name.padEnd(11)} ${finished === undefined ? "not selected" : summaryOf(finished)}`);
 }
 console.log(`${"in all".padEnd(11)} ${seconds(performance.now())}`);
 for (const note of [...results.values()].flatMap(({ notes }) => notes)) console.log(`  ${note}`);
