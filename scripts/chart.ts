@@ -234,7 +234,7 @@ function monitoring(): Template {
 function networkPolicy(): Template {
   const name = "network-policy.yaml";
   const text = readFileSync(join(OVERLAYS, "network-policy", name), "utf8");
-  const [place] = /^ +# Replace this word[\s\S]+?ADDRESS-OF-THE-API-SERVER\n/m.exec(text) ?? [];
+  const [place] = /^ +# Replace the value of cidr[\s\S]+?ADDRESS-OF-THE-API-SERVER\n/m.exec(text) ?? [];
   if (place === undefined)
     throw new Error(`overlays/network-policy/${name} lacks the address of the API server: change scripts/chart.ts`);
   const blocks = [

@@ -20,7 +20,7 @@ spec:
         - ipBlock:
             cidr: {{ . }}
         {{- end }}
-        # Some hosted control planes connect through an agent in this namespace.
+        # Some hosted control planes connect through an agent in kube-system.
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: kube-system

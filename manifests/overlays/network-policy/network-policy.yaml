@@ -13,11 +13,11 @@ spec:
   ingress:
     # Admission reviews, and the requests of `redis-ha status` and `redis-ha dashboard`.
     - from:
-        # Replace this word, for example by 10.0.0.10/32. Kubernetes refuses the policy until then.
+        # Replace the value of cidr, for example by 10.0.0.10/32. Kubernetes refuses the policy until then.
         # kubectl get endpointslices -n default -l kubernetes.io/service-name=kubernetes shows the addresses.
         - ipBlock:
             cidr: ADDRESS-OF-THE-API-SERVER
-        # Some hosted control planes connect through an agent in this namespace.
+        # Some hosted control planes connect through an agent in kube-system.
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: kube-system
