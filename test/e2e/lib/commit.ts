@@ -1,5 +1,6 @@
 /** Identifies the Git commit on which a measurement ran. */
 import { spawnSync } from "node:child_process";
+import { PROJECT } from "../../cluster/paths.ts";
 
 const UNKNOWN = "unknown";
 /** The files whose changes make a commit "dirty". *.md and *.json are left out, because measurements write to them. */
@@ -23,6 +24,6 @@ export function withCommit<T>(about: Readonly<Record<string, T>>, now: string = 
 }
 
 function git(args: readonly string[]): string | undefined {
-  const { status, stdout } = spawnSync("git", args, { cwd: import.meta.dirname, encoding: "utf8" });
+  const { status, stdout } = spawnSync("git", args, { cwd: PROJECT, encoding: "utf8" });
   return status === 0 ? stdout.trim() : undefined;
 }
