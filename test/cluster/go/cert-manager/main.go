@@ -1,6 +1,6 @@
-// Runs cert-manager's controllers and CA injector in one process. Its webhook is left out, because it only checks
-// cert-manager's own objects. The official commands cannot be built here: they are separate Go modules that no module
-// proxy serves. So this file calls cert-manager's library packages directly.
+// Runs cert-manager's controllers and its CA injector in one process. Its webhook is left out, because it only
+// checks cert-manager's own objects. This file replaces cert-manager's commands: they are separate Go modules that no
+// module proxy serves. The proxies do serve the packages that those commands use.
 package main
 
 import (
@@ -101,7 +101,7 @@ func startInjector(ctx context.Context, kubeconfig string) (func(), error) {
 	if err != nil {
 		return nil, err
 	}
-	// Set a user agent, because cert-manager derives its field manager name for server-side apply from it.
+	// cert-manager derives the field manager for server-side apply from the user agent.
 	config = util.RestConfigWithUserAgent(config, "cainjector")
 	scheme := runtime.NewScheme()
 	if err := errors.Join(kubernetes.AddToScheme(scheme), api.AddToScheme(scheme)); err != nil {

@@ -1,5 +1,5 @@
-// A multi-call binary for the control plane and the nodes: as in busybox, argv[0] selects the program. CoreDNS is
-// included because it shares many packages with Kubernetes. Compiling those packages twice would take minutes.
+// One binary for the whole control plane and the node: it acts by the name that it was called. CoreDNS is part of it,
+// with the plugins that the cluster uses, because both need the same packages, and compiling them again takes minutes.
 package main
 
 import (
