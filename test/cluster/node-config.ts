@@ -42,7 +42,7 @@ disabled_plugins = [
     [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
       runtime_type = "io.containerd.runc.v2"
       [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]
-        BinaryName = ${text(join(binaries.runc, "runc"))}
+        BinaryName = ${text(binaries.crun ?? join(binaries.runc, "runc"))}
         SystemdCgroup = false
 `;
 }

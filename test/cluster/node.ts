@@ -17,6 +17,8 @@ const SOCKET_TIMEOUT_MS = 20_000;
  * use their usual paths without touching the host's files. The mounts disappear when the node's last process exits.
  */
 const OWN_MOUNTS = 'mount --make-rshared / && mount --bind "$1/run" /run && mount --bind "$1/log" /var/log && shift && exec "$@"';
+/** Hides cgroup v2 from the node if the host mounts both versions of cgroups. crun refuses to run with both. */
+const ONE_CGROUP_VERSION = "umount /sys/fs/cgroup/unified 2>/dev/null";
 
 /** The path of a node's containerd socket on the host. */
 export function containerdSocket(node: NodeMachine): string {
@@ -36,7 +38,17 @@ export async function startContainerd(layout: Layout, binaries: Binaries, node: 
   writeFileSync(config, containerdConfig(node, binaries));
   writeFileSync(join(node.dir, "cni", "10-pods.conflist"), cniConfig(node));
   const containerd = [join(binaries.containerd, "containerd"), "--config", config];
-  const ownMounts = ["unshare", "--mount", "--propagation", "private", "sh", "-c", OWN_MOUNTS, "sh", node.dir];
+  const ownMounts = [
+    "unshare",
+    "--mount",
+    "--propagation",
+    "private",
+    "sh",
+    "-c",
+    `${ONE_CGROUP_VERSION}; ${OWN_MOUNTS}`,
+    "sh",
+    node.dir,
+  ];
   const path = [binaries.containerd, binaries.runc];
   const pid = await startInside(layout, node, [...ownMounts, ...withRestarts(containerd)], { name: "containerd", path });
   const log = logOf(layout, node, "containerd");

@@ -11,6 +11,8 @@ export const DEFAULT_KUBERNETES = "1.37";
 
 export const CONTAINERD = "2.1.5";
 export const RUNC = "1.3.4";
+/** The oldest suite of Debian whose crun works with containerd 2. */
+export const CRUN_SUITE = "trixie";
 export const CNI_PLUGINS = "1.7.1";
 export const COREDNS = "1.12.4";
 /** Applies only with the official binaries. A build from source uses the etcd version that Kubernetes requires. */

@@ -3,6 +3,8 @@ import { env } from "node:process";
 import type { TestProject } from "vitest/node";
 import { PATH } from "../../../kube/paths.ts";
 import type { Node } from "../../../kube/types.ts";
+import { type Binaries, buildBinaries } from "../../cluster/build/all.ts";
+import { downloadCrun } from "../../cluster/build/crun.ts";
 import { buildProjectImages, down, load, type ProjectImage, up } from "../../cluster/cluster.ts";
 import { step } from "../../cluster/progress.ts";
 import { IMAGES } from "./images.ts";
@@ -24,9 +26,15 @@ export default async function setup(project: TestProject): Promise<() => Promise
   };
 }
 
+/** Returns the programs of the clusters. The nodes use crun, unless REDIS_HA_E2E_RUNTIME is `runc`. */
+async function binaries(version: string): Promise<Binaries> {
+  const built = await buildBinaries(version);
+  return env.REDIS_HA_E2E_RUNTIME === "runc" ? built : { ...built, crun: await downloadCrun() };
+}
+
 async function start(cluster: string, images: Promise<readonly ProjectImage[]>): Promise<void> {
   // rights.test.ts reads the audit log.
-  await up({ name: cluster, images: IMAGES, auditLog: true });
+  await up({ name: cluster, images: IMAGES, auditLog: true, binaries });
   const k8s = connectK8s({ cluster });
   // Delete leftover namespaces from interrupted runs, and from failed tests with REDIS_HA_KEEP=all.
   await k8s.kubectl(["delete", "namespaces", "-l", "redis-ha-test=true", "--wait=false"]);
