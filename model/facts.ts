@@ -170,7 +170,8 @@ export interface SentinelUp {
   readonly others?: readonly { readonly name: string; readonly ip: string }[];
 }
 
-export interface SentinelDown {
+/** Says why a Redis or a sentinel gave no usable answer. */
+export interface ServerDown {
   readonly state: "refused" | "timeout" | "denied" | "invalid" | "unknown";
   readonly forMs: number;
   /** as in `RedisDown` */
@@ -179,7 +180,7 @@ export interface SentinelDown {
   readonly invalidReply?: string;
 }
 
-export type SentinelFact = SentinelUp | SentinelDown;
+export type SentinelFact = SentinelUp | ServerDown;
 
 /**
  * The master as recorded on the master Service (annotation MARK.master). This is the last confirmed master, or a first

@@ -39,7 +39,7 @@ export interface WebhookOptions {
   readonly random?: () => number;
   /** for tests; default Date.now */
   readonly now?: () => number;
-  /** for tests: how long a request whose body arrives slowly may delay other requests; default 1 s */
+  /** for tests: how long a slow upload may delay other requests; default 1 s */
   readonly maxDelayMs?: number;
 }
 

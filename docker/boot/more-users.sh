@@ -32,7 +32,7 @@ END
     say "cannot set the users of $HA_USERS/users.acl, and tries again: $problem"
     return 0
   fi
-  applied="=$wanted" former=$present
+  applied="=$wanted" managed_users=$present
   log "applied $HA_USERS/users.acl"
 }
 
@@ -40,7 +40,7 @@ END
 # `problem` if the server does not confirm a deletion.
 delete_former_users() {
   set -f
-  for name in ${former:-}; do
+  for name in ${managed_users:-}; do
     case $present in *" $name "*) continue ;; esac
     reply=$(cli 5 "$HA_LOCAL" "$HA_PORT" acl deluser "$name")
     case $reply in 0 | 1) ;; *) problem=${reply:-no answer} ;; esac
@@ -64,7 +64,7 @@ set_user() {
     ;;
   esac
   present="$present$name "
-  case ${former:-} in *" $name "*) ;; *) former="${former:- }$name " ;; esac
+  case ${managed_users:-} in *" $name "*) ;; *) managed_users="${managed_users:- }$name " ;; esac
   shift 2
   count=$#
   while [ $count -gt 0 ]; do

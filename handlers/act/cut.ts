@@ -11,7 +11,7 @@ import type { Link } from "../observe/link.ts";
 import { askSlices, servedAddresses } from "../service/endpoints-view.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE } from "./context.ts";
-import { newestLoop } from "./newest-loop.ts";
+import { replaceLoop } from "./newest-loop.ts";
 import { isMaster } from "./redis.ts";
 
 /** Limits of the wait for routing. */
@@ -88,7 +88,7 @@ export async function disconnectAndUnpause(context: ActContext, former: Former, 
  */
 export async function cutLate(context: ActContext, former: Former): Promise<number> {
   const { link, from, to, returned = false } = former;
-  const goesOn = newestLoop(link, `late ${returned} ${from === to}`);
+  const goesOn = replaceLoop(link, `late ${returned} ${from === to}`);
   // Accept any address except `from`, because the master may change again during the wait. If the old and the new
   // master have the same IP, wait for that IP instead.
   const leads = (addresses: ReadonlySet<string>): boolean =>
@@ -119,7 +119,7 @@ async function cutUnlessMaster(context: ActContext, { link, returned = false }: 
   if (await isMaster(link)) return 0;
   const count = (await killClients(link)) + (await cutAgain(link, ROUTING.disconnectAgainMs));
   const laterMs = returned ? ROUTING.disconnectReturnedMs : ROUTING.disconnectLateMs;
-  context.background(cutAgain(link, laterMs, newestLoop(link, `again ${returned}`)));
+  context.background(cutAgain(link, laterMs, replaceLoop(link, `again ${returned}`)));
   return count;
 }
 
@@ -144,7 +144,7 @@ async function cutAgain(link: Link, waitsMs: readonly number[], goesOn = () => t
  * any connection.
  */
 export async function cutAfterRouting(context: ActContext, to: string, previous: Address): Promise<boolean> {
-  const goesOn = newestLoop(context.links.redisLinkAt(previous) ?? context.links, "routed");
+  const goesOn = replaceLoop(context.links.redisLinkAt(previous) ?? context.links, "routed");
   const moved = await untilRouted(context, to, previous.ip, { goesOn });
   if (!moved && !goesOn()) return false;
   const link = context.links.redisLinkAt(previous);

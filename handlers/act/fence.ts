@@ -15,7 +15,7 @@ import {
 } from "./context.ts";
 import { disconnectAndUnpause, type Former, untilRouted } from "./cut.ts";
 import { demote, isDemoted, PAUSE } from "./demote.ts";
-import { newestLoop } from "./newest-loop.ts";
+import { replaceLoop } from "./newest-loop.ts";
 import { type Replication, replicationOf } from "./replication-info.ts";
 
 /**
@@ -50,7 +50,7 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
  * If the wait fails and the server was fenced again meanwhile, the newer call does these two steps instead.
  */
 async function cutFenced(context: ActContext, former: Former): Promise<void> {
-  const goesOn = newestLoop(former.link, "fenced");
+  const goesOn = replaceLoop(former.link, "fenced");
   const moved = await untilRouted(context, former.to, former.from, { goesOn });
   if (moved || goesOn()) await disconnectAndUnpause(context, former, moved);
 }

@@ -5,7 +5,7 @@
  */
 import type { Address } from "../../model/facts.ts";
 import { CONNECTION } from "../../model/timing.ts";
-import { parseCharged } from "../observe/cpu-budget.ts";
+import { parseAndChargeCpu } from "../observe/cpu-budget.ts";
 import { Link, type LinkOptions } from "../observe/link.ts";
 import { redisFact } from "../observe/replies.ts";
 
@@ -29,7 +29,7 @@ export async function promotePlainReplica(
   const link = await connected(ip, port, passwords, limits);
   try {
     const info = await link.call(["INFO"]).catch(() => undefined);
-    const redis = parseCharged(limits.cpu, () => redisFact(info, []));
+    const redis = parseAndChargeCpu(limits.cpu, () => redisFact(info, []));
     if (redis?.role !== "replica" || !leading()) return false;
     // Do not trust a link to `lastMaster`. After a node failure, Redis reports the link as up for another 60 s
     // (`repl-timeout`).

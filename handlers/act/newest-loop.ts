@@ -11,10 +11,11 @@ interface Owner {
 const started = new WeakMap<Owner, Map<string, number>>();
 
 /**
- * Registers a loop, and returns a function that tells whether the loop must go on. The loop must end when its owner is
- * closed, or when a newer loop of the same kind has started. The newer loop must do all the work of the older one.
+ * Registers a loop, and returns a function that tells the loop whether to continue. That function returns false once
+ * the owner is closed or has a newer loop of the same kind.
+ * The caller must ensure that the new loop does all the work of the loop that it replaces.
  */
-export function newestLoop(owner: Owner, kind: string): () => boolean {
+export function replaceLoop(owner: Owner, kind: string): () => boolean {
   const counts = started.get(owner) ?? new Map<string, number>();
   const own = (counts.get(kind) ?? 0) + 1;
   started.set(owner, counts.set(kind, own));

@@ -10,7 +10,7 @@ import { isMasterRole } from "../observe/replies.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, redisLink, refused, type Server } from "./context.ts";
 import { pauseFor } from "./demote.ts";
-import { newestLoop } from "./newest-loop.ts";
+import { replaceLoop } from "./newest-loop.ts";
 import { replicationOf } from "./replication-info.ts";
 
 const FOLLOW_PLACEHOLDER = ["REPLICAOF", PLACEHOLDER.host, String(PLACEHOLDER.port)];
@@ -84,7 +84,7 @@ const ATTACHED_POLL_MS = 50;
  * false on a timeout, if no replica answers, or if the master has changed again.
  */
 export async function untilAttached(context: ActContext, replicas: readonly Server[], master: Address): Promise<boolean> {
-  const goesOn = newestLoop(context.links, "attached");
+  const goesOn = replaceLoop(context.links, "attached");
   const deadline = performance.now() + ATTACHED_MS;
   for (;;) {
     const following = await Promise.all(replicas.map((replica) => follows(replica, master)));

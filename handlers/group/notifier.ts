@@ -18,10 +18,10 @@ const keyOf = (reason: Reason, subject: string | undefined): string =>
  * A process writes these Events even if it is not the leader. Any process may change the Service's selector, and the
  * leader may never notice the change.
  */
-const BY_ONE_PROCESS: ReadonlySet<Reason> = new Set([REASON.MasterRouted, REASON.SelectorRepaired]);
+const EVENT_FROM_ANY_PROCESS: ReadonlySet<Reason> = new Set([REASON.MasterRouted, REASON.SelectorRepaired]);
 
-/** Every process reports these reasons on its own. To avoid duplicates, only the leader writes the Event. */
-const BY_EVERY_PROCESS: ReadonlySet<Reason> = new Set([
+/** Every process logs these reasons. To avoid duplicates, only the leader writes the Event. */
+const EVENT_FROM_LEADER_ONLY: ReadonlySet<Reason> = new Set([
   REASON.ConnectionsCut,
   REASON.GroupCertificateStale,
   REASON.GroupCertificateRenewed,
@@ -71,8 +71,8 @@ export class GroupNotifier {
   }
 
   /**
-   * Reports a condition once, and again when its text changes. A process that becomes the leader repeats its warnings.
-   * If there was no leader when a warning first appeared, no process has written its Event yet.
+   * Reports a condition once, and again when its text changes. A process that becomes the leader repeats its warnings,
+   * because a warning that appeared while there was no leader has no Event yet.
    */
   raise(notice: Notice, subject?: string): void {
     const [reason, message] = [notice.reason, short(notice.message)];
@@ -85,7 +85,7 @@ export class GroupNotifier {
     this.#reported.set(key, { message, led });
     const [oldest] = this.#reported.keys();
     if (oldest !== undefined && this.#reported.size > MAX_REPORTED) this.#reported.delete(oldest);
-    this.#send(reason, message, led || BY_ONE_PROCESS.has(reason));
+    this.#send(reason, message, led || EVENT_FROM_ANY_PROCESS.has(reason));
   }
 
   /** Ends a condition. If it comes back, it is reported again. */
@@ -95,7 +95,8 @@ export class GroupNotifier {
 
   /** Reports an action. Unlike `raise`, this method does not skip a repeated message. */
   report(reason: Reason, message: string, fields?: Readonly<Record<string, unknown>>): void {
-    if (this.#admit(reason)) this.#send(reason, message, !BY_EVERY_PROCESS.has(reason) || this.#options.source.leading(), fields);
+    if (this.#admit(reason))
+      this.#send(reason, message, !EVENT_FROM_LEADER_ONLY.has(reason) || this.#options.source.leading(), fields);
   }
 
   /** Writes a log line, but no Event. Rate-limited, because a malicious server can trigger a line in every round. */

@@ -79,5 +79,5 @@ export class CpuBudget {
  * Runs `parse` and charges its CPU time to the budget. Charges nothing if no socket is open. This keeps the tests'
  * simulator, which opens no sockets, independent of real CPU time.
  */
-export const parseCharged = <T>(cpu: CpuBudget | undefined, parse: () => T): T =>
+export const parseAndChargeCpu = <T>(cpu: CpuBudget | undefined, parse: () => T): T =>
   cpu === undefined || cpu.connections === 0 ? parse() : cpu.charge(parse);

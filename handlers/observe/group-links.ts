@@ -7,7 +7,7 @@ import { SENTINEL_PORT } from "../../model/names.ts";
 import { sizeOf } from "../../model/size.ts";
 import { type AddressState, listedOwner } from "./address-owner.ts";
 import type { TlsConnector } from "./charged-socket.ts";
-import { parseCharged } from "./cpu-budget.ts";
+import { parseAndChargeCpu } from "./cpu-budget.ts";
 import { Link, type LinkOptions } from "./link.ts";
 import { downFact, type Member, mayAnswer, readRedis, readSentinel } from "./read-member.ts";
 import type { Credential, UserCredential } from "./redis-client.ts";
@@ -177,7 +177,7 @@ export class GroupLinks {
         outsider.listed.at = at;
         const { link } = outsider;
         const [info, config] = await link.all([["INFO"], ["CONFIG", "GET", "requirepass"]]);
-        const fact = info instanceof Error ? undefined : parseCharged(this.#options.cpu, () => redisFact(info, []));
+        const fact = info instanceof Error ? undefined : parseAndChargeCpu(this.#options.cpu, () => redisFact(info, []));
         const redis = link.reserveFacts("redis", sizeOf(fact)) ? fact : undefined;
         outsider.open = flatFields(config).get("requirepass") === "";
         return { ...pod, redis: redis ?? { ...downFact(link), last: undefined }, open: outsider.open };

@@ -1,12 +1,12 @@
 /** Reads the Redis and the sentinel of one pod into facts. */
 
 import { steadyNow } from "../../model/clock.ts";
-import type { PodFact, RedisFact, RedisUp, SentinelDown, SentinelFact } from "../../model/facts.ts";
+import type { PodFact, RedisFact, RedisUp, SentinelFact, ServerDown } from "../../model/facts.ts";
 import { missedAnswer } from "../../model/members.ts";
 import { BOOT_REPORT_PARAMETER, TLS_REPLICATION } from "../../model/names.ts";
 import { sizeOf } from "../../model/size.ts";
 import { LinkError } from "./calls.ts";
-import { parseCharged } from "./cpu-budget.ts";
+import { parseAndChargeCpu } from "./cpu-budget.ts";
 import type { Link } from "./link.ts";
 import { redisFact, SAVING, sentinelFact } from "./replies.ts";
 import { ALL_SETTINGS, type SettingsReader } from "./settings-reader.ts";
@@ -36,9 +36,10 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
     const names = member.pod.settings.tlsSecret === undefined ? CONFIG_NAMES : [...CONFIG_NAMES, TLS_REPLICATION];
     const isDue = withSettings && member.settings.isDue(member.lastRedis);
     const [info, config, all] = await link.all([["INFO"], ["CONFIG", "GET", ...names], ...(isDue ? [ALL_SETTINGS] : [])]);
-    // Require both answers: CONFIG GET returns the boot report, which identifies the server's process.
+    // INFO must succeed. CONFIG GET may return an error reply, but must not go unanswered (LinkError). It returns the
+    // boot report, which identifies the server's process.
     const incomplete = info instanceof Error || config instanceof LinkError;
-    const fact = incomplete ? undefined : parseCharged(link.options.cpu, () => redisFact(info, config));
+    const fact = incomplete ? undefined : parseAndChargeCpu(link.options.cpu, () => redisFact(info, config));
     if (fact !== undefined && isDue) member.settings.take(all, fact.runId);
     if (fact !== undefined && !link.reserveFacts("redis", sizeOf(fact) + member.settings.bytes)) member.settings.forget();
     else if (fact !== undefined) {
@@ -71,12 +72,12 @@ export async function readSentinel(member: Member, name: string): Promise<Sentin
       ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", name],
     ]);
     const [myId, info, master, sentinels, replicas, current] = replies;
-    // Only the error "No such master" proves that the sentinel does not watch the group. Otherwise all replies are
-    // needed: with one missing, the sentinel could seem to have no peers.
-    const idle = master instanceof Error && /No such master/i.test(master.message);
-    const read = (idle ? [myId, info] : replies).every((reply) => !(reply instanceof Error));
+    // Only the error "No such master" proves that the sentinel does not watch the group. Without that error, require
+    // all of `replies`. If one were missing, the sentinel could seem to have no peers.
+    const isNotWatching = master instanceof Error && /No such master/i.test(master.message);
+    const read = (isNotWatching ? [myId, info] : replies).every((reply) => !(reply instanceof Error));
     const parse = (): SentinelFact => sentinelFact(myId, info, master, sentinels, replicas, debug, current, name);
-    const fact = read ? parseCharged(link.options.cpu, parse) : undefined;
+    const fact = read ? parseAndChargeCpu(link.options.cpu, parse) : undefined;
     if (fact !== undefined && link.reserveFacts("sentinel", sizeOf(fact))) {
       member.missedAt.sentinel = undefined;
       return fact;
@@ -86,8 +87,9 @@ export async function readSentinel(member: Member, name: string): Promise<Sentin
 }
 
 /**
- * Whether the member's Redis answers, or may answer again soon. One timeout does not prove that the server has ended
- * (ADR 0098).
+ * Returns whether the member's Redis answers, or may answer again soon. One timeout does not prove that the server has
+ * ended (ADR 0098).
+ * Side effect: if the link is neither up nor connecting, sets `member.missedAt.redis` unless it is already set.
  */
 export function mayAnswer(member: Member): boolean {
   const link = member.redis;
@@ -96,13 +98,13 @@ export function mayAnswer(member: Member): boolean {
 }
 
 /** Notes that a server gave no usable answer. Returns why, and for how long the answers have been missing. */
-function noteMissed({ missedAt }: Member, part: keyof Member["missedAt"], link: Link): SentinelDown {
+function noteMissed({ missedAt }: Member, part: keyof Member["missedAt"], link: Link): ServerDown {
   missedAt[part] ??= steadyNow();
   return { ...downFact(link), missedMs: steadyNow() - missedAt[part] };
 }
 
 /** Returns a fact that says why a server gave no usable answer. */
-export function downFact(link: Link): SentinelDown {
+export function downFact(link: Link): ServerDown {
   const { state, forMs, invalidReply } = link;
   return {
     state: state === "up" || state === "connecting" ? "unknown" : state,

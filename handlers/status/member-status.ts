@@ -1,5 +1,5 @@
 /** Computes the status of one pod of a group. The functions have no side effects. */
-import type { Address, GroupFacts, MemberFact, RedisDown, SentinelDown } from "../../model/facts.ts";
+import type { Address, GroupFacts, MemberFact, RedisDown, ServerDown } from "../../model/facts.ts";
 import { addressOf, memberAt, ownRedis, sameAddress } from "../../model/members.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
 import type { Down, MemberStatus, RedisStatus, SentinelStatus } from "../../model/status.ts";
@@ -77,7 +77,7 @@ function sentinelStatus({ sentinel }: MemberFact, facts: GroupFacts): SentinelSt
  * The status of a server without a usable answer. Here the state `up` means that the answer may have come from another
  * pod at the same address (see `ownRedis`). So `up` is reported as `unknown`.
  */
-function downOf(fact: RedisDown | SentinelDown | { readonly state: "up" } | undefined, { at }: GroupFacts): Down {
+function downOf(fact: RedisDown | ServerDown | { readonly state: "up" } | undefined, { at }: GroupFacts): Down {
   return fact === undefined || fact.state === "up"
     ? { state: "unknown", since: at }
     : { state: fact.state, since: at - fact.forMs };

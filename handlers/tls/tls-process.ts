@@ -123,9 +123,9 @@ export class TlsProcess {
       step: FROM_OUTSIDE.has(signal) ? undefined : last,
     };
     const { what, step, isPast } = this.#fault ?? crash;
-    // A step is a piece of work for one namespace. The watchdog reads messages with a delay and may suspect the wrong
-    // step, so blame a step only if it was still running at the exit. The exception is `isPast`: the TLS process itself
-    // measured that the finished step used too much memory.
+    // Messages arrive with a delay, so the suspected `step` may have ended before the kill. Blame it only if it equals
+    // `last`, the step that was running at the exit.
+    // With `isPast`, always blame `step`: the TLS process itself measured its memory use.
     this.#end({ what, blamed: isPast || step === last ? step?.namespace : undefined, stderr: this.#stderr });
   }
 

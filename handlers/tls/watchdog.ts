@@ -5,17 +5,18 @@ import type { Usage } from "./usage.ts";
 /** How often `check` must be called, in ms. */
 export const CHECK_MS = 50;
 /**
- * Thresholds for how long the TLS process may send no message. The unit is calls of `check`, not ms, so that a
+ * Thresholds for the time since the last message from the TLS process. The unit is calls of `check`, not ms, so that a
  * suspended machine does not cause a timeout.
  * - `ping`: the handlers send a ping
  * - `late`: the process no longer counts as answering
- * - `blocked`: the process is killed if it has used `STEP.cpuMs` of CPU time meanwhile
- * - `stopped`: the process is killed if it has used no CPU time meanwhile
+ * - `blocked`: the process is killed if it has used `STEP.cpuMs` of CPU time since that message
+ * - `stopped`: the process is killed if it has also used no CPU time for this long
  */
 const CHECKS = { ping: 2, late: 5, blocked: 10, stopped: 60 } as const;
-/** The limits of one step: a synchronous piece of work for a namespace. A handshake needs 5 ms and under 1 MiB. */
+/** The CPU time and memory limits of one `Step`. A handshake needs 5 ms and under 1 MiB. */
 const STEP = { cpuMs: 1000, bytes: 32 * 1024 * 1024 } as const;
 
+/** A synchronous piece of work that the TLS process does for one namespace. */
 export interface Step {
   readonly namespace: string;
   /** the resident memory of the TLS process when the step began, in bytes */

@@ -31,7 +31,7 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
     pod.spec?.volumes?.find(({ name }) => name === volume)?.secret?.secretName;
   const [tlsSecret, usersFromSecret] = [secretOf(INJECTED.tlsVolume), secretOf(INJECTED.usersVolume)];
   // Ignore a custom master name in a pod without a password. A user could choose another group's name, and so make
-  // redis-ha reconfigure that group's sentinels. That attack fails only if the two groups have different passwords.
+  // redis-ha reconfigure that group's sentinels. That attack works unless the two groups have different passwords.
   const chosen = variables(pod).find(({ name }) => name === ENV.chosenMasterName)?.value ?? "";
   const masterName = auth.kind === "none" ? undefined : sentinelMasterName(chosen);
   return {
@@ -46,7 +46,7 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
   };
 }
 
-/** The settings that can be read from a pod's environment variables, where the webhook writes them. */
+/** The settings that `admittedSettings` reads from a pod's environment variables. */
 export const IN_SPEC = ["cluster", "role", "port", "priority"] as const;
 
 /**

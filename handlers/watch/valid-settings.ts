@@ -15,14 +15,17 @@ export function withLastValid(pod: PodFact, before: readonly PodFact[]): PodFact
   return last === undefined ? pod : { ...pod, settings: last.settings, settingsInvalid: false };
 }
 
-/** Returns the pod that provides the group's settings: the newest Redis pod, preferably one with valid settings. */
+/**
+ * Returns the pod that provides the group's settings. The candidates are the Redis pods that are not terminating, or
+ * all pods if there is no such pod. Chooses the newest candidate with valid settings, or else the newest candidate.
+ */
 export function settingsPod(pods: readonly PodFact[]): PodFact | undefined {
   const redis = pods.filter(({ hasRedis, terminating }) => hasRedis && !terminating);
   const sorted = (redis.length > 0 ? redis : pods).toSorted((a, b) => b.createdAt - a.createdAt || (a.name < b.name ? -1 : 1));
   return sorted.find(({ settingsInvalid }) => !settingsInvalid) ?? sorted[0];
 }
 
-/** Returns a notice that halts the group if no Redis pod has valid settings. Otherwise returns undefined. */
+/** Returns a notice that halts the group if `settingsPod` chooses a pod with invalid settings, or else undefined. */
 export function invalidSettingsNotice(pods: readonly PodFact[]): Notice | undefined {
   const pod = settingsPod(pods);
   if (!pod?.settingsInvalid) return undefined;

@@ -1,7 +1,14 @@
 /**
- * Time limits for a planned change of master (ADR 0005, ADR 0068). A hand-over moves the master within the group. An
- * adoption moves it from a plain Redis into the group, and a release moves it back. If redis-ha promotes the replica
- * itself, all waits of a hand-over add up to at most 45 s. The largest part is `ROUTING.patchMs` (31 s).
+ * Time limits for a planned change of master (ADR 0005, ADR 0068): within the group (hand-over), from a plain Redis
+ * (adoption), or back to it (release). A hand-over waits for these events in order, at most about 45 s in total:
+ * 1. kube-proxy is idle: `PROXIES.waitMs`, 5 s (routing.ts). Writes are paused only after this wait.
+ * 2. A replica catches up (`equalMs`, 1.5 s) and is promoted: `promoteWithinMs`, 4 s for both.
+ * 3. The sentinels accept the new master: `FAILOVER.agreeMs`, 0.6 s (failover.ts).
+ * 4. The old master is demoted: `demoteMs.handover`, 1 s.
+ * 5. The Service is patched: `ROUTING.patchMs`, 31 s (routing.ts).
+ * 6. The endpoints show the new master: `ROUTING.waitMs`, 3 s (routing.ts).
+ * 7. kube-proxy applies the endpoints: `ROUTING.proxyLagMs`, always 30 ms (routing.ts).
+ * If Sentinel promotes the replica instead of redis-ha, the promotion has its own limits: `bySentinelMs`, 1 s + 2.5 s.
  */
 export const TRANSFER = {
   /**

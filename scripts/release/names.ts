@@ -1,4 +1,4 @@
-/** Defines the names of a release's files, and of its parts in a registry. The parts are two images and the chart. */
+/** Defines the names of a release's files, and the repositories of its two images and its chart. */
 
 /** For each architecture of OCI: its name in GNU tools, the npm package with Node, and the dynamic loader's path. */
 export const PLATFORM = {
@@ -9,8 +9,8 @@ export type Architecture = keyof typeof PLATFORM;
 export const ARCHITECTURES = Object.keys(PLATFORM) as Architecture[];
 
 /**
- * The repository of each part, in the order of pushing. The chart is last, so it never names an image that the registry
- * does not have.
+ * The repository of each part (an image or the chart), in the order of pushing. The chart is last, so it never names an
+ * image that the registry does not have.
  */
 export const REPOSITORY = { boot: "redis-ha-boot", server: "redis-ha", chart: "charts/redis-ha" } as const;
 export type Part = keyof typeof REPOSITORY;

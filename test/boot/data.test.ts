@@ -23,11 +23,11 @@ const AT_ONCE = ["--appendfsync", "always"];
  */
 async function runOnce(
   pod: Pod,
-  words: readonly string[],
+  args: readonly string[],
   commands: readonly string[],
   end: "crash" | "stop" = "crash",
 ): Promise<void> {
-  pod.startRedis([...words, ...AT_ONCE]);
+  pod.startRedis([...args, ...AT_ONCE]);
   await pod.up();
   expect(await pod.call("replicaof", "no", "one")).toEqual(["OK"]);
   for (const command of commands) {
@@ -65,7 +65,7 @@ async function rewritten(pod: Pod): Promise<boolean> {
 interface Case {
   readonly title: string;
   readonly before: (pod: Pod) => Promise<void>;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   /** the expected value of the key `a` after the start; undefined if the key must not exist */
   readonly a: string | undefined;
 }
@@ -74,25 +74,25 @@ const CASES: readonly Case[] = [
   {
     title: "AOF switched on over a snapshot",
     before: (pod) => runOnce(pod, OFF, ["set a 1", "save"]),
-    words: ON,
+    args: ON,
     a: "1",
   },
   {
     title: "AOF switched off over an AOF alone",
     before: (pod) => runOnce(pod, [...ON, ...NEVER_SAVES], ["set a 1"]),
-    words: [...OFF, ...NEVER_SAVES],
+    args: [...OFF, ...NEVER_SAVES],
     a: "1",
   },
   {
     title: "AOF newer than the snapshot, both kept",
     before: (pod) => runOnce(pod, ON, ["set a 1", "save", "set a 2"]),
-    words: ON,
+    args: ON,
     a: "2",
   },
   {
     title: "AOF newer than the snapshot, switched off",
     before: (pod) => runOnce(pod, ON, ["set a 1", "save", "set a 2"]),
-    words: OFF,
+    args: OFF,
     a: "2",
   },
   {
@@ -102,19 +102,19 @@ const CASES: readonly Case[] = [
       await untilOld(pod);
       await runOnce(pod, OFF, ["set a 2", "save"]);
     },
-    words: ON,
+    args: ON,
     a: "2",
   },
   {
     title: "AOF switched off at run time, and an orderly end",
     before: (pod) => runOnce(pod, ON, ["set a 1", "config set appendonly no", "set a 2"], "stop"),
-    words: ON,
+    args: ON,
     a: "2",
   },
   {
     title: "a crash in the first rewrite of the AOF",
     before: (pod) => runOnce(pod, OFF, ["set a 1", "save", SLOW, "config set appendonly yes"]),
-    words: ON,
+    args: ON,
     a: "1",
   },
   {
@@ -123,7 +123,7 @@ const CASES: readonly Case[] = [
       await runOnce(pod, OFF, ["set a 1", "save"]);
       await runOnce(pod, [...ON, ...NEVER_SAVES, "--dbfilename", "other.rdb"], []);
     },
-    words: ON,
+    args: ON,
     a: "1",
   },
   {
@@ -132,7 +132,7 @@ const CASES: readonly Case[] = [
       await runOnce(pod, [...ON, ...NEVER_SAVES], ["set a 1"]);
       await runOnce(pod, [...OFF, "--appenddirname", "other"], ["save"]);
     },
-    words: ON,
+    args: ON,
     a: "1",
   },
   {
@@ -143,27 +143,27 @@ const CASES: readonly Case[] = [
       for (const name of ["temp-17.rdb", "temp-rewriteaof-18.aof", "appendonlydir/temp-appendonly.aof.incr"])
         await writeFile(join(pod.data, name), "half");
     },
-    words: ON,
+    args: ON,
     a: "1",
   },
   {
     title: "names with spaces",
     before: (pod) => runOnce(pod, ["--dbfilename", "my data.rdb"], ["set a 1", "save"]),
-    words: [...ON, "--dbfilename", "my data.rdb", "--appendfilename", "my file.aof", "--appenddirname", "my folder"],
+    args: [...ON, "--dbfilename", "my data.rdb", "--appendfilename", "my file.aof", "--appenddirname", "my folder"],
     a: "1",
   },
-  { title: "nothing at all", before: async () => undefined, words: ON, a: undefined },
+  { title: "nothing at all", before: async () => undefined, args: ON, a: undefined },
 ];
 
 /** Starts the server twice: the second start must work with the files that the first start has written. */
-async function check(pod: Pod, { title, before, words, a }: Case): Promise<void> {
+async function check(pod: Pod, { title, before, args, a }: Case): Promise<void> {
   await before(pod);
   for (const start of ["first", "second"]) {
-    pod.startRedis(words);
+    pod.startRedis(args);
     await pod.up();
     const report = parseBootReport((await pod.config("syslog-ident"))["syslog-ident"] ?? "");
     if (report?.holdsKeys === true) expect((await pod.call("info", "keyspace")).join("\n"), title).toMatch(/^db0:keys=1,/m);
-    const wanted = words.includes("yes") ? "yes" : "no";
+    const wanted = args.includes("yes") ? "yes" : "no";
     await until(`${title}: appendonly ${wanted}`, async () => (await pod.config("appendonly")).appendonly === wanted);
     await pod.call("replicaof", "no", "one");
     expect(await pod.call("get", "a"), `${title}, ${start} start`).toEqual([a ?? ""]);
@@ -194,8 +194,8 @@ describe("the newest data is loaded", () => {
   );
 });
 
-// A restart must not make old data look new: after a total outage, the handlers choose the master by the modification
-// times of the data files. The simulator (test/simulation) relies on this behaviour too.
+// A restart must not make old data look new. When the handlers choose a master after a total outage, they use the
+// modification times of the data files as a fallback. The simulator (test/simulation) relies on this behaviour too.
 test.concurrent.each([...SUPPORTED])("%s: a restart without writes does not change the time of the AOF", async (name) => {
   const sandbox = await Sandbox.make(await serverBinary(name));
   try {
@@ -221,9 +221,9 @@ describe("a data folder that cannot be used is refused", () => {
   test("the message names the folder, the user and what to do", async () => {
     const sandbox = await Sandbox.make(await serverBinary(SUPPORTED[0]));
     try {
-      const refused = async (words: readonly string[]): Promise<string> => {
+      const refused = async (args: readonly string[]): Promise<string> => {
         const pod = await sandbox.pod();
-        pod.startRedis(words);
+        pod.startRedis(args);
         expect(await pod.redis.ended).toBe(1);
         return pod.terminationMessage();
       };

@@ -62,7 +62,7 @@ async function guideEnvironment(
 class GuideShell {
   readonly #file: string;
   readonly #env: NodeJS.ProcessEnv;
-  readonly #words = new Map<string, string>();
+  readonly #placeholders = new Map<string, string>();
 
   constructor(file: string, environment: NodeJS.ProcessEnv) {
     this.#file = file;
@@ -71,7 +71,8 @@ class GuideShell {
 
   async run(block: Block): Promise<void> {
     const place = `${this.#file}:${block.line}`;
-    const once = async (): Promise<void> => (block.kind === "words" ? await this.#readWords(block) : await this.#execute(block));
+    const once = async (): Promise<void> =>
+      block.kind === "words" ? await this.#readPlaceholders(block) : await this.#execute(block);
     const began = performance.now();
     try {
       if (block.waitS === 0) await once();
@@ -83,7 +84,7 @@ class GuideShell {
   }
 
   async #execute({ commands, expected, exits, forS }: Block): Promise<void> {
-    const text = withWords(commands, this.#words);
+    const text = withWords(commands, this.#placeholders);
     const limited = forS === 0 ? [] : ["timeout", "--signal=INT", "--kill-after=10", String(forS)];
     const { code, stdout, stderr } = await this.#bash([...limited, "bash"], text);
     const wanted = forS === 0 ? exits : [TIMED_OUT];
@@ -94,13 +95,13 @@ class GuideShell {
   }
 
   /** Runs a block of shell assignments such as `POD=…`, and stores the values for the placeholders in later blocks. */
-  async #readWords({ commands }: Block): Promise<void> {
+  async #readPlaceholders({ commands }: Block): Promise<void> {
     const names = [...commands.matchAll(/^([A-Z_]+)=/gm)].map(([, name = ""]) => name);
     const prints = names.map((name) => `printf '%s=%s\\n' ${name} "$${name}"`);
     const { code, stdout, stderr } = await this.#bash(["bash"], [commands, ...prints].join("\n"));
     const found = stdout.split("\n").flatMap((line) => [/^([A-Z_]+)=(.+)$/.exec(line)?.slice(1) ?? []]);
-    for (const [name = "", value = ""] of found) if (names.includes(name)) this.#words.set(name, value);
-    const unknown = names.filter((name) => !this.#words.has(name));
+    for (const [name = "", value = ""] of found) if (names.includes(name)) this.#placeholders.set(name, value);
+    const unknown = names.filter((name) => !this.#placeholders.has(name));
     if (code !== 0 || unknown.length > 0) throw new Error(`no value for ${unknown.join(", ")}: ${stderr}`);
   }
 

@@ -21,9 +21,9 @@ const hints = new SentinelHints();
 const invalid = new Set<string>();
 let sent = 0;
 /** The baseline memory use in MiB. It is measured after a warm-up with a tenth of the replies. */
-let first = 0;
+let baseline = 0;
 /** The peak memory use (RSS) so far, in MiB. */
-let most = 0;
+let peak = 0;
 
 /**
  * Reads from the servers and makes a plan eight times, as a group's loop does. Each call opens new connections, to
@@ -54,10 +54,10 @@ const groups = Array.from({ length: 10 }, async () => {
 while (sent < wanted) {
   await sleep(100);
   sent = await servers.sent();
-  most = Math.max(most, mib());
-  if (first === 0 && sent > wanted / 10) first = mib();
+  peak = Math.max(peak, mib());
+  if (baseline === 0 && sent > wanted / 10) baseline = mib();
 }
 await Promise.all(groups);
 servers.stop();
-console.log(JSON.stringify({ seed, replies: sent, rssMiB: { first, most }, invalid: [...invalid] }));
+console.log(JSON.stringify({ seed, replies: sent, rssMiB: { baseline, peak }, invalid: [...invalid] }));
 process.exit(0);

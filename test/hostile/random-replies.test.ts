@@ -38,8 +38,8 @@ test("random replies neither end the process nor fill its memory", async () => {
   const args = [...options, join(import.meta.dirname, "fuzz.ts"), String(REPLIES), String(seed)];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   console.log(stdout.trim());
-  const { replies, rssMiB, invalid } = JSON.parse(stdout) as { replies: number; rssMiB: { most: number }; invalid: string[] };
+  const { replies, rssMiB, invalid } = JSON.parse(stdout) as { replies: number; rssMiB: { peak: number }; invalid: string[] };
   expect(replies).toBeGreaterThanOrEqual(REPLIES);
-  expect(rssMiB.most).toBeLessThan(limitMiB);
+  expect(rssMiB.peak).toBeLessThan(limitMiB);
   expect(invalid).toContain("a reply that belongs to no command");
 });

@@ -68,7 +68,7 @@ export type Fault = { readonly at: number } & (
       readonly to: "master" | "any";
       readonly times: number;
       readonly lateMs: number;
-      /** the run waits at least this long before it undoes all faults, so that the handlers can send `command` */
+      /** the minimum time that this fault stays active, so that the handlers have time to send `command` */
       readonly ms: number;
     }
   /** the Deployment goes back to a single Redis without redis-ha, and enables redis-ha again after `ms` */

@@ -46,12 +46,12 @@ export class WorkerPool {
       worker = this.#workers.find(({ busy }) => !busy);
     }
     worker.busy = true;
-    const idle = worker;
+    const assigned = worker;
     this.#lastId += 1;
     const id = this.#lastId;
     return new Promise((resolve, reject) => {
-      this.#running.set(id, { resolve, reject, worker: idle });
-      idle.thread.postMessage({ id, plan, withLog } satisfies Task);
+      this.#running.set(id, { resolve, reject, worker: assigned });
+      assigned.thread.postMessage({ id, plan, withLog } satisfies Task);
     });
   }
 

@@ -1,4 +1,7 @@
-/** The state of a Redis process (redis.ts): its data, its files, its timers and its replication links. */
+/**
+ * Defines the base class of the simulated Redis server. It manages the data, files, timers and replication links. The
+ * subclass in redis.ts adds the commands.
+ */
 import type { Network, Site } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
 import { append, type Disk, EMPTY, type Entry, recounted } from "./data.ts";

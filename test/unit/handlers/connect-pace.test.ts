@@ -1,4 +1,4 @@
-/** Tests the rate limit for reconnects. All connections to the servers of one namespace share this limit. */
+/** Tests the rate limits for reconnects. Each namespace has one limit per LinkKind. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ATTEMPTS, ConnectPace } from "../../../handlers/observe/connect-pace.ts";
 import { CpuBudget } from "../../../handlers/observe/cpu-budget.ts";

@@ -11,6 +11,8 @@ test("large objects of a namespace are read one at a time, and other objects do 
   api.put(small, {});
   const asked = (): number => api.seen.filter((one) => one === `GET ${large}`).length;
   const held = Promise.withResolvers<() => void>();
+  // Each read of a large object makes two GETs: one that exceeds the size limit, and one without a limit. So two reads
+  // make four GETs. Delay the answer to the second GET, so that the fourth has to wait.
   api.fault = ({ url }, response) => {
     if (url !== large || asked() !== 2) return false;
     held.resolve(() => response.end("{}"));
