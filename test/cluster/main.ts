@@ -1,6 +1,7 @@
 import { argv, env, exit, stderr, stdout } from "node:process";
 import { Command } from "commander";
 import { buildBinaries } from "./build/all.ts";
+import { downloadCrun } from "./build/crun.ts";
 import { installPackages } from "./build/debian.ts";
 import { allImages, archivesOf, imageArchive } from "./images/catalog.ts";
 import { buildProjectImages } from "./images/project.ts";
@@ -95,6 +96,7 @@ program
   .action(async ({ kubernetes, image, project }: { kubernetes: string; image: string[]; project: boolean }) => {
     await installPackages();
     await Promise.all([buildBinaries(kubernetesVersion(kubernetes)), archivesOf([PAUSE_IMAGE, ...image])]);
+    await downloadCrun();
     if (project) await buildProjectImages();
   });
 

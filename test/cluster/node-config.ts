@@ -34,6 +34,7 @@ disabled_plugins = [
   # Give no container a lower OOM score than containerd has. The host may forbid that, and runc would then fail.
   restrict_oom_score_adj = true
   [plugins.'io.containerd.cri.v1.runtime'.cni]
+    # Saves starting the CNI plugin "loopback" for each pod.
     use_internal_loopback = true
     bin_dirs = [${text(binaries.cni)}]
     conf_dir = ${text(join(node.dir, "cni"))}

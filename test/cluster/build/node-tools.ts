@@ -51,7 +51,7 @@ async function buildRunc(): Promise<string> {
 
 /** Builds the CNI plugins that the nodes use. */
 async function buildCniPlugins(): Promise<string> {
-  const plugins = ["main/ptp", "ipam/host-local", "meta/portmap"].map((name) => `${CNI_MODULE}/${name}`);
+  const plugins = ["main/ptp", "main/loopback", "ipam/host-local", "meta/portmap"].map((name) => `${CNI_MODULE}/${name}`);
   return await cached({
     path: `bin/cni-${CNI_PLUGINS}`,
     what: `build the CNI plugins ${CNI_PLUGINS} (about 5 s)`,
