@@ -1,4 +1,4 @@
-/** Builds the check of clients' TLS handshakes for the webhook. It is here because webhook/ must not import certs/. */
+/** Lets the webhook check the TLS handshake of a client. This code is here because webhook/ must not import certs/. */
 import { X509Certificate } from "node:crypto";
 import { HandshakeCheck } from "../certs/handshake-check.ts";
 import { blocksOf } from "../certs/inspect.ts";

@@ -13,7 +13,7 @@ import { connectKube, type Kube } from "../kube/client.ts";
 import { createEventRecorder } from "../kube/events.ts";
 import { handlersAccount } from "../model/names.ts";
 import { createNews } from "../page/server/news.ts";
-import type { Replica } from "../page/wire.ts";
+import type { ServingPod } from "../page/wire.ts";
 import type { Logger } from "../report/log.ts";
 import type { Metrics } from "../report/metrics.ts";
 import { createReporter, type Reporter } from "../report/report.ts";
@@ -60,7 +60,7 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
   const groups = (): GroupView[] => parts.handlers?.groups() ?? [];
   registerGroupMetrics(metrics.registry, groups);
   const startedAt = Date.now();
-  const replica = (): Replica => {
+  const replica = (): ServingPod => {
     const leader = podOfIdentity(parts.handlers?.leader());
     return {
       pod: podOfIdentity(identity) ?? identity,

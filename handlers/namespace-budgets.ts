@@ -36,9 +36,9 @@ const OWN_BYTES = 70 * 1024 * 1024;
 const COST = { factor: 2, pod: 32 * 1024, group: 200 * 1024 } as const;
 
 /**
- * A CPU budget counts the elapsed time of work, up to this factor times the work's CPU time. Watch events (`changes`)
- * need a factor above 1, because the handlers may get only a quarter of a core on a busy node. If only CPU time
- * counted, one namespace could use that whole quarter and stay within its budget.
+ * A CPU budget counts min(elapsed time, factor × CPU time). Watch events (`changes`) need a factor above 1, because the
+ * handlers may get only a quarter of a core on a busy node. If only CPU time counted, one namespace could use that
+ * whole quarter and stay within its budget.
  */
 const MAX_SLOWDOWN = { servers: 1, changes: 4 } as const;
 
@@ -78,7 +78,7 @@ export interface BudgetOptions {
   readonly onRefused: (namespace: string, group: string) => void;
   /** called when memory was found for objects that did not fit before */
   readonly onRoom: () => void;
-  /** The memory limit for each namespace, in bytes. Set only if the handlers start again (see `finishFirstLists`). */
+  /** The memory limit per namespace, in bytes. Set only when `startHandlers` repeats a load that did not fit. */
   readonly fairLimit?: number | undefined;
 }
 
@@ -130,7 +130,7 @@ export class NamespaceBudgets {
 
   /**
    * Call this after the watches have loaded their initial lists. If some objects did not fit in memory, returns a
-   * per-namespace limit in bytes, and the handlers must restart with that limit. Lists are sorted by namespace, so
+   * per-namespace limit in bytes, and `startHandlers` repeats the load with it. Lists are sorted by namespace, so
    * without a limit the first namespaces would take all the memory.
    */
   finishFirstLists(): number | undefined {

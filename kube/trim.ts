@@ -18,8 +18,8 @@ const MAX_VALUES = 10_000;
 
 /**
  * Drops the annotations of other programs and, optionally, `managedFields` from `object`. Empties oversized values.
- * Emptying the selector of a user's PodDisruptionBudget or NetworkPolicy is safe, because it then matches every pod. So
- * redis-ha adds no budget of its own, and opens no ports that the policy closes.
+ * This may empty a huge selector in our copy of a user's PodDisruptionBudget or NetworkPolicy. That errs on the safe
+ * side: the copy matches every pod, so redis-ha adds no budget and opens no ports that the policy closes.
  */
 export function trim(object: KubeObject, { keepManagedFields }: { readonly keepManagedFields: boolean }): void {
   const { metadata } = object;

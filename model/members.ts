@@ -188,7 +188,7 @@ export function sentinelElecting(facts: GroupFacts): boolean {
  * Whether the sentinels may be replacing the master, or may have replaced it unnoticed. Writes to this master may then
  * be lost (ADR 0079). Always false in a group without sentinels.
  */
-export function mayBeReplaced(facts: GroupFacts): boolean {
+export function masterMayBeChanging(facts: GroupFacts): boolean {
   if (sentinelMembers(facts).length === 0) return false;
   // To rule out an unnoticed failover, a majority of the living sentinels must answer and not report the master down.
   const reaching = sentinelsUp(facts).filter(({ sentinel }) => sentinel.master?.flags.includes("s_down") !== true);

@@ -24,7 +24,7 @@ export const MESSAGE = {
 export const TICK_MS = 2000;
 
 /** The replica of redis-ha that sends the messages. */
-export interface Replica {
+export interface ServingPod {
   readonly pod: string;
   readonly version: string;
   readonly startedAt: number;
@@ -50,7 +50,7 @@ export type GroupDetail = Aged<GroupStatus>;
 
 export interface Overview {
   readonly at: number;
-  readonly replica: Replica;
+  readonly replica: ServingPod;
   readonly groups: readonly GroupRow[];
 }
 

@@ -65,7 +65,7 @@ export interface Webhook {
  */
 const IDLE_MS = 100_000;
 /** Time limit in ms for the body of a request. The API server waits at most 5 s for an answer (timeoutSeconds). */
-const REQUEST_MS = 10_000;
+const BODY_MS = 10_000;
 
 /** How many bytes a stream buffers until the body is read. A typical review fits, so it causes no backpressure. */
 const READ_AHEAD = 16 * 1024;
@@ -145,14 +145,14 @@ export function createWebhook(options: WebhookOptions): Webhook {
   };
 }
 
-/** Refuses a request whose body is not complete after REQUEST_MS. */
+/** Refuses a request whose body is not complete after BODY_MS. */
 function limitTime(request: IncomingMessage): void {
   const { socket } = request;
   const refuse = (): void => {
     if (request.complete) return;
     socket.end("HTTP/1.1 408 Request Timeout\r\nconnection: close\r\n\r\n", () => socket.destroy());
   };
-  const timer = setTimeout(refuse, REQUEST_MS);
+  const timer = setTimeout(refuse, BODY_MS);
   request.once("close", () => clearTimeout(timer));
 }
 

@@ -123,8 +123,8 @@ export class RedisHaStack implements Stack {
    */
   async steps(since: string): Promise<Timeline | undefined> {
     return await waitUntil("the timeline", STEPS_MS, async () => {
-      // Read the timelines from the Service, where every version of redis-ha stores them. With another source, this
-      // wait could time out for an older version (--before). The extra pause between runs would distort the comparison.
+      // Read the timelines from the Service, because older versions of redis-ha (--before) also store them there. If
+      // this wait timed out for one version, that version would get longer pauses between runs than the other.
       const all = await this.group.timelines();
       const found = all.find(({ startedAt }) => startedAt >= since);
       if (found === undefined) throw new Error("the handlers have not stored it yet");

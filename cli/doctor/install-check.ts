@@ -10,8 +10,8 @@ import { namespacesWithGroups } from "./group-pods.ts";
 const LOSS = { webhook: "annotated pods are refused", handlers: "no Service follows its master" } as const;
 
 export const installed: Check = (facts) => [
-  ...(facts.separateHandlers.length === 0 ? partInstalled(facts, "handlers") : separateHandlers(facts)),
-  ...partInstalled(facts, "webhook"),
+  ...(facts.separateHandlers.length === 0 ? checkPartInstalled(facts, "handlers") : checkSeparateHandlers(facts)),
+  ...checkPartInstalled(facts, "webhook"),
   ...facts.ownPods.flatMap(({ metadata }) => {
     const says = facts.readiness[metadata?.name ?? ""];
     if (says === undefined || says === "ok") return [];
@@ -20,15 +20,15 @@ export const installed: Check = (facts) => [
   }),
 ];
 
-function partInstalled({ deployments, system }: Facts, part: keyof typeof DEPLOYMENT): Finding[] {
+function checkPartInstalled({ deployments, system }: Facts, part: keyof typeof DEPLOYMENT): Finding[] {
   const [deployment, name] = [deployments[part], DEPLOYMENT[part]];
-  if (deployment !== MISSING) return deployment === undefined ? [] : replicas(system, name, deployment, LOSS[part]);
+  if (deployment !== MISSING) return deployment === undefined ? [] : checkReplicas(system, name, deployment, LOSS[part]);
   const mend = "redis-ha install   (if it is in another namespace: --system-namespace NAME)";
   return [broken(`there is no Deployment ${name} in namespace ${system}`, mend)];
 }
 
 /** The findings for an installation in which each namespace has its own handlers (ADR 0105). */
-function separateHandlers(facts: Facts): Finding[] {
+function checkSeparateHandlers(facts: Facts): Finding[] {
   const { system, separateHandlers: all, deployments } = facts;
   const shared = deployments.handlers === MISSING ? 0 : (deployments.handlers?.spec?.replicas ?? 0);
   const both = broken(
@@ -38,7 +38,7 @@ function separateHandlers(facts: Facts): Finding[] {
   return [
     ...(shared > 0 ? [both] : []),
     ...all.flatMap((one) =>
-      replicas(system, one.metadata?.name ?? "", one, `${LOSS.handlers} in namespace ${managedNamespaceOf(one)}`),
+      checkReplicas(system, one.metadata?.name ?? "", one, `${LOSS.handlers} in namespace ${managedNamespaceOf(one)}`),
     ),
     ...namespacesWithGroups(facts)
       .filter((namespace) => !all.some((one) => managedNamespaceOf(one) === namespace))
@@ -51,7 +51,7 @@ function separateHandlers(facts: Facts): Finding[] {
   ];
 }
 
-function replicas(system: string, name: string, { spec, status }: Deployment, loss: string): Finding[] {
+function checkReplicas(system: string, name: string, { spec, status }: Deployment, loss: string): Finding[] {
   const [wanted, ready] = [spec?.replicas ?? 1, status?.readyReplicas ?? 0];
   const logs = shell`kubectl -n ${system} describe deployment ${name}; kubectl -n ${system} logs deployment/${name}`;
   const scale = shell`kubectl -n ${system} scale deployment ${name} --replicas=2`;

@@ -54,7 +54,7 @@ const memberAt = ({ facts }: ActContext, { ip, port }: Address): MemberFact | un
  */
 export async function promoteCopy(copy: Server, { old, stopwatch, objection }: Paused): Promise<Promoted | NotPromoted> {
   if (copy.link === undefined || !(await untilEqual(old, copy.link)))
-    return { done: false, why: `redis-ha could not confirm within ${TRANSFER.equalMs} ms that ${copy.name} has every write` };
+    return { done: false, why: `redis-ha could not confirm within ${TRANSFER.catchUpMs} ms that ${copy.name} has every write` };
   stopwatch.mark("equal");
   // Do not put an `await` between this check and the promotion: the write pause could end during the wait.
   const why = objection();

@@ -29,7 +29,7 @@ export async function bySentinel(
   if (!(await allEqual(context, old, action.candidates)))
     return {
       done: false,
-      why: `redis-ha could not confirm within ${TRANSFER.equalMs} ms that every replica that Sentinel may choose has every write`,
+      why: `redis-ha could not confirm within ${TRANSFER.catchUpMs} ms that every replica that Sentinel may choose has every write`,
     };
   stopwatch.mark("equal");
   const why = await extend(action.candidates);

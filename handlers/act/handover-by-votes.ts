@@ -21,7 +21,7 @@ export async function byVotes(
 ): Promise<Promoted | NotPromoted> {
   const successor = await firstEqual(context, old, action.candidates);
   if (successor === undefined)
-    return { done: false, why: `redis-ha could not confirm within ${TRANSFER.equalMs} ms that a replica has every write` };
+    return { done: false, why: `redis-ha could not confirm within ${TRANSFER.catchUpMs} ms that a replica has every write` };
   stopwatch.mark("equal");
 
   const election = await winVotes(context, action.sentinels, action.votes, action.epoch);

@@ -17,7 +17,7 @@ export async function firstEqual(
 ): Promise<MemberFact | undefined> {
   // Give the first candidate some time to catch up before accepting another. That pod is the least likely to be
   // replaced soon, for example because it has the newest revision.
-  const preferFirstUntil = performance.now() + TRANSFER.equalMs / 3;
+  const preferFirstUntil = performance.now() + TRANSFER.catchUpMs / 3;
   const at = await askUntil(old, linksOf(context, candidates), (equal) => {
     const first = equal.indexOf(true);
     return first === 0 || (first > 0 && performance.now() > preferFirstUntil) ? first : undefined;
@@ -45,7 +45,7 @@ async function askUntil<T>(
   replicas: readonly (Link | undefined)[],
   choose: (equal: readonly boolean[]) => T | undefined,
 ): Promise<T | undefined> {
-  const deadline = performance.now() + TRANSFER.equalMs;
+  const deadline = performance.now() + TRANSFER.catchUpMs;
   for (;;) {
     const equal = await equalNow(old, replicas);
     if (equal === undefined) return undefined;

@@ -112,7 +112,7 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
     if (!extended) return `${old.name} did not confirm the pause of writes`;
     return equal
       ? objection()
-      : `redis-ha could not confirm again within ${TRANSFER.equalMs} ms that the successor has every write`;
+      : `redis-ha could not confirm again within ${TRANSFER.catchUpMs} ms that the successor has every write`;
   };
   const promoted = await plan.promote({ old: old.link, stopwatch, since, objection, extend });
   if (!promoted.done) return await goBack(context, plan, since, promoted);

@@ -19,7 +19,7 @@ import type { GroupOptions } from "./source.ts";
 export interface CarriedOut {
   /** the actions changed the facts: start another round at once */
   readonly again: boolean;
-  /** the changes to the group's memory: the retry times and the number of promotions tried */
+  /** the changes to the group's memory: the retry times, and the count of failed promotions and requested elections */
   readonly memory: Partial<Memory>;
 }
 
@@ -52,7 +52,7 @@ export class CarryOut {
     // master could trigger such a write in every round by reporting a new replication ID.
     const urgent = actions
       .filter(({ kind }) => ACTIONS[kind].phase === "first")
-      .filter((action) => action.kind !== "route" || !action.recordOnly || this.#mayWrite());
+      .filter((action) => action.kind !== "route" || !action.recordOnly || this.#admitWrite());
     const outcomes: ActResult["outcome"][] = [];
     for (const action of urgent) outcomes.push(await this.#one(context, action));
     // If the promotion did not succeed, skip `mark-service`. That action would remove the user's request from the
@@ -77,7 +77,7 @@ export class CarryOut {
     if (this.#inFlight.has(key)) return;
     // Removing a user's request bypasses the write limit. Otherwise the next round would carry out the request again.
     const removesRequest = action.kind === "mark-service" && action.clearRequests.length > 0;
-    if (!removesRequest && !this.#mayWrite()) return;
+    if (!removesRequest && !this.#admitWrite()) return;
     this.#inFlight.add(key);
     const write = async (): Promise<void> => {
       if ((await this.#one(context, action)) !== "done" && !removesRequest) this.#options.output?.writeFailed();
@@ -85,7 +85,7 @@ export class CarryOut {
     context.background(write().finally(() => this.#inFlight.delete(key)));
   }
 
-  #mayWrite(): boolean {
+  #admitWrite(): boolean {
     return this.#options.output?.admit("writes") !== false;
   }
 
@@ -131,7 +131,7 @@ export class CarryOut {
         if (this.#links.isClosed) return;
         this.#recordTimeline(timeline);
         const service = source.masterServiceName();
-        if (source.service(service) !== undefined && this.#mayWrite()) background(keepTimeline(kube, group, service, timeline));
+        if (source.service(service) !== undefined && this.#admitWrite()) background(keepTimeline(kube, group, service, timeline));
       },
       background,
     };
@@ -139,8 +139,8 @@ export class CarryOut {
 }
 
 /**
- * Returns the changes to the group's memory: when to try a promotion or hand-over again, and how many promotions were
- * tried. `decide` resets `promotionsTried` to 0 when there is a master.
+ * Returns the changes to the group's memory: the retry times and `promotionsTried`. That number counts failed `promote`
+ * actions, and `sentinel-failover` actions that were not refused. `decide` resets it to 0 when there is a master.
  */
 function remember(
   urgent: readonly Action[],

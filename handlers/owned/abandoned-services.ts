@@ -158,9 +158,9 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   async function giveBack(service: Service): Promise<void> {
     const { namespace = "", name = "", labels = {} } = service.metadata ?? {};
     const record = recordOf(service);
-    const owner = record === undefined ? undefined : deploymentOf(record.pod);
-    if (record === undefined || owner === undefined) return;
-    const deployment = await kube.get<Deployment>(PATH.deployments(namespace, owner));
+    const deploymentName = record === undefined ? undefined : deploymentOf(record.pod);
+    if (record === undefined || deploymentName === undefined) return;
+    const deployment = await kube.get<Deployment>(PATH.deployments(namespace, deploymentName));
     const selector = selectorBack(service, deployment);
     if (selector === undefined) return;
     const labelSelector = selectorText({ matchLabels: selector });
@@ -180,7 +180,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     options.reporter.report({
       reason: REASON.ServiceGivenBack,
       message:
-        `the group ${labels[LABEL.cluster]} has no pods any more, and Deployment ${owner} runs without redis-ha. ` +
+        `the group ${labels[LABEL.cluster]} has no pods any more, and Deployment ${deploymentName} runs without redis-ha. ` +
         `Service ${name} now selects ${labelSelector} and leads to ${pods}. Data that only the last master ${record.pod} had is lost.`,
       namespace,
       ...(labels[LABEL.cluster] === undefined ? {} : { cluster: labels[LABEL.cluster] }),

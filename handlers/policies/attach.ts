@@ -4,7 +4,7 @@ import {
   addressOf,
   livingMajority,
   livingSentinels,
-  mayBeReplaced,
+  masterMayBeChanging,
   memberAt,
   ownRedis,
   type RedisMember,
@@ -59,7 +59,7 @@ function apartForMs(sentinel: SentinelFact | undefined, master: Address): number
 }
 
 function mayFollowNewerMaster(facts: GroupFacts, { redis }: RedisMember): boolean {
-  if (!mayBeReplaced(facts)) return false;
+  if (!masterMayBeChanging(facts)) return false;
   const followed = redis.master && memberAt(facts, redis.master)?.redis;
   if (redis.linkUp || followed === undefined) return redis.linkUp;
   return followed.state === "up" ? followed.role === "master" : followed.state !== "refused";
@@ -126,7 +126,7 @@ function nextMinReplicas(
   const inSync = redisUp(facts).filter(({ redis }) => follows(redis, master) && redis.linkUp);
   if (wanted > current) return inSync.length >= wanted ? wanted : current;
   // Never lower the value during a possible failover, because pods behind a partition may look deleted.
-  if (wanted === current || mayBeReplaced(facts)) return current;
+  if (wanted === current || masterMayBeChanging(facts)) return current;
   if (facts.at - (smallerSince ?? facts.at) >= ROLL_OUT.replacedMs) return wanted;
   // The group shrank only recently. For now, do not lower the value below the number of remaining replicas.
   const staying = redisMembers(facts).filter((member) => staysReplica(member, master));

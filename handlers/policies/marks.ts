@@ -1,4 +1,4 @@
-/** Updates the role label, readiness gate and deletion cost of the pods. Changes nothing in Redis. */
+/** Plans updates to the role label, readiness gate and deletion cost of the pods. Plans no change in Redis. */
 import type { MemberFact } from "../../model/facts.ts";
 import { redisMembers, sameAddress } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";

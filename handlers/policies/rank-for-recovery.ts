@@ -53,12 +53,12 @@ export const unloadedFilesMessage = (pod: string): string =>
  * Sorts the servers, freshest data first (ADR 0013). `grade` lists the criteria in order; a higher value is better. The
  * first criterion that differs decides. If none differs, the pod name decides.
  */
-export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRecord | undefined): RedisMember[] {
+export function rankForRecovery(servers: readonly RedisMember[], record: MasterRecord | undefined): RedisMember[] {
   const hasLastData = (one: RedisMember): boolean =>
-    record !== undefined && isLastMaster(one, record) && !isFromBefore(one, record);
-  const snapshot = record && nodes.find((one) => hasLastData(one) && comparable(one, record));
-  const hasSnapshotId = ({ redis }: RedisMember): boolean => redis.replid !== "" && redis.replid === snapshot?.redis.replid;
-  const behind = (one: RedisMember): readonly RedisMember[] => nodes.filter((other) => isAheadOf(one, other));
+    record !== undefined && isLastMaster(one, record) && !predatesPromotion(one, record);
+  const lastMaster = record && servers.find((one) => hasLastData(one) && comparable(one, record));
+  const hasLastMasterId = ({ redis }: RedisMember): boolean => redis.replid !== "" && redis.replid === lastMaster?.redis.replid;
+  const serversBehind = (one: RedisMember): readonly RedisMember[] => servers.filter((other) => isAheadOf(one, other));
   const grade = (one: RedisMember): readonly number[] => [
     // Prefer a server that has keys.
     one.redis.keys > 0 ? 1 : 0,
@@ -68,20 +68,20 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
     // be compared.
     record !== undefined && isLastMaster(one, record) && !comparable(one, record) ? 1 : 0,
     offsetInHistory(one, record),
-    // Among the servers with the restarted last master's replication ID, prefer the higher offset. A replica can win
-    // here: it may have saved at shutdown, while the master was killed and has an older snapshot.
-    hasSnapshotId(one) ? one.redis.offset : 0,
+    // The last master may have restarted from a snapshot. Among the servers that share its replication ID, prefer the
+    // higher offset. A replica can win: it may have saved at shutdown, while the master was killed without saving.
+    hasLastMasterId(one) ? one.redis.offset : 0,
     // Prefer the last master, unless its snapshot is from before its promotion.
     hasLastData(one) ? 1 : 0,
     // Prefer the newest data file. If A is ahead of B by offset, A's files count as at least as new as B's.
-    Math.max(fileTime(one), ...behind(one).map(fileTime)),
+    Math.max(fileTime(one), ...serversBehind(one).map(fileTime)),
     // Prefer the server that is ahead of more servers by offset.
-    behind(one).length,
+    serversBehind(one).length,
     one.redis.keys,
     // Prefer a pod that is not being deleted.
     one.member.pod.terminating ? 0 : 1,
   ];
-  return [...nodes].sort((a, b) => {
+  return [...servers].sort((a, b) => {
     const left = grade(a);
     const right = grade(b);
     for (let index = 0; index < left.length; index += 1) {
@@ -93,9 +93,9 @@ export function rankForRecovery(nodes: readonly RedisMember[], record: MasterRec
 }
 
 /**
- * Whether the server's data can be compared with the last master's data. This is true if the server has the recorded
- * replication ID, because the offsets then decide. It is also true for a snapshot with another ID, which predates the
- * last master's promotion. It is false for data from an append-only file, which stores no replication ID.
+ * Whether the server's data can be compared with the last master's data. With the recorded replication ID, the offsets
+ * decide. A snapshot with another ID counts as older, because the promotion created the recorded ID and later data
+ * carries it. An append-only file stores no ID, so its data cannot be compared.
  */
 function comparable(one: RedisMember, record: MasterRecord): boolean {
   return ofHistory(one, record) || one.redis.report?.appendonly === false;
@@ -105,7 +105,7 @@ function comparable(one: RedisMember, record: MasterRecord): boolean {
  * Whether this server has a snapshot from before the last master was promoted. An earlier master, or one of its
  * replicas, may have saved newer data.
  */
-export function isFromBefore(one: RedisMember, record: MasterRecord): boolean {
+export function predatesPromotion(one: RedisMember, record: MasterRecord): boolean {
   return (record.replid ?? "") !== "" && one.redis.report?.appendonly === false && !ofHistory(one, record);
 }
 
@@ -139,8 +139,8 @@ export function whyChosen(chosen: RedisMember, record: MasterRecord | undefined)
 }
 
 /**
- * Whether an unreachable server may still have keys in memory. Returns false for a terminating pod, so that redis-ha
- * does not wait for that pod.
+ * Whether an unreachable server had keys when it last answered, and may still have them in memory. Returns false for a
+ * terminating pod, so that redis-ha does not wait for that pod.
  */
 export const mayHoldKeys = ({ pod, redis }: MemberFact): boolean =>
   !pod.terminating &&

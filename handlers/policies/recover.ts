@@ -34,11 +34,11 @@ import { toChoose } from "./promote-on-request.ts";
 import {
   fileTime,
   hasUnloadedFiles,
-  isFromBefore,
   isFurther,
   isLastMaster,
   isLateWithKeys,
   mayHoldKeys,
+  predatesPromotion,
   rankForRecovery,
   unlessReplaced,
   unloadedFilesMessage,
@@ -101,7 +101,7 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
   const missing = redisMembers(facts).filter((member) => !member.pod.orphan && !up.some((one) => one.member === member));
   const lasts = up.filter((one) => isLastMaster(one, record));
   const newest = unlessReplaced(facts, record);
-  const last = lasts.find((one) => isLastMaster(one, newest) && one.redis.keys > 0 && !isFromBefore(one, record));
+  const last = lasts.find((one) => isLastMaster(one, newest) && one.redis.keys > 0 && !predatesPromotion(one, record));
   const volumeAbsent = record.volume !== undefined && lasts.length === 0;
   const best = rankForRecovery([...up, ...orphansWithMoreData(facts, up, newest)], newest)[0];
   if (best === undefined) return NOTHING;

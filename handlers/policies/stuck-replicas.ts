@@ -3,13 +3,13 @@
  * for the master's data. So if the master's node restarts, the replica notices that only after `repl-timeout` (60 s).
  */
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
-import { addressOf, mayBeReplaced, memberAt, type RedisMember, redisUp, sameAddress } from "../../model/members.ts";
+import { addressOf, masterMayBeChanging, memberAt, type RedisMember, redisUp, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import { REPLICATION } from "../../model/timing.ts";
 
 /**
- * Returns the replicas that must reconnect. Also returns `unlistedSince` for the next round: the time since which each
- * other waiting replica has been missing from the master's INFO.
+ * Returns the replicas that must reconnect, and `unlistedSince` for the next round. That map holds the waiting replicas
+ * that do not count as stuck yet. Each value is the time when the replica was first missing from the master's INFO.
  */
 export function stuckReplicas(
   facts: GroupFacts,
@@ -28,14 +28,14 @@ export function stuckReplicas(
 
 /**
  * Returns the master's replicas whose link is down, and that are missing from the master's INFO. A master lists a
- * replica as soon as the replica has sent PSYNC.
+ * replica as soon as the replica has sent PSYNC. Returns no replicas while `masterMayBeChanging` is true.
  */
 function unlistedReplicas(facts: GroupFacts, master: RedisMember): RedisMember[] {
   const waiting = redisUp(facts).filter(
     ({ member, redis }) =>
       sameAddress(redis.master, addressOf(master.member)) && !redis.linkUp && !redis.loading && !member.pod.orphan,
   );
-  if (waiting.length === 0 || mayBeReplaced(facts)) return [];
+  if (waiting.length === 0 || masterMayBeChanging(facts)) return [];
   const listed = master.redis.replicas.map((address) => memberAt(facts, address));
   // If the master lists an unknown address, treat no replica as stuck. A waiting replica may be syncing under that
   // address, and a reconnect would interrupt its full sync.

@@ -5,9 +5,11 @@ export const TLS_ARGUMENT = "tls-process";
 
 /**
  * Node flags for the TLS process. They go into the environment, because a single executable takes no Node flags.
- * `--expose-gc` is for certs/garbage.ts. The heap limit is high, so that watchdog.ts kills the process before Node runs
- * out of heap. A crash would be blamed on the namespace being served, even if another namespace filled the heap.
+ * `--expose-gc` is for certs/garbage.ts.
  */
+// The heap limit is high, so that the watchdog kills the process before Node crashes. After a crash, the handlers
+// suspend the namespace that was being served, even if another one filled the heap. After a kill for total memory use,
+// they suspend no namespace.
 export const NODE_OPTIONS = "--expose-gc --max-semi-space-size=1 --max-old-space-size=4096";
 
 /** Returns the arguments that start the TLS process, whether from a single executable, a bundle or the sources. */

@@ -9,13 +9,13 @@ export interface Usage {
   readonly cpuMs: number;
   /** resident memory, in bytes */
   readonly rss: number;
-  /** whether the TLS process uses more private memory than the handlers leave free in the container (see OWN_BYTES) */
+  /** whether the private memory (RssAnon) of the TLS process exceeds the limit that `usageReader` calculates */
   readonly isOverLimit: boolean;
 }
 
 const MIB = 1024 * 1024;
 /** The memory limit of the TLS process is clamped to this range. Pages shared with the handlers do not count. */
-const OWN_BYTES = { least: 48 * MIB, most: 2048 * MIB } as const;
+const LIMIT_BYTES = { least: 48 * MIB, most: 2048 * MIB } as const;
 /** The unit of the CPU times in /proc, in ms (USER_HZ). */
 const TICK_MS = 10;
 
@@ -29,7 +29,7 @@ export function usageReader(pid: number | undefined): () => Usage {
       const bytes = (pattern: RegExp): number => 1024 * Number(pattern.exec(status)?.[1] ?? 0);
       // The TLS process may use the container's memory minus the handlers' RSS. This leaves a safety margin, because
       // that RSS includes about 50 MiB of shared pages that the kernel can reclaim.
-      const limit = Math.min(OWN_BYTES.most, Math.max(OWN_BYTES.least, container - process.memoryUsage.rss()));
+      const limit = Math.min(LIMIT_BYTES.most, Math.max(LIMIT_BYTES.least, container - process.memoryUsage.rss()));
       const cpuMs = (Number(user) + Number(system)) * TICK_MS;
       return { cpuMs, rss: bytes(/^VmRSS:\s+(\d+)/m), isOverLimit: bytes(/^RssAnon:\s+(\d+)/m) > limit };
     } catch {

@@ -2,7 +2,7 @@
  * Time limits for a planned change of master (ADR 0005, ADR 0068): within the group (hand-over), from a plain Redis
  * (adoption), or back to it (release). A hand-over waits for these events in order, at most about 45 s in total:
  * 1. kube-proxy is idle: `PROXIES.waitMs`, 5 s (routing.ts). Writes are paused only after this wait.
- * 2. A replica catches up (`equalMs`, 1.5 s) and is promoted: `promoteWithinMs`, 4 s for both.
+ * 2. A replica catches up (`catchUpMs`, 1.5 s) and is promoted: `promoteWithinMs`, 4 s for both.
  * 3. The sentinels accept the new master: `FAILOVER.agreeMs`, 0.6 s (failover.ts).
  * 4. The old master is demoted: `demoteMs.handover`, 1 s.
  * 5. The Service is patched: `ROUTING.patchMs`, 31 s (routing.ts).
@@ -18,10 +18,12 @@ export const TRANSFER = {
    */
   pauseMs: 10_000,
   /** How long a replica may take to reach the offset of the paused master. On a healthy link it takes under 1 ms. */
-  equalMs: 1500,
+  catchUpMs: 1500,
   /**
-   * The time limit from the first pause of writes until the promotion begins. If redis-ha promotes the replica itself,
-   * the promotion must also end within this limit. The first pause (`firstPause`) lasts at most this long.
+   * One deadline, counted from the first pause of writes, applies to three things:
+   * - The promotion must begin by then.
+   * - The promotion must also end by then, if redis-ha promotes the replica itself.
+   * - The first pause (`firstPause`) expires by then, unless redis-ha extends it.
    */
   promoteWithinMs: 4000,
   /** Time limits for the answer to SENTINEL FAILOVER, and for the promotion. An idle Sentinel promotes in 290 ms. */
@@ -59,9 +61,9 @@ export const TRANSFER = {
    */
   fenceOffsetsMs: 600,
   /**
-   * The retry interval for unpausing the old master after a failed change of master. Before each attempt, redis-ha asks
-   * the sentinels who the master is. If their answers take longer than `resumeMs`, the first answers may be stale, so
-   * redis-ha asks again.
+   * After a failed change of master, redis-ha unpauses the old master unless it was replaced. This value has two uses:
+   * - It is the interval between attempts to unpause.
+   * - It is the maximum age of the sentinels' answers about the master. If they are older, redis-ha asks once more.
    */
   resumeMs: 100,
 } as const;

@@ -2,7 +2,7 @@
 import type { Level } from "../../model/reasons.ts";
 import { absolute, clock } from "../model/format.ts";
 import { spaced } from "../model/words.ts";
-import type { GroupDetail, NewsItem, Replica } from "../wire.ts";
+import type { GroupDetail, NewsItem, ServingPod } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";
 import { glyph } from "./glyphs.ts";
 
@@ -11,7 +11,7 @@ const SHOWN = 60;
 export const newsOf = (group: GroupDetail, news: readonly NewsItem[]): NewsItem[] =>
   news.filter(({ namespace, cluster }) => namespace === group.namespace && cluster === group.cluster);
 
-export function newsView(items: readonly NewsItem[], replica: Replica | undefined): Piece {
+export function newsView(items: readonly NewsItem[], replica: ServingPod | undefined): Piece {
   const since = replica === undefined ? "" : ` since it started, ${absolute(replica.startedAt)}`;
   return h(
     "section",

@@ -2,7 +2,7 @@
  * Decides whether the page is up to date, from the state of the connection and from when a group was last read. In this
  * file, "replica" means the pod of redis-ha that serves the page. Pure.
  */
-import type { GroupRow, Replica } from "../wire.ts";
+import type { GroupRow, ServingPod } from "../wire.ts";
 import { TICK_MS } from "../wire.ts";
 import { clock } from "./format.ts";
 
@@ -31,7 +31,7 @@ export const isLive = ({ state, heardAt }: Connection, now: number): boolean =>
  * The warning at the top of the page; undefined if the page is up to date. The text contains no relative time such as
  * "5 s ago", because screen readers would announce every update.
  */
-export function bannerOf(connection: Connection, replica: Replica | undefined, now: number): Banner | undefined {
+export function bannerOf(connection: Connection, replica: ServingPod | undefined, now: number): Banner | undefined {
   const { heardAt } = connection;
   if (connection.state === "full") {
     return { tone: "warn", text: "Too many browsers are connected to this replica of redis-ha. Trying again." };
@@ -61,7 +61,7 @@ export function staleBanner({ staleSince }: GroupRow): Banner | undefined {
 }
 
 /** Describes which replica serves the page, and whether that replica is the leader. */
-export function replicaText({ pod, leads, leader, version }: Replica): { short: string; long: string } {
+export function replicaText({ pod, leads, leader, version }: ServingPod): { short: string; long: string } {
   if (leads)
     return { short: "leads", long: `${pod} answers, version ${version}. It leads: only the leader changes Redis and Sentinel.` };
   const other = leader === undefined || leader === pod ? "the leader is not known" : `${leader} does`;

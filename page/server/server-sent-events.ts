@@ -9,13 +9,13 @@ import { steadyNow } from "../../model/clock.ts";
 import { memoizeByVersion } from "../../model/derived.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { withoutInvisible } from "../../model/invisible.ts";
-import { MESSAGE, type Replica, TICK_MS } from "../wire.ts";
+import { MESSAGE, type ServingPod, TICK_MS } from "../wire.ts";
 import type { News } from "./news.ts";
 import { detailOf, rowOf } from "./summary.ts";
 
 /** The data of the page. */
 export interface PageSource {
-  readonly replica: () => Replica;
+  readonly replica: () => ServingPod;
   readonly groups: () => readonly GroupView[];
   readonly news: News;
   /**

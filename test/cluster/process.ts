@@ -6,7 +6,7 @@ export type RunOptions = {
   input?: string;
   env?: NodeJS.ProcessEnv;
   cwd?: string;
-  /** after this time the command is killed and the call fails */
+  /** after this time the command is killed; `run` then throws an error, unless `allowFailure` is set */
   timeoutMs?: number;
   /** the command's output is also appended to this file, and error messages contain the file's path */
   log?: string;
@@ -17,8 +17,8 @@ export type RunOptions = {
 export type RunResult = { stdout: string; stderr: string; code: number };
 
 /**
- * Runs a command until it exits, and returns its output. If the command fails, throws an error that contains the last
- * lines of the output.
+ * Runs a command until it exits, and returns its output. If the command fails and `allowFailure` is not set, throws an
+ * error that contains the last lines of the output.
  */
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const result = await new Promise<RunResult>((resolve, reject) => {

@@ -27,7 +27,7 @@ function always(check: (plan: Plan, given: GroupFacts, before: Memory) => void):
   );
 }
 
-/** The pods that an action changes in Redis, Sentinel or Kubernetes. Omits the `voters` of `sentinel-failover`. */
+/** The pods that an action changes in Redis, Sentinel or Kubernetes, including the `voters` of `sentinel-failover`. */
 function touched(action: Action): readonly { readonly uid: string }[] {
   const pods = (members: readonly MemberFact[]) => members.map(({ pod }) => pod);
   switch (action.kind) {
@@ -53,7 +53,7 @@ function touched(action: Action): readonly { readonly uid: string }[] {
   }
 }
 
-/** Returns the facts of a member's Redis. Returns undefined if no server answers, or if it may be another pod's. */
+/** Returns the facts of a member's Redis, or undefined if it is not up or another pod may have taken over its IP. */
 const up = (member: MemberFact | undefined): RedisUp | undefined => {
   const redis = member?.redis;
   if (member === undefined || redis?.state !== "up") return undefined;
@@ -219,8 +219,8 @@ describe("no facts lead to a plan that", () => {
       for (const action of plan.actions) {
         if (action.kind !== "promote" || action.cause === "person" || action.cause === "bootstrap") continue;
         const promoted = action.candidates.every((member) => up(member)?.role === "master");
-        // `announcesOnly`: the server is already a master, and the action only tells the sentinels. The old master must
-        // still be proven dead.
+        // If the candidate is already a master, a `byMonitor` action only tells the sentinels about it. Such an action
+        // needs no votes, but the check below for a silent old master still applies.
         const announcesOnly = action.byMonitor === true && promoted;
         // Any other failover may skip the votes only if Sentinel has already promoted the candidate. A Sentinel event
         // (`hint`) must have announced that promotion.

@@ -29,7 +29,7 @@ export async function makeTlsSecret(k8s: K8s, namespace: string, authority: PemP
   });
 }
 
-/** Replaces the certificate; the CA can be a new one. */
+/** Writes a new certificate and key into the Secret. `authority` signs the certificate and becomes the Secret's CA. */
 export async function renewTlsSecret(k8s: K8s, namespace: string, authority: PemPair): Promise<void> {
   await k8s.kube.mergePatch(PATH.secrets(namespace, TLS_SECRET), { stringData: await filesOf(namespace, authority) });
 }

@@ -152,8 +152,8 @@ export class Following {
     const { world } = server.proc;
     this.#heardAt = world.now;
     if (message.refused !== undefined) {
-      // Retry quickly only after MASTERDOWN ("stale") in a group with a password. Otherwise wait for `cron`. Without a
-      // password, a real replica already fails at the PING before PSYNC, and waits for replicationCron.
+      // Hang up and wait for `cron` if the refusal is not MASTERDOWN ("stale"), or if the group has no password.
+      // Without a password, a real replica already fails at the PING before PSYNC, and waits for replicationCron.
       if (message.refused === "no" || server.password === undefined) this.#hangUp();
       else this.#refusedSync();
       return;

@@ -68,7 +68,7 @@ describe("LEADERSHIP", () => {
 });
 
 describe("TRANSFER", () => {
-  const { pauseMs, equalMs, promoteWithinMs, bySentinelMs, answerMs, demoteMs, giveBackMs } = TRANSFER;
+  const { pauseMs, catchUpMs, promoteWithinMs, bySentinelMs, answerMs, demoteMs, giveBackMs } = TRANSFER;
 
   // The worst case: the promotion starts at the last allowed moment, and its reply takes the whole timeout.
   const promotedMs = promoteWithinMs + CONNECTION.answerMs;
@@ -85,7 +85,7 @@ describe("TRANSFER", () => {
   });
 
   test("the replicas may take their full time to become equal, and the sentinels theirs to vote", () => {
-    expect(equalMs + FAILOVER.voteMs).toBeLessThan(promoteWithinMs);
+    expect(catchUpMs + FAILOVER.voteMs).toBeLessThan(promoteWithinMs);
   });
 
   test("the pause of a fence lasts while the offsets are read and the server is demoted", () => {

@@ -15,7 +15,7 @@ const chunked =
 const whole = (body: string | Buffer): readonly (string | Buffer)[] => [head(Buffer.byteLength(body)), body];
 
 /**
- * Cases with an incomplete request. The server waits REQUEST_MS for the rest of a body, and IDLE_MS for a first request
+ * Cases with an incomplete request. The server waits BODY_MS for the rest of a body, and IDLE_MS for a first request
  * (webhook/server.ts). Then it answers 408.
  */
 export const UNFINISHED: ReadonlySet<string> = new Set(["truncated", "slow", "nothing at all"]);
