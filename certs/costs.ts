@@ -5,7 +5,7 @@
 import { countValues, type Value, valuesOf } from "./der.ts";
 import { ALLOWED_KEYS, hasExplicitCurve } from "./keys.ts";
 
-const MOST = {
+const MAX = {
   /** ASN.1 values in a certificate. A usual certificate has about 100, and one more for each DNS name. */
   values: 512,
   /** bytes of each field except the extensions, such as the issuer's name */
@@ -56,22 +56,22 @@ export const isDerCertificate = (der: Buffer): boolean => partsOf(der) !== undef
 export function whyCostly(all: readonly Buffer[]): string | undefined {
   if (all.some(hasExplicitCurve)) return `a certificate with explicit curve parameters; use ${ALLOWED_KEYS}`;
   const parts = all.flatMap((der) => partsOf(der) ?? []);
-  if (parts.some(({ der }) => countValues(der, MOST.values) > MOST.values))
-    return `a certificate with more than ${MOST.values} values; use fewer names and extensions`;
-  if (parts.some(({ fields }) => fields.some(({ content }) => content.length > MOST.fieldBytes)))
-    return `a certificate whose issuer, subject or key has more than ${MOST.fieldBytes} bytes`;
+  if (parts.some(({ der }) => countValues(der, MAX.values) > MAX.values))
+    return `a certificate with more than ${MAX.values} values; use fewer names and extensions`;
+  if (parts.some(({ fields }) => fields.some(({ content }) => content.length > MAX.fieldBytes)))
+    return `a certificate whose issuer, subject or key has more than ${MAX.fieldBytes} bytes`;
   const extensions = (wanted: string): Buffer[] =>
     parts.flatMap((one) => one.extensions).flatMap(({ oid, bytes }) => (oid === wanted ? bytes : []));
-  if (extensions(OID.crlPoints).some((bytes) => countValues(bytes, MOST.crlValues) > MOST.crlValues))
+  if (extensions(OID.crlPoints).some((bytes) => countValues(bytes, MAX.crlValues) > MAX.crlValues))
     return "a certificate with too many CRL distribution points";
   if (!extensions(OID.crlPoints).every(hasOnlyFullNames)) return "a CRL distribution point without a full name, such as a URL";
-  const hasTooManyConstraints = Buffer.concat(extensions(OID.nameConstraints)).length > MOST.constraintBytes;
-  return hasTooManyConstraints ? `more than ${MOST.constraintBytes} bytes of name constraints` : undefined;
+  const hasTooManyConstraints = Buffer.concat(extensions(OID.nameConstraints)).length > MAX.constraintBytes;
+  return hasTooManyConstraints ? `more than ${MAX.constraintBytes} bytes of name constraints` : undefined;
 }
 
 /** An upper estimate of OpenSSL's memory for these certificates, in bytes. They must have passed `whyCostly`. */
 export const memoryOf = (all: readonly Buffer[]): number =>
-  Math.ceil(all.reduce((sum, der) => sum + MEMORY.perByte * der.length + MEMORY.perValue * countValues(der, MOST.values), 0));
+  Math.ceil(all.reduce((sum, der) => sum + MEMORY.perByte * der.length + MEMORY.perValue * countValues(der, MAX.values), 0));
 
 /** Estimates OpenSSL's memory in bytes from the length of a PEM text. This is less accurate than `memoryOf`. */
 export const memoryOfPem = (characters: number): number => MEMORY.perCharacter * characters;

@@ -37,7 +37,7 @@ export interface InspectedCertificate {
 }
 
 /** Error messages truncate a certificate's subjectAltName to this many characters. */
-const LONGEST_NAMES = 768;
+const MAX_ALT_NAMES_LENGTH = 768;
 /** The maximum number of certificates in one file. About 50 typical certificates fit into the size limit MAX_KIB. */
 const MAX_BLOCKS = 64;
 /**
@@ -99,7 +99,7 @@ export function inspectGroupCertificate(
     problems.push(`has a certificate that no CA in its ${TLS_FILES.authority} signed`);
   if (!names.some((name) => isFor(leaf, name)))
     problems.push(
-      `has a certificate for ${short(leaf.subjectAltName ?? "no name", LONGEST_NAMES)}, but not for ${names[0] ?? "?"}`,
+      `has a certificate for ${short(leaf.subjectAltName ?? "no name", MAX_ALT_NAMES_LENGTH)}, but not for ${names[0] ?? "?"}`,
     );
   if (problems.length > 0) return unusable(problems, authorities);
   const until = leaf.validToDate.getTime();

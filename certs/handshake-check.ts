@@ -22,7 +22,7 @@ const MESSAGE = {
   finished: 20,
   compressed: 25,
 } as const;
-const MOST = {
+const MAX = {
   /**
    * The maximum size of a record, a ClientHello or a Certificate message. This is enough for every accepted certificate
    * chain, which has at most 24 KiB as DER (see MAX_KIB in costs.ts).
@@ -69,7 +69,7 @@ export class HandshakeCheck {
     queue.add(bytes);
     while (!this.#isComplete() && queue.bytes.length >= RECORD.header) {
       const [type, length] = [queue.bytes.readUInt8(0), RECORD.header + queue.bytes.readUInt16BE(3)];
-      if (type < RECORD.changeCipherSpec || type > RECORD.encrypted || length > MOST.bytes) throw new Error("this is not TLS");
+      if (type < RECORD.changeCipherSpec || type > RECORD.encrypted || length > MAX.bytes) throw new Error("this is not TLS");
       if (queue.bytes.length < length) return;
       const record = queue.take(length);
       this.#readRecord(record.subarray(0, RECORD.header), record.subarray(RECORD.header));
@@ -92,7 +92,7 @@ export class HandshakeCheck {
    */
   #readRecord(header: Buffer, body: Buffer): void {
     this.#recordCount += 1;
-    if (this.#recordCount > MOST.records) throw new Error(`it has more than ${MOST.records} records`);
+    if (this.#recordCount > MAX.records) throw new Error(`it has more than ${MAX.records} records`);
     const isEncrypted = header[0] === RECORD.encrypted;
     const { type, content } = isEncrypted ? this.keys.decrypt(header, body) : { type: header[0], content: body };
     if (type !== RECORD.handshake) return;
@@ -101,7 +101,7 @@ export class HandshakeCheck {
     while (!this.#isComplete() && queue.bytes.length >= MESSAGE.header) {
       const [kind, length] = [queue.bytes.readUInt8(0), MESSAGE.header + queue.bytes.readUIntBE(1, 3)];
       // A ClientHello also gets the larger limit, because its session ticket can contain the client's certificate.
-      const most = kind === MESSAGE.certificate || kind === MESSAGE.clientHello ? MOST.bytes : MOST.otherBytes;
+      const most = kind === MESSAGE.certificate || kind === MESSAGE.clientHello ? MAX.bytes : MAX.otherBytes;
       if (length > most) throw new Error(`a message has more than ${most} bytes`);
       if (queue.bytes.length < length) return;
       this.#readMessage(kind, queue.take(length).subarray(MESSAGE.header), isEncrypted);

@@ -5,10 +5,10 @@
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 
 /** The maximum modulus length and exponent of an RSA key, and the maximum DER size of a key of any type. */
-const MOST = { bits: 4096, exponent: 2n ** 32n, publicBytes: 640, privateBytes: 2500 } as const;
+const MAX = { bits: 4096, exponent: 2n ** 32n, publicBytes: 640, privateBytes: 2500 } as const;
 
 /** The allowed keys, for messages. */
-export const ALLOWED_KEYS = `an EC key with a named curve, or an RSA key of at most ${MOST.bits} bits`;
+export const ALLOWED_KEYS = `an EC key with a named curve, or an RSA key of at most ${MAX.bits} bits`;
 
 const KEY_BLOCK = /-----BEGIN ((?:[A-Z]+ )?PRIVATE KEY)-----([A-Za-z0-9+/=\s]+)-----END \1-----/;
 /**
@@ -44,7 +44,7 @@ export function readPrivateKey(pem: string): KeyObject | "missing" | "damaged" |
   if (der.length === 0) return pem.includes("PRIVATE KEY-") ? "damaged" : "missing";
   if (!isSequence(der)) return "damaged";
   const [type] = FORMS.find(([, start]) => start.test(der.toString("hex", 0, 32))) ?? [];
-  if (type === undefined || der.length > MOST.privateBytes || hasExplicitCurve(der)) return "costly";
+  if (type === undefined || der.length > MAX.privateBytes || hasExplicitCurve(der)) return "costly";
   try {
     const key = createPrivateKey({ key: der, format: "der", type });
     if (isKeyRefused(key)) return "costly";
@@ -69,12 +69,12 @@ export function isKeyRefused(source: KeyObject | X509Certificate): boolean {
   try {
     const key = source instanceof X509Certificate ? source.publicKey : createPublicKey(source);
     // Check the size first: `asymmetricKeyDetails` is slow for a key with a very long exponent.
-    if (key.export({ type: "spki", format: "der" }).length > MOST.publicBytes) return true;
+    if (key.export({ type: "spki", format: "der" }).length > MAX.publicBytes) return true;
     const { asymmetricKeyType: type, asymmetricKeyDetails = {} } = key;
     const { modulusLength = 0, publicExponent = 0n, namedCurve = "" } = asymmetricKeyDetails;
     if (type === "ec") return !/^(prime|secp|brainpool)/.test(namedCurve);
     if (type !== "rsa" && type !== "rsa-pss") return type !== "ed25519" && type !== "ed448";
-    return modulusLength > MOST.bits || publicExponent > MOST.exponent;
+    return modulusLength > MAX.bits || publicExponent > MAX.exponent;
   } catch {
     return true;
   }

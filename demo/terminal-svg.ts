@@ -9,7 +9,7 @@ export interface Printed {
 }
 
 const PX = { font: 13, column: 7.9, row: 17, margin: 16 };
-const LONGEST_PAUSE_MS = 700;
+const MAX_PAUSE_MS = 700;
 /** Each CSS class is named after its ANSI colour code. A viewer without animations shows all lines at once. */
 const STYLE = `text{font:${PX.font}px ui-monospace,Menlo,Consolas,"DejaVu Sans Mono",monospace;fill:#d0d7de;white-space:pre}
 .c1{font-weight:bold;fill:#fff}.c2{fill:#9198a1}.c31{fill:#ff7b72}.c32{fill:#56d364}
@@ -27,7 +27,7 @@ export function terminalSvg(title: string, lines: readonly Printed[]): string {
   const [width, height] = [columns * PX.column, lines.length * PX.row].map((size) => Math.ceil(size) + 2 * PX.margin);
   let delayMs = 0;
   const rows = lines.map(({ ms, text }, row) => {
-    delayMs += Math.round(Math.min(LONGEST_PAUSE_MS, ms - (lines[row - 1]?.ms ?? ms)));
+    delayMs += Math.round(Math.min(MAX_PAUSE_MS, ms - (lines[row - 1]?.ms ?? ms)));
     const y = PX.margin + PX.font + row * PX.row;
     return `<text x="${PX.margin}" y="${y}" style="animation-delay:${delayMs}ms">${spans(text)}</text>`;
   });

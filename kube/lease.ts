@@ -61,7 +61,7 @@ export interface ObservedLease {
 export type LeaseStep = { kind: "create" } | { kind: "take" } | { kind: "renew" } | { kind: "wait"; ms: number };
 
 /** Caps the duration read from the Lease. redis-ha writes a few seconds, but a compromised pod can write years. */
-const LONGEST_LEASE_MS = 60_000;
+const MAX_LEASE_MS = 60_000;
 /** `leaseTransitions` is an int32, so the count wraps to 0 here. Otherwise the API server would refuse the write. */
 const TOO_MANY_TRANSITIONS = 2 ** 31;
 
@@ -77,7 +77,7 @@ export function nextStep(
   const { holderIdentity, leaseDurationSeconds } = observed.lease.spec ?? {};
   if (holderIdentity === identity) return { kind: "renew" };
   if (!holderIdentity || isEarlierProcess(holderIdentity)) return { kind: "take" };
-  const durationMs = leaseDurationSeconds ? Math.min(leaseDurationSeconds * 1000, LONGEST_LEASE_MS) : defaultLeaseMs;
+  const durationMs = leaseDurationSeconds ? Math.min(leaseDurationSeconds * 1000, MAX_LEASE_MS) : defaultLeaseMs;
   const leftMs = observed.seenAt + durationMs - nowMs;
   return leftMs <= 0 ? { kind: "take" } : { kind: "wait", ms: leftMs };
 }

@@ -9,7 +9,7 @@ import type { KubeObject } from "./types.ts";
 const MAX_CHARACTERS = 32_768;
 
 /** Longer strings are emptied, except in annotations. The strings that redis-ha uses are all shorter. */
-const LONGEST_TEXT = 4096;
+const MAX_TEXT_LENGTH = 4096;
 /**
  * The maximum number of JSON values that an object keeps. The object's status is counted separately. A typical object
  * has a few hundred values.
@@ -42,7 +42,7 @@ function shorten(object: object): void {
   let remaining = MAX_VALUES;
   const walk = (parent: Record<string, unknown>): void => {
     for (const [key, value] of Object.entries(parent)) {
-      if (typeof value === "string" && value.length > LONGEST_TEXT) parent[key] = "";
+      if (typeof value === "string" && value.length > MAX_TEXT_LENGTH) parent[key] = "";
       if (typeof value !== "object" || value === null) continue;
       // Give the status its own limit. Otherwise a pod with many labels could use up MAX_VALUES and lose its status.
       // redis-ha needs the status to see whether the pod has ended.

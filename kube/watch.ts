@@ -5,7 +5,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { LONGEST_NAME } from "../model/names.ts";
+import { MAX_NAME_LENGTH } from "../model/names.ts";
 import { logFault } from "../report/log.ts";
 import { type Query, queryString } from "./client.ts";
 import { isGone, KubeError } from "./error.ts";
@@ -42,7 +42,7 @@ const HEALTHY_MS = 5000;
  * PodDisruptionBudget. Long names could exhaust memory, because copies of names are kept outside the memory budget.
  */
 const hasUnsafeName = ({ metadata: { name = "" } = {} }: KubeObject): boolean =>
-  name.length > LONGEST_NAME || /[^ -~]/.test(name);
+  name.length > MAX_NAME_LENGTH || /[^ -~]/.test(name);
 
 /** Starts the watch at once. */
 export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): ObjectWatch<T> {

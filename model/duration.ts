@@ -6,11 +6,11 @@
 const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const;
 
 /** The longest duration that a setting accepts. A longer duration probably has the wrong unit. */
-export const LONGEST_MS = 24 * UNIT_MS.h;
+export const MAX_DURATION_MS = 24 * UNIT_MS.h;
 
 /**
- * Returns a duration in ms; undefined if the text is not a duration, or exceeds LONGEST_MS. Fractions, signs, spaces
- * and sums (`1m30s`) are not accepted, so that a text has only one meaning.
+ * Returns a duration in ms; undefined if the text is not a duration, or exceeds MAX_DURATION_MS. Fractions, signs,
+ * spaces and sums (`1m30s`) are not accepted, so that a text has only one meaning.
  * @example parseDuration("2500ms") // 2500
  * @example parseDuration("5s")     // 5000
  * @example parseDuration("10", "s") // 10000
@@ -20,11 +20,12 @@ export function parseDuration(text: string, bareUnit: keyof typeof UNIT_MS = "ms
   if (match === null) return undefined;
   const unit = (match[2] ?? bareUnit) as keyof typeof UNIT_MS;
   const value = Number(match[1]) * UNIT_MS[unit];
-  return value <= LONGEST_MS ? value : undefined;
+  return value <= MAX_DURATION_MS ? value : undefined;
 }
 
 /**
  * Writes a duration in the largest unit that gives a whole number.
+ *
  * @example formatDuration(5000) // "5s"
  */
 export function formatDuration(ms: number): string {

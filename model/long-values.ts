@@ -58,22 +58,22 @@ function endOfString(text: string, start: number): number {
  * The maximum length of a key, in characters. The limit prevents hash collisions that slow down parsing: V8 hashes a
  * string of more than 16,383 characters only by its length.
  */
-const LONGEST_KEY = 16_000;
+const MAX_JSON_KEY_LENGTH = 16_000;
 const COLON = /\s*:/y;
 
-/** Whether the quoted string `text.slice(start, end)` is a key and is longer than LONGEST_KEY. */
+/** Whether the quoted string `text.slice(start, end)` is a key and is longer than MAX_JSON_KEY_LENGTH. */
 function isLongKey(text: string, start: number, end: number): boolean {
-  if (end - start <= LONGEST_KEY) return false;
+  if (end - start <= MAX_JSON_KEY_LENGTH) return false;
   COLON.lastIndex = end;
   return COLON.test(text);
 }
 
 /**
- * A fast pre-check for strings longer than LONGEST_KEY. Splits the text into windows of about half that length, and
- * looks for a window without an unescaped quote. Every overlong string contains at least one whole window.
+ * A fast pre-check for strings longer than MAX_JSON_KEY_LENGTH. Splits the text into windows of about half that length,
+ * and looks for a window without an unescaped quote. Every overlong string contains at least one whole window.
  */
 function mayHaveLongString(text: string): boolean {
-  const window = LONGEST_KEY / 2 - 2;
+  const window = MAX_JSON_KEY_LENGTH / 2 - 2;
   for (let start = 0; start + window <= text.length; start += window) {
     let quote = text.indexOf('"', start);
     while (quote > 0 && quote < start + window && text.charCodeAt(quote - 1) === BACKSLASH) quote = text.indexOf('"', quote + 1);
@@ -82,11 +82,11 @@ function mayHaveLongString(text: string): boolean {
   return false;
 }
 
-/** Replaces each key that is longer than LONGEST_KEY with an empty key. */
+/** Replaces each key that is longer than MAX_JSON_KEY_LENGTH with an empty key. */
 export function withoutLongKeys(text: string): string {
   if (!mayHaveLongString(text)) return text;
   let [done, from] = ["", 0];
-  for (let start = text.indexOf('"'); start >= 0 && start < text.length - LONGEST_KEY; ) {
+  for (let start = text.indexOf('"'); start >= 0 && start < text.length - MAX_JSON_KEY_LENGTH; ) {
     const end = endOfString(text, start) + 1;
     if (isLongKey(text, start, end)) [done, from] = [`${done}${text.slice(from, start)}""`, end];
     start = text.indexOf('"', end);

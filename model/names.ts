@@ -287,4 +287,4 @@ export const TLS_REPLICATION = "tls-replication";
 export const BOOT_REPORT_PARAMETER = "syslog-ident";
 
 /** The maximum length of a name in Kubernetes (a DNS subdomain). */
-export const LONGEST_NAME = 253;
+export const MAX_NAME_LENGTH = 253;

@@ -4,13 +4,13 @@
  * The maximum length of a message, in characters. Without a limit, a tenant could fill the log, the status, the page
  * and the Events with messages of a megabyte each.
  */
-const LONGEST = 4096;
+const MAX_LENGTH = 4096;
 
 /** Copies a text. In V8 a slice of a string keeps the whole original string in memory, and a copy does not. */
 export const copyOf = (text: string): string => Buffer.from(text).toString();
 
 /** Shortens a message to `longest` characters and an ellipsis. */
-export const short = (message: string, longest = LONGEST): string =>
+export const short = (message: string, longest = MAX_LENGTH): string =>
   message.length <= longest ? message : `${copyOf(message.slice(0, longest))}…`;
 
 /**

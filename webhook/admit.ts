@@ -1,5 +1,5 @@
 /** Answers one admission request. Pure, except for the context's random numbers and clock. */
-import { LONGEST_NAME } from "../model/names.ts";
+import { MAX_NAME_LENGTH } from "../model/names.ts";
 import { type InjectResult, injectPod } from "./inject/pod.ts";
 import type { InjectContext } from "./inject/view.ts";
 import { injectWorkload } from "./inject/workload.ts";
@@ -92,5 +92,5 @@ function subjectOf({ kind, namespace, name, object }: ReviewRequest): string {
   const shown = [name, asString(at(metadata, "name")), generated === undefined ? undefined : `${generated}…`].find(
     (text) => text !== undefined && text !== "",
   );
-  return `${kind.kind} ${namespace ?? ""}/${shown?.slice(0, LONGEST_NAME) ?? "?"}`;
+  return `${kind.kind} ${namespace ?? ""}/${shown?.slice(0, MAX_NAME_LENGTH) ?? "?"}`;
 }

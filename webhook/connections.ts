@@ -6,10 +6,10 @@
 import type { Server, Socket } from "node:net";
 
 /** The default limit of connections. An API server needs fewer: it sends at most a few hundred admissions at a time. */
-const MOST = 1000;
+const MAX_CONNECTIONS = 1000;
 
 /** @param most the maximum number of open connections */
-export function limitConnections(server: Server, most = MOST): void {
+export function limitConnections(server: Server, most = MAX_CONNECTIONS): void {
   const count = connectionLimit(most);
   server.on("connection", (socket: Socket) => socket.once("close", count(socket)));
 }

@@ -90,14 +90,14 @@ export function covers(existing: Json | undefined, wanted: Json | undefined): bo
 }
 
 /** The maximum length, in characters, of a JSON annotation that redis-ha writes and the webhook reads. */
-const LONGEST_ANNOTATION = 4096;
+const MAX_ANNOTATION_LENGTH = 4096;
 
 /**
  * Parses the JSON in an annotation. Returns undefined if it is invalid or too long. Kubernetes checks the size of
  * annotations only after the webhooks, and megabytes of brackets would exhaust the memory.
  */
 export function parseAnnotation(text: string): unknown {
-  if (text.length > LONGEST_ANNOTATION) return undefined;
+  if (text.length > MAX_ANNOTATION_LENGTH) return undefined;
   try {
     return JSON.parse(text);
   } catch {

@@ -2,10 +2,10 @@
 
 import type { Static } from "typebox";
 import { Compile } from "typebox/schema";
-import { LONGEST_NAME } from "../model/names.ts";
+import { MAX_NAME_LENGTH } from "../model/names.ts";
 import type { Operation } from "./inject/patch.ts";
 
-const text = { type: "string", maxLength: LONGEST_NAME } as const;
+const text = { type: "string", maxLength: MAX_NAME_LENGTH } as const;
 const GROUP_VERSION_KIND = {
   type: "object",
   required: ["group", "version", "kind"],
@@ -36,8 +36,8 @@ const ADMISSION_REVIEW = {
         resource: GROUP_VERSION_RESOURCE,
         subResource: { type: "string" },
         operation: { enum: ["CREATE", "UPDATE", "DELETE", "CONNECT"] },
-        namespace: { type: "string", maxLength: LONGEST_NAME },
-        name: { type: "string", maxLength: LONGEST_NAME },
+        namespace: { type: "string", maxLength: MAX_NAME_LENGTH },
+        name: { type: "string", maxLength: MAX_NAME_LENGTH },
         dryRun: { type: "boolean" },
         userInfo: { type: "object", properties: { username: { type: "string", maxLength: 4096 } } },
         object: {},

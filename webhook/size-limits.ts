@@ -1,5 +1,5 @@
 /** Finds oversized objects, which would take the webhook seconds to check or would exhaust its memory. Pure. */
-import { LONGEST_NAME } from "../model/names.ts";
+import { MAX_NAME_LENGTH } from "../model/names.ts";
 import { asArray, asObject, asString, at, field, type Json, objects } from "./json.ts";
 
 /**
@@ -69,12 +69,12 @@ function hasLongAnnotations(object: unknown): boolean {
 }
 
 /**
- * Whether a container or volume has a name longer than LONGEST_NAME. Error messages quote these names, so a huge name
- * could be copied thousands of times.
+ * Whether a container or volume has a name longer than MAX_NAME_LENGTH. Error messages quote these names, so a huge
+ * name could be copied thousands of times.
  */
 function hasLongName(object: unknown): boolean {
   // The API server checks the length of names only after the webhooks.
-  const isLong = (entry: Json): boolean => (asString(asObject(entry)?.name)?.length ?? 0) > LONGEST_NAME;
+  const isLong = (entry: Json): boolean => (asString(asObject(entry)?.name)?.length ?? 0) > MAX_NAME_LENGTH;
   return podSpecsOf(object).some((spec) => LISTS.some((list) => asArray(at(spec, list))?.some(isLong)));
 }
 

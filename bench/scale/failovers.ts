@@ -11,7 +11,7 @@ import { NAMESPACE } from "./objects.ts";
 import type { Fault } from "./servers.ts";
 
 /** The timeout for a failover, in ms. A failover that times out is reported with this duration. */
-const LONGEST_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 /** The kubelet restarts a container about this long after its first failure, in ms. */
 const RESTART_MS = 1000;
 
@@ -45,7 +45,7 @@ export async function watchFailovers({ layout, servers }: Bed): Promise<Failover
       });
     });
     await servers.ask({ kind, group: masterName(NAMESPACE, name) });
-    return await Promise.race([moved, sleep(LONGEST_MS, LONGEST_MS, { ref: false })]);
+    return await Promise.race([moved, sleep(TIMEOUT_MS, TIMEOUT_MS, { ref: false })]);
   };
   return {
     cause: (fault, names) => Promise.all(names.map((name) => failover(fault, name))),

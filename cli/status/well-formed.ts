@@ -3,11 +3,12 @@
  * the fields that commands read for every group.
  */
 import { Compile } from "typebox/schema";
+import { MAX_NAME_LENGTH } from "../../model/names.ts";
 import type { GroupStatus } from "../../model/status.ts";
 
 const text = { type: "string" };
 /** The length is limited, because one very long name would widen every row of a printed table. */
-const name = { ...text, maxLength: 253 };
+const name = { ...text, maxLength: MAX_NAME_LENGTH };
 /** Allows null, because JSON.stringify turns NaN and Infinity into null. */
 const number = { type: ["number", "null"] };
 const list = (items: object): object => ({ type: "array", items });

@@ -17,7 +17,7 @@ const FIELDS = [
 ] as const;
 const OTHER_LINES = new RegExp(`(?!(${FIELDS.join("|")}):)`, "y");
 /** The maximum length of a value, in characters. A replication ID has 40, and an IP address has at most 45. */
-const LONGEST = 64;
+const MAX_LENGTH = 64;
 
 export type ReplicationField = (typeof FIELDS)[number];
 export type Replication = ReadonlyMap<string, string>;
@@ -29,5 +29,5 @@ export type Replication = ReadonlyMap<string, string>;
 export async function replicationOf(link: Link | undefined, withinMs?: number): Promise<Replication | undefined> {
   const info = await link?.call(["INFO", "replication"], withinMs).catch(() => undefined);
   if (info === undefined) return undefined;
-  return new Map([...infoFields(info, OTHER_LINES)].map(([name, value]) => [copyOf(name), copyOf(value.slice(0, LONGEST))]));
+  return new Map([...infoFields(info, OTHER_LINES)].map(([name, value]) => [copyOf(name), copyOf(value.slice(0, MAX_LENGTH))]));
 }

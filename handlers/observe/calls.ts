@@ -72,7 +72,7 @@ const ACL_PASSWORD = /^[#!<>]/;
  * - `compared`: the maximum number of characters of each password that are compared.
  * - `secrets`: the maximum number of passwords. If a command has more, the whole message is hidden.
  */
-const MOST = { text: 512, compared: 64, secrets: 32 } as const;
+const MAX = { text: 512, compared: 64, secrets: 32 } as const;
 const HIDDEN = "(secret)";
 
 /**
@@ -81,7 +81,7 @@ const HIDDEN = "(secret)";
  */
 function withoutSecrets({ name, message }: Error, args: readonly string[]): Error {
   const secrets = args.filter((one, at) => one !== "" && (ACL_PASSWORD.test(one) || BEFORE_PASSWORD.test(args[at - 1] ?? "")));
-  const text = secrets.length > MOST.secrets ? HIDDEN : hide(message.replaceAll(/,? with args [^\n]*/g, ""), secrets);
+  const text = secrets.length > MAX.secrets ? HIDDEN : hide(message.replaceAll(/,? with args [^\n]*/g, ""), secrets);
   // Create a new error, because ioredis attaches the command, with its passwords, to the original. ioredis also shares
   // one error among all commands of a closed connection, so the original must not be changed.
   return Object.assign(new Error(text), { name });
@@ -90,14 +90,14 @@ function withoutSecrets({ name, message }: Error, args: readonly string[]): Erro
 /** Replaces the passwords in one pass, longest first. A second pass could replace parts of HIDDEN again. */
 function hide(text: string, secrets: readonly string[]): string {
   const known = secrets
-    .map((secret) => ({ start: secret.slice(0, MOST.compared), length: secret.length }))
+    .map((secret) => ({ start: secret.slice(0, MAX.compared), length: secret.length }))
     .sort((one, other) => other.length - one.length);
   let result = "";
-  for (let at = 0; at < text.length && result.length <= MOST.text; ) {
+  for (let at = 0; at < text.length && result.length <= MAX.text; ) {
     const secret = known.find(({ start }) => text.startsWith(start, at));
     result += secret === undefined ? text.charAt(at) : HIDDEN;
     at += secret?.length ?? 1;
   }
   // Copy the result to save memory: V8 stores a concatenated string as a tree of all its parts.
-  return copyOf(short(result, MOST.text));
+  return copyOf(short(result, MAX.text));
 }

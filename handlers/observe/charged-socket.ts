@@ -32,7 +32,7 @@ export const KEEP_ALIVE_MS = 5000;
  */
 const received = Buffer.allocUnsafeSlow(16 * 1024);
 /** The shortest pause before a connection checks an exhausted budget again. The checks themselves cost CPU time. */
-export const SHORTEST_WAIT_MS = 50;
+export const MIN_WAIT_MS = 50;
 
 /** Connects without TLS. Passes the received bytes to `receive`, so the socket emits no `data` events. */
 export function connectCharged({ host, port, cpu = new CpuBudget() }: Peer, receive: Receiver): Socket {
@@ -44,7 +44,7 @@ export function connectCharged({ host, port, cpu = new CpuBudget() }: Peer, rece
     // Check the budget before processing the bytes. Otherwise each of many connections could exceed the budget once.
     const overMs = cpu.waitMs();
     held = overMs > 0 ? Buffer.from(bytes) : undefined;
-    const waitMs = overMs > 0 ? Math.max(overMs, SHORTEST_WAIT_MS) : cpu.charge(() => receive(bytes));
+    const waitMs = overMs > 0 ? Math.max(overMs, MIN_WAIT_MS) : cpu.charge(() => receive(bytes));
     if (waitMs === 0) return true;
     clearTimeout(timer);
     if (waitMs === Number.POSITIVE_INFINITY) return false;

@@ -18,7 +18,7 @@ export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"]
  * - `id`: the length of an ID (40 characters) or an IP address (up to 45).
  * - `infoLines`: the number of lines in INFO. This is enough for 10,000 databases, which have one line each.
  */
-const MOST = { text: 1024, id: 64, infoLines: 20_000, pairs: 1500, peers: 128, flags: 256, masters: 16 } as const;
+const MAX = { text: 1024, id: 64, infoLines: 20_000, pairs: 1500, peers: 128, flags: 256, masters: 16 } as const;
 
 /** Returns the text of a scalar reply. Returns "" for arrays, errors and other objects, where String() can throw. */
 function text(reply: unknown): string {
@@ -49,13 +49,13 @@ function byText<R>(read: (text: string) => R): (text: string) => R {
 // Copy the result to save memory: V8 stores the result of `replace` as a tree of all its parts.
 const readable = byText((text) => copyOf(text.replace(/[^\x20-\x7e]/g, "?")));
 const cachedFlags = byText(knownFlags);
-const flagsOf = (text = ""): readonly string[] => cachedFlags(text.slice(0, MOST.flags));
+const flagsOf = (text = ""): readonly string[] => cachedFlags(text.slice(0, MAX.flags));
 const bootReport = byText(parseBootReport);
 
 /** A printable copy of limited length. */
-const kept = (value = ""): string => readable(value.slice(0, MOST.text));
+const kept = (value = ""): string => readable(value.slice(0, MAX.text));
 /** Like `kept`, but shorter: for IDs and peer addresses, because one server can list hundreds of them. */
-const keptId = (value = ""): string => readable(value.slice(0, MOST.id));
+const keptId = (value = ""): string => readable(value.slice(0, MAX.id));
 
 /**
  * Parses the `key:value` lines of INFO. Skips the error counters (errorstat_…), because Lua scripts can create any
@@ -71,10 +71,10 @@ export function infoFields(reply: unknown, unused?: RegExp): Map<string, string>
     if (end < 0) end = info.length;
     if (info.startsWith("errorstat_", start)) continue;
     lines += 1;
-    if (lines > MOST.infoLines) return new Map();
+    if (lines > MAX.infoLines) return new Map();
     if (unused !== undefined) unused.lastIndex = start;
     if (unused?.test(info) === true) continue;
-    const line = info.slice(start, Math.min(end, start + MOST.text));
+    const line = info.slice(start, Math.min(end, start + MAX.text));
     const at = line.indexOf(":");
     if (at <= 0 || line.startsWith("#")) continue;
     fields.set(line.slice(0, at), line.slice(at + 1).trim());
@@ -82,17 +82,17 @@ export function infoFields(reply: unknown, unused?: RegExp): Map<string, string>
   return fields;
 }
 
-/** Returns the first `MOST.text` characters of a scalar reply. */
+/** Returns the first `MAX.text` characters of a scalar reply. */
 function limited(reply: unknown): string {
   const whole = text(reply);
-  return whole.length <= MOST.text ? whole : copyOf(whole.slice(0, MOST.text));
+  return whole.length <= MAX.text ? whole : copyOf(whole.slice(0, MAX.text));
 }
 
-/** Converts a flat reply of keys and values (RESP2) to a map. Reads at most `MOST.pairs`, far more than Redis sends. */
+/** Converts a flat reply of keys and values (RESP2) to a map. Reads at most `MAX.pairs`, far more than Redis sends. */
 export function flatFields(reply: unknown): Map<string, string> {
   const fields = new Map<string, string>();
   if (!Array.isArray(reply)) return fields;
-  for (let at = 0; at + 1 < Math.min(reply.length, 2 * MOST.pairs); at += 2)
+  for (let at = 0; at + 1 < Math.min(reply.length, 2 * MAX.pairs); at += 2)
     fields.set(limited(reply[at]), limited(reply[at + 1]));
   return fields;
 }
@@ -114,7 +114,7 @@ function number(text: string | undefined): number {
 function replicasOf(fields: ReadonlyMap<string, string>): ReplicaSeen[] {
   const found: ReplicaSeen[] = [];
   for (const [key, value] of fields) {
-    if (found.length === MOST.peers) break;
+    if (found.length === MAX.peers) break;
     if (!key.startsWith("slave") || !/^slave\d+$/.test(key)) continue;
     const parts = new Map(value.split(",").map((part) => [part.slice(0, part.indexOf("=")), part.slice(part.indexOf("=") + 1)]));
     found.push({
@@ -209,8 +209,8 @@ function peers(reply: unknown): PeerSeen[] {
   // If the list must be truncated, prefer the live peers. There can be many dead peers, because a sentinel lists every
   // peer that it has seen since its last reset.
   const isDown = (entry: unknown): boolean => flatField(entry, "flags").includes("s_down");
-  const entries = reply.length > MOST.peers ? [...reply.filter((one) => !isDown(one)), ...reply.filter(isDown)] : reply;
-  return entries.slice(0, MOST.peers).map((entry) => ({
+  const entries = reply.length > MAX.peers ? [...reply.filter((one) => !isDown(one)), ...reply.filter(isDown)] : reply;
+  return entries.slice(0, MAX.peers).map((entry) => ({
     runId: keptId(flatField(entry, "runid")),
     ip: keptId(flatField(entry, "ip")),
     port: number(flatField(entry, "port")),
@@ -282,7 +282,7 @@ export function sentinelFact(
       ? []
       : mastersOf(infos)
           .filter((one) => one.name !== name)
-          .slice(0, MOST.masters)
+          .slice(0, MAX.masters)
           .map((one) => ({ name: kept(one.name), ip: keptId(one.ip) }));
   const [pingPeriodMs, infoPeriodMs] = [periods.get("ping-period"), periods.get("info-period")];
   return {

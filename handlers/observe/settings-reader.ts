@@ -24,7 +24,7 @@ const REPLICA_ROUNDS = 10;
  * - `name`, `text`: the length of a setting's name and of its value.
  * - `refused`: the number of settings that the server refuses to change.
  */
-const MOST = { settings: 1000, name: 100, text: 1000, refused: 100 } as const;
+const MAX = { settings: 1000, name: 100, text: 1000, refused: 100 } as const;
 
 interface Kept {
   readonly settings: RedisUp["settings"];
@@ -55,7 +55,7 @@ export class SettingsReader {
    * no configuration checksum: redis-ha needs that checksum to compare settings between servers.
    */
   isDue(last: RedisUp | undefined): boolean {
-    if (last?.report?.configuration === undefined || this.#ignored.size > MOST.refused) return false;
+    if (last?.report?.configuration === undefined || this.#ignored.size > MAX.refused) return false;
     this.#roundsLeft -= 1;
     const isOld = steadyNow() - this.#readAt >= PERIOD_MS[last.role] && (last.role === "master" || this.#roundsLeft <= 0);
     return isOld || last.runId !== this.#runId;
@@ -65,9 +65,9 @@ export class SettingsReader {
   take(reply: unknown, runId: string): void {
     if (!Array.isArray(reply)) return;
     const shared = [...flatFields(reply)].filter(
-      ([name, value]) => isShared(name) && name.length < MOST.name && value.length < MOST.text && !this.#ignored.has(name),
+      ([name, value]) => isShared(name) && name.length < MAX.name && value.length < MAX.text && !this.#ignored.has(name),
     );
-    this.#kept = settingsOf(shared.slice(0, MOST.settings));
+    this.#kept = settingsOf(shared.slice(0, MAX.settings));
     this.#roundsLeft = REPLICA_ROUNDS;
     this.#runId = runId;
     this.#readAt = steadyNow();
@@ -96,7 +96,7 @@ export class SettingsReader {
   /** Ignores a setting that the server refuses to change. */
   ignore(name: string): void {
     this.#ignored.add(name);
-    // Stop comparing the settings of a server that refuses more than MOST.refused of them.
-    if (this.#ignored.size > MOST.refused) this.forget();
+    // Stop comparing the settings of a server that refuses more than MAX.refused of them.
+    if (this.#ignored.size > MAX.refused) this.forget();
   }
 }

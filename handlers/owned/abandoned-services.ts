@@ -64,7 +64,7 @@ interface ListedOutsider {
  * The maximum length of a generated pod name. Kubernetes truncates the prefix `DEPLOYMENT-HASH-` if necessary, and then
  * appends five random characters.
  */
-const LONGEST_POD_NAME = 63;
+const MAX_POD_NAME_LENGTH = 63;
 const WHOLE_NAME = /^(.+)-[a-z0-9]{5,10}-[a-z0-9]{5}$/;
 /**
  * Matches a pod name with a truncated pod-template-hash. The hash uses only the characters 4-9 and bcdf. The pattern
@@ -77,7 +77,7 @@ const SHORTENED_NAME = /^(.+)-[4-9bcdf]{3,10}-?[a-z0-9]{5}$/;
  * the Deployment's name is longer than 54 characters.
  */
 export function deploymentOf(pod: string): string | undefined {
-  return (pod.length === LONGEST_POD_NAME ? SHORTENED_NAME : WHOLE_NAME).exec(pod)?.[1];
+  return (pod.length === MAX_POD_NAME_LENGTH ? SHORTENED_NAME : WHOLE_NAME).exec(pod)?.[1];
 }
 
 /** Returns the selector to restore; undefined: leave the Service unchanged. Pure. */

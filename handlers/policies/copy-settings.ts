@@ -8,7 +8,7 @@ import { NOTHING, type Policy } from "./policy.ts";
  * The maximum number of replicas that one round updates, and of settings per replica. Later rounds copy the rest. The
  * limits protect against a hostile master with a megabyte of settings and hundreds of replicas.
  */
-const MOST = { replicas: 16, settings: 32 } as const;
+const MAX = { replicas: 16, settings: 32 } as const;
 
 export const copySettings: Policy = ({ facts, found }) => {
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
@@ -17,10 +17,10 @@ export const copySettings: Policy = ({ facts, found }) => {
     .filter(({ redis }) => redis.linkUp && !redis.loading && sameAddress(redis.master, found.address))
     .filter(({ redis }) => startedAlike(redis, found.redis))
     .flatMap(({ member, redis }): Action[] => {
-      const changed = differences(found.redis.settings, redis.settings).slice(0, MOST.settings);
+      const changed = differences(found.redis.settings, redis.settings).slice(0, MAX.settings);
       return changed.length === 0 ? [] : [{ kind: "copy-settings", from, member, settings: Object.fromEntries(changed) }];
     });
-  return { actions: actions.slice(0, MOST.replicas) };
+  return { actions: actions.slice(0, MAX.replicas) };
 };
 
 /**

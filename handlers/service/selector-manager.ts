@@ -3,7 +3,7 @@ import type { Service } from "../../kube/types.ts";
 import { MANAGED_BY } from "../../model/names.ts";
 
 /** The maximum length of a program's name in a message. A program chooses its own name, of up to 128 characters. */
-const LONGEST_NAME = 60;
+const MAX_MANAGER_LENGTH = 60;
 
 /**
  * Returns the program that wrote the current `spec.selector`, such as helm. Returns undefined if redis-ha wrote it or
@@ -15,7 +15,7 @@ export function selectorManager({ metadata }: Service): string | undefined {
     ({ manager = MANAGED_BY, fieldsV1 }) => manager !== MANAGED_BY && ownsSelector(fieldsV1),
   );
   const [newest] = writers.sort((a, b) => Date.parse(b.time ?? "") - Date.parse(a.time ?? ""));
-  return newest?.manager?.replaceAll(/[^\w .:/@-]/g, "?").slice(0, LONGEST_NAME);
+  return newest?.manager?.replaceAll(/[^\w .:/@-]/g, "?").slice(0, MAX_MANAGER_LENGTH);
 }
 
 function ownsSelector(fields: unknown): boolean {

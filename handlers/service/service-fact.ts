@@ -22,17 +22,17 @@ export const PASSWORDS_VERSION_LENGTH = 16;
  * Annotations are truncated to these lengths, because a tenant can write anything into them. `request` is longer than
  * any pod name (253 characters), so that a truncated request cannot match a pod by accident.
  */
-const LONGEST = { request: 254, halted: 4096, record: 4096 } as const;
+const MAX_LENGTH = { request: 254, halted: 4096, record: 4096 } as const;
 
 /** Shortens the text that says why a group is halted, and replaces invisible characters with `?`. */
 export const haltText = (text: string | undefined): string | undefined =>
-  text === undefined ? undefined : copyOf(withoutInvisible(text.slice(0, LONGEST.halted)));
+  text === undefined ? undefined : copyOf(withoutInvisible(text.slice(0, MAX_LENGTH.halted)));
 
 export function serviceFact(service: Service): ServiceFact | undefined {
   const { name, uid, resourceVersion, annotations = {} } = service.metadata ?? {};
   if (name === undefined || uid === undefined || resourceVersion === undefined) return undefined;
-  const handover = annotations[REQUEST.handover]?.slice(0, LONGEST.request);
-  const promote = annotations[REQUEST.promote]?.slice(0, LONGEST.request);
+  const handover = annotations[REQUEST.handover]?.slice(0, MAX_LENGTH.request);
+  const promote = annotations[REQUEST.promote]?.slice(0, MAX_LENGTH.request);
   const selectorWriter = selectorManager(service);
   const passwordsVersion = annotations[MARK.passwords]?.slice(0, PASSWORDS_VERSION_LENGTH);
   return {
@@ -54,7 +54,7 @@ export function serviceFact(service: Service): ServiceFact | undefined {
 
 /** Returns the master record of a Service, or undefined if the record is missing or invalid. */
 export const masterRecord = ({ metadata }: Service): MasterRecord | undefined =>
-  asRecord(parse(metadata?.annotations?.[MARK.master]?.slice(0, LONGEST.record)));
+  asRecord(parse(metadata?.annotations?.[MARK.master]?.slice(0, MAX_LENGTH.record)));
 
 /** Returns the Service's current type, the type that redis-ha set (if any), and the addresses for external clients. */
 function exposure({ metadata, spec, status }: Service): Pick<ServiceFact, "type" | "managedType" | "outside"> {

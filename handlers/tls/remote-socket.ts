@@ -3,7 +3,7 @@
  * connection in the main process. It is a stream with the socket methods that ioredis uses.
  */
 import { Duplex } from "node:stream";
-import { type Receiver, SHORTEST_WAIT_MS } from "../observe/charged-socket.ts";
+import { MIN_WAIT_MS, type Receiver } from "../observe/charged-socket.ts";
 import { TLS_ERROR } from "../observe/connection-error.ts";
 import type { CpuBudget } from "../observe/cpu-budget.ts";
 import type { Answer, Command } from "./messages.ts";
@@ -112,7 +112,7 @@ export class RemoteSocket extends Duplex {
     for (let answer = this.#queue[0]; answer !== undefined; answer = this.#queue[0]) {
       const overMs = answer.kind === "data" ? cpu.waitMs() : 0;
       if (overMs === 0) this.#queue.shift();
-      const waitMs = overMs > 0 ? Math.max(overMs, SHORTEST_WAIT_MS) : this.#handle(answer);
+      const waitMs = overMs > 0 ? Math.max(overMs, MIN_WAIT_MS) : this.#handle(answer);
       if (waitMs === 0 || this.destroyed) continue;
       this.#pause = setTimeout(() => this.#deliver(), waitMs);
       return;

@@ -4,7 +4,7 @@ import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, ReplicaSet } from "../../kube/types.ts";
-import { LONGEST_NAME } from "../../model/names.ts";
+import { MAX_NAME_LENGTH } from "../../model/names.ts";
 
 /**
  * A group without pods is forgotten after this time.
@@ -77,7 +77,7 @@ function replicaSetsOf(pods: readonly Pod[]): string[] | undefined {
   const owners = pods.map(({ metadata }) => metadata?.ownerReferences?.find(({ controller }) => controller === true));
   const names = owners.flatMap((owner) =>
     // Ignore overlong names: a tenant can put any text into a pod's ownerReferences.
-    owner?.kind === "ReplicaSet" && owner.name.length <= LONGEST_NAME ? [owner.name] : [],
+    owner?.kind === "ReplicaSet" && owner.name.length <= MAX_NAME_LENGTH ? [owner.name] : [],
   );
   return names.length === pods.length ? [...new Set(names)] : undefined;
 }

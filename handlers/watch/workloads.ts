@@ -10,7 +10,7 @@ import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
 import type { Deployment, ObjectRef, Pod, ReplicaSet, Service } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
-import { LABEL, LONGEST_NAME, REDIS_PORT } from "../../model/names.ts";
+import { LABEL, MAX_NAME_LENGTH, REDIS_PORT } from "../../model/names.ts";
 import { sizeOf } from "../../model/size.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import { serviceFact } from "../service/service-fact.ts";
@@ -22,7 +22,7 @@ type Labels = Readonly<Record<string, string>>;
  * Limits for the cache of workloads, whose entries never expire. A tenant can create any number of workloads, with
  * owner names and selectors of up to a megabyte.
  */
-const MOST = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: LONGEST_NAME, selector: 8192 } as const;
+const MAX = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: MAX_NAME_LENGTH, selector: 8192 } as const;
 
 /** The maximum number of distinct selectors among a group's Deployments. Each selector needs its own list request. */
 const MAX_SELECTORS = 32;
@@ -159,7 +159,7 @@ export class WorkloadRefs {
     const key = `${namespace}/${uid}`;
     const known = this.#deployments.get(key);
     if (known !== undefined) return known;
-    if (uid.length > MOST.uid || name.length > MOST.name) return Promise.resolve(undefined);
+    if (uid.length > MAX.uid || name.length > MAX.name) return Promise.resolve(undefined);
     const lookup = this.#lookUp(namespace, name);
     this.#deployments.set(key, lookup);
     this.#forgetOldest();
@@ -177,7 +177,7 @@ export class WorkloadRefs {
 
   #forgetOldest(): void {
     for (const key of this.#deployments.keys()) {
-      if (this.#deployments.size <= MOST.workloads && this.#bytes <= MOST.bytes) return;
+      if (this.#deployments.size <= MAX.workloads && this.#bytes <= MAX.bytes) return;
       const owner = this.#known.get(key);
       if (owner !== undefined) this.#bytes -= sizeOf(owner);
       this.#deployments.delete(key);
@@ -194,7 +194,7 @@ export class WorkloadRefs {
     if (ref === undefined) return undefined;
     const deployment = await this.#kube.get<Deployment>(PATH.deployments(namespace, ref.name));
     const selector = deployment.spec?.selector ?? {};
-    if (JSON.stringify(selector).length > MOST.selector) return { ref, isTooLong: true };
+    if (JSON.stringify(selector).length > MAX.selector) return { ref, isTooLong: true };
     return { ref, selector: selector.matchLabels, text: selectorText(selector) };
   }
 }
@@ -202,7 +202,7 @@ export class WorkloadRefs {
 /** The Deployment that controls a ReplicaSet. undefined: there is none, or its name or UID is too long to be real. */
 function deploymentRefOf({ metadata }: ReplicaSet, namespace: string): ObjectRef | undefined {
   const owner = metadata?.ownerReferences?.find((one) => one.controller === true && one.kind === "Deployment");
-  if (owner === undefined || owner.uid.length > MOST.uid || owner.name.length > MOST.name) return undefined;
+  if (owner === undefined || owner.uid.length > MAX.uid || owner.name.length > MAX.name) return undefined;
   return { apiVersion: "apps/v1", kind: "Deployment", namespace, name: owner.name, uid: owner.uid };
 }
 

@@ -16,7 +16,7 @@ spec:
         resources: [poddisruptionbudgets]
         operations: [CREATE]
   validations:
-    # The number is LONGEST_NAME in model/names.ts.
+    # The number is MAX_NAME_LENGTH in model/names.ts.
     - expression: object.metadata.name.matches('^[ -~]{1,253}$')
       reason: Invalid
       message: The name of a PodDisruptionBudget can have at most 253 characters, all printable ASCII. Use another name.

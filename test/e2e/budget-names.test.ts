@@ -4,7 +4,7 @@
  */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
-import { LONGEST_NAME } from "../../model/names.ts";
+import { MAX_NAME_LENGTH } from "../../model/names.ts";
 import { test } from "./lib/scenario.ts";
 import { messageOf } from "./lib/wait.ts";
 
@@ -21,6 +21,6 @@ test("a PodDisruptionBudget with an overlong name, or a name that is not ASCII, 
     });
     return request.then(() => "admitted", messageOf);
   };
-  expect(await create("a".repeat(LONGEST_NAME))).toBe("admitted");
-  for (const name of ["a".repeat(LONGEST_NAME + 1), "\ufffd", "a\n"]) expect(await create(name)).toContain("Use another name");
+  expect(await create("a".repeat(MAX_NAME_LENGTH))).toBe("admitted");
+  for (const name of ["a".repeat(MAX_NAME_LENGTH + 1), "\ufffd", "a\n"]) expect(await create(name)).toContain("Use another name");
 });

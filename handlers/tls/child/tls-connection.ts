@@ -1,6 +1,6 @@
 /** Runs one connection inside the TLS child process. Sends the decrypted bytes and any error to the handlers. */
 import type { ConnectionOptions } from "node:tls";
-import { SHORTEST_WAIT_MS } from "../../observe/charged-socket.ts";
+import { MIN_WAIT_MS } from "../../observe/charged-socket.ts";
 import type { CpuBudget } from "../../observe/cpu-budget.ts";
 import type { Command, Connect, Failure } from "../messages.ts";
 import { report } from "./steps.ts";
@@ -31,7 +31,7 @@ export class Connection {
   /** Connects as soon as the namespace's CPU budget allows it. */
   open(): void {
     const waitMs = this.#cpu.waitMs();
-    if (waitMs > 0) this.#timer = setTimeout(() => this.open(), Math.max(waitMs, SHORTEST_WAIT_MS));
+    if (waitMs > 0) this.#timer = setTimeout(() => this.open(), Math.max(waitMs, MIN_WAIT_MS));
     else this.#cpu.charge(() => this.#connect());
   }
 

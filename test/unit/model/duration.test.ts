@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { formatDuration, LONGEST_MS, parseDuration } from "../../../model/duration.ts";
+import { formatDuration, MAX_DURATION_MS, parseDuration } from "../../../model/duration.ts";
 
 test.each([
   ["0", 0],
@@ -26,7 +26,7 @@ test("a bare number can mean seconds", () => {
 
 test("a formatted duration parses to the same value", () => {
   fc.assert(
-    fc.property(fc.integer({ min: 0, max: LONGEST_MS }), (ms) => {
+    fc.property(fc.integer({ min: 0, max: MAX_DURATION_MS }), (ms) => {
       expect(parseDuration(formatDuration(ms))).toBe(ms);
     }),
   );

@@ -19,7 +19,7 @@ import {
 import { DEFAULT_GRACE_S } from "../../../webhook/inject/env.ts";
 
 const sum = (times: readonly number[]): number => times.reduce((total, ms) => total + ms, 0);
-const LONGEST_SYNC_MS = PROXIES.minSyncMs + Math.max(...PROXIES.syncMs);
+const MAX_SYNC_MS = PROXIES.minSyncMs + Math.max(...PROXIES.syncMs);
 
 test("handlers/policies declares no time limit", () => {
   const folder = new URL("../../../handlers/policies/", import.meta.url);
@@ -139,12 +139,12 @@ test("the wait for a plain replica lasts longer than a handshake", () => {
 describe("PROXIES and ROUTING", () => {
   test("if nothing else changes, the proxies are free before the wait ends", () => {
     // Allow for two syncs of kube-proxy, because a change that arrives during a sync must wait for the next sync.
-    expect(2 * LONGEST_SYNC_MS + PROXIES.lagMs).toBeLessThan(PROXIES.waitMs);
+    expect(2 * MAX_SYNC_MS + PROXIES.lagMs).toBeLessThan(PROXIES.waitMs);
   });
 
   test("clients are disconnected again after the slowest proxy has applied the change", () => {
     const [late = 0] = ROUTING.disconnectLateMs;
-    expect(sum(ROUTING.disconnectAgainMs) + late).toBeGreaterThan(LONGEST_SYNC_MS + PROXIES.lagMs);
+    expect(sum(ROUTING.disconnectAgainMs) + late).toBeGreaterThan(MAX_SYNC_MS + PROXIES.lagMs);
   });
 
   test("clients of a master that came back are disconnected for a minute", () => {
@@ -200,7 +200,7 @@ describe("the boot scripts", () => {
     test("a replica answers until every proxy has applied a change that had to wait for a sync", () => {
       // Subtract 1 s: the script counts whole seconds, so its wait can end almost a second early.
       const shortestWaitS = read("prestop", /^replica_wait_s=(\d+)/) - 1;
-      expect(shortestWaitS * 1000).toBeGreaterThan(LONGEST_SYNC_MS + Math.max(...PROXIES.syncMs) + PROXIES.lagMs);
+      expect(shortestWaitS * 1000).toBeGreaterThan(MAX_SYNC_MS + Math.max(...PROXIES.syncMs) + PROXIES.lagMs);
     });
 
     test("gives the handlers enough time to wait for kube-proxy and to promote", () => {
