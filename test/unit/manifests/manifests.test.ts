@@ -7,14 +7,16 @@ import type {
   V1MutatingWebhookConfiguration,
   V1PodDisruptionBudget,
   V1PolicyRule,
+  V1Role,
   V1Service,
   V1ValidatingAdmissionPolicy,
 } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
+import { separateAccount } from "../../../cli/install/separate-account.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { KubeObject } from "../../../kube/types.ts";
-import { DEPLOYMENT, HANDLERS_ACCOUNT, HANDLERS_LABELS } from "../../../model/names.ts";
+import { DEPLOYMENT, HANDLERS_ACCOUNT, HANDLERS_LABELS, handlersName } from "../../../model/names.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const text = (path: string): string => readFileSync(join(ROOT, path), "utf8");
@@ -203,3 +205,9 @@ function resourceOf(name: keyof typeof PATH): string {
   const path: string = PATH[name]();
   return path.split("/").at(-1) ?? "";
 }
+
+test("separate handlers have the same rights for their Lease as the shared handlers", () => {
+  const shared = parse(text("manifests/base/role.yaml").replace(DEPLOYMENT.handlers, handlersName("shop"))) as V1Role;
+  const separate = separateAccount("shop").find(({ kind }) => kind === "Role") as V1Role;
+  expect(separate.rules?.filter(({ resources }) => resources?.includes("leases"))).toEqual(shared.rules);
+});
