@@ -18,8 +18,8 @@ export class OutdatedObjects {
   }
 
   /**
-   * Records the version of an event that was applied or queued. The record is normally dropped if the store is up to
-   * date. During a list request the record stays, because the response may put an older version into the store.
+   * Remembers an event's version while the store has an older version of the object. During a list request, always
+   * remembers it, because the response may put an older version into the store.
    */
   note(event: KubeObject): void {
     const key = keyOf(event);

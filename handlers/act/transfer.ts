@@ -39,8 +39,8 @@ export interface Paused {
   /** the value of performance.now() at the start of the pause */
   readonly since: number;
   /**
-   * Returns a reason to abort the promotion if the pause may have expired, or if this handlers pod has lost the Lease.
-   * Otherwise returns undefined.
+   * Returns a reason to abort the promotion if the pause began more than `TRANSFER.promoteWithinMs` ago, or if this
+   * handlers pod has lost the Lease. Otherwise returns undefined.
    */
   readonly objection: () => string | undefined;
   /**
@@ -80,8 +80,8 @@ interface Transferred {
 }
 
 /**
- * The transfer did not complete. If `result` is `failed`, the old master takes writes as before. If it is `refused`,
- * another leader of redis-ha or an election of the sentinels decides which server is master.
+ * The transfer did not complete. If `result` is `failed`, the old master stays master, and redis-ha tries to unpause
+ * it. If `result` is `refused`, another leader of redis-ha or an election of the sentinels chooses the master.
  */
 interface NotTransferred {
   readonly done: false;

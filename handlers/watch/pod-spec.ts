@@ -30,8 +30,8 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
   const secretOf = (volume: string): string | undefined =>
     pod.spec?.volumes?.find(({ name }) => name === volume)?.secret?.secretName;
   const [tlsSecret, usersFromSecret] = [secretOf(INJECTED.tlsVolume), secretOf(INJECTED.usersVolume)];
-  // Ignore a custom master name in a pod without a password. A user could choose another group's name, and so make
-  // redis-ha reconfigure that group's sentinels. That attack works unless the two groups have different passwords.
+  // Allow a custom master name only in a pod with a password. A user could choose another group's name to make
+  // redis-ha reconfigure that group's sentinels. Only different passwords in the two groups prevent this.
   const chosen = variables(pod).find(({ name }) => name === ENV.chosenMasterName)?.value ?? "";
   const masterName = auth.kind === "none" ? undefined : sentinelMasterName(chosen);
   return {

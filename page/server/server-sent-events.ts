@@ -43,8 +43,8 @@ export interface Streams {
 }
 
 /**
- * A result that covers all groups is cached for its computing time multiplied by this factor, to limit CPU use. This
- * applies to the overview here, and to the answers of the admin port (cli/admin.ts).
+ * Limits the CPU use of results that cover all groups: a result that took 30 ms to compute is reused for 300 ms.
+ * This applies to the overview here, and to the answers of the admin port (cli/admin.ts).
  */
 export const REUSE_FACTOR = 10;
 
@@ -76,7 +76,7 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
 
   const reportedErrors = new Set<string>();
   let overview = "";
-  /** The expiry time of the cached overview. It is set LOOK_MS early, because look() runs only at that interval. */
+  /** When the cached overview expires. LOOK_MS is subtracted, because look() may notice the expiry that late. */
   let overviewDueAt = Number.NEGATIVE_INFINITY;
 
   const newsAfter = (seq: number): string => message(MESSAGE.news, JSON.stringify(source.news.after(seq)));

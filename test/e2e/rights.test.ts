@@ -11,9 +11,9 @@ import { askedBy, grantedBy, unusedOf } from "./lib/rights.ts";
 import { say } from "./lib/wait.ts";
 
 test.for([
-  // `unbound` and `former` list manifests whose rights may be denied without failing the test.
-  // `unbound`: these rights need a RoleBinding, which a namespace can lack for a while.
-  // `former`: version 0.1 had these rights. They may be denied only to the 0.1-style pods of webhook-rollout.test.ts.
+  // The test ignores denied requests for the rights in `unbound`: a namespace can lack their RoleBinding for a while.
+  // It also ignores them for the rights in `former`, except from handlers pods. Version 0.1 had these rights, and
+  // webhook-rollout.test.ts runs pods that still try to use them.
   {
     name: "redis-ha",
     roles: ["base/cluster-role.yaml", "base/group-rights.yaml", "base/secret-rights.yaml", "base/role.yaml"],

@@ -133,8 +133,8 @@ export class Laws {
     if (this.#onlyCut && this.#promotions > 1)
       this.#broken("KEPT", `${server.name} was promoted although the new master had no fault`);
     this.#fenced();
-    // The rest checks the law VOTES: the handlers need a majority of the sentinels' votes to promote. Recovery after an
-    // outage is exempt. A replica whose link was down for a long time can only have been promoted by a recovery.
+    // The rest checks the law VOTES: the handlers need a majority of the sentinels' votes, except in a recovery.
+    // Skip a replica that was syncing. Also skip a long-disconnected replica, because only a recovery promotes it.
     if (by !== "redis-ha" || linkDownMs > FAILOVER.staleReplicaMs || server.following.syncing) return;
     const { sentinelPods, world, sentinels, record, pods } = this.#group;
     // The workload is leaving the group, and a plain Redis takes over. That promotion needs no votes.

@@ -35,7 +35,7 @@ export const RELEASE = "shop";
 export const CHART_MS = 900_000;
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = Array.from({ length: 1000 }, (_, at) => `key-${at}`);
-/** The longest allowed gap in writes, in ms. A kube-proxy that is busy with other changes can cause a longer gap. */
+/** A gap in writes of this many ms or more fails the test, even if the cause is only a busy kube-proxy. */
 const GAP_MS = 1000;
 
 async function hasAllKeys(group: Group): Promise<void> {
