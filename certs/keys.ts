@@ -12,9 +12,9 @@ export const ALLOWED_KEYS = `an EC key with a named curve, or an RSA key of at m
 
 const KEY_BLOCK = /-----BEGIN ((?:[A-Z]+ )?PRIVATE KEY)-----([A-Za-z0-9+/=\s]+)-----END \1-----/;
 /**
- * Matches the first bytes of each allowed key format, as DER in hex. PKCS #8 allows RSA, a named curve, or Ed25519.
- * The `04` after the curve requires the key to be one unsplit OCTET STRING. BER also allows split strings, in which the
- * byte search of `hasExplicitCurve` could miss an explicit curve.
+ * The first bytes of each allowed key format, as DER in hex. The PKCS #8 pattern accepts only RSA, a named curve or
+ * Ed25519. Its `04` after the curve requires an OCTET STRING in one piece. A string in several pieces (valid in BER)
+ * could split the bytes that `hasExplicitCurve` searches for.
  */
 const FORMS = [
   ["pkcs1", /^3082.{4}02010002/],

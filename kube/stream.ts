@@ -19,7 +19,7 @@ export interface LineStream {
   signal: AbortSignal;
   /** The stream fails if no data arrives for this time, because the API server may be gone. */
   silentMs: number;
-  /** The time limit for the headers of the answer. The body of an error answer gets at most the same time again. */
+  /** The time limit for the headers of the answer. The body of an error answer then gets min(openMs, silentMs). */
   openMs?: number;
 }
 

@@ -35,9 +35,9 @@ interface Share {
 }
 
 /**
- * Limits the total weight of connections to `most`. Above the limit, it picks the address with the highest weight, and
- * then that address's namespace with the highest weight. It closes the oldest connection of that namespace.
- * @returns a function that registers a connection (default weight: 1) and returns a callback to unregister it
+ * Limits the total weight of connections (1 each, or a number of bytes) to `most`. Above the limit, picks the heaviest
+ * client address, then the heaviest namespace among its reviews, and closes the oldest of those connections.
+ * @returns a function that registers a connection and returns a callback to unregister it
  */
 export function connectionLimit(most: number): (socket: Socket, weight?: number, review?: OpenReview) => () => void {
   const callers = new Map<string, Share>();

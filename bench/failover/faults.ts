@@ -23,8 +23,8 @@ export interface Fault {
   /** Ends the fault, for example with SIGCONT after SIGSTOP. */
   undo?(victim: Victim): Promise<void>;
   /**
-   * Whether the fault ends the master's process. Sentinel without redis-ha may keep the restarted server as its master.
-   * A run on that stack therefore does not wait for a new master (`masterMayReturn` in stack.ts).
+   * Whether the master's process ends and Kubernetes starts it again. Plain Sentinel may then keep it as master.
+   * So a run without redis-ha also accepts the former master (`masterMayReturn` in stack.ts).
    */
   readonly endsProcess?: boolean;
   /** If true, the fault runs only when `--only` lists it. */

@@ -20,7 +20,7 @@ export interface LinkedLogin extends Login {
 /**
  * The logins of a member's Redis and sentinel. An entry is undefined if that server does not answer or has not started
  * yet.
- * @param groupHashes the hashes of the group's passwords; a user without a password accepts all of them
+ * @param groupHashes the hashes of the group's passwords. All count as accepted if the ACL user `default` has `nopass`
  */
 export async function readLogins(
   member: MemberFact,

@@ -75,9 +75,9 @@ function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGr
 }
 
 /**
- * Whether a new group must wait for a user to annotate this Service with the group's name, and not fall back to its
- * default Service. The group waits if any label of the selector matches its pods. In that case the Service probably
- * points to an existing Redis, and the group must copy that data first.
+ * Whether a new group must wait until a user annotates this Service, instead of using its default Service.
+ * An unowned Service probably leads to an existing Redis if it targets the Redis port and one label of its selector
+ * matches a pod of the group. The group must copy the data of that Redis first.
  */
 export function awaitsConsent(asked: Asked): boolean {
   const { service, pods, selectsGroup } = asked;
@@ -106,9 +106,9 @@ export function unusable(service: Service, pods: readonly PodFact[]): string | u
 }
 
 /**
- * Returns a refusal message if a rival (another group that wants the same Service) has priority. A rival always has
- * priority for its own default Service name. If this group already has a master Service, every rival has priority,
- * because the rival may have lost the Service only temporarily.
+ * Returns a refusal if this group must leave the wanted Service to a rival (another group that wants it).
+ * A rival wins if the Service has the rival's default name. Any rival wins if this group already has another master
+ * Service: the wanted Service may belong to that rival, and be free only for a moment.
  */
 export function yieldsTo(rivals: readonly Rival[], hasMasterService: boolean): string | undefined {
   const rival = rivals.find(({ byDefault }) => byDefault) ?? (hasMasterService ? rivals[0] : undefined);

@@ -52,7 +52,7 @@ function checkPorts(pod: JsonObject, settings: GroupSettings, target: string | u
   });
 }
 
-/** Checks that no other container or volume uses a reserved name. */
+/** Refuses a reserved name on a regular container, or on a volume whose type differs from the injected volume's. */
 function checkNames(pod: JsonObject): string[] {
   const errors: string[] = [];
   for (const name of [INJECTED.bootContainer, INJECTED.sentinelContainer]) {
