@@ -58,11 +58,10 @@ test("two of five pods are cut off: their master refuses writes, and the other t
     await heal(small, cluster);
   }
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(FIVE));
-  // Retry the read, because redis-ha closes the connections to a former master several times.
-  const side = await waitUntil(
-    "an answer",
-    10_000,
-    async () => await space.client.command(await group.at(old.ip), "GET", "side"),
-  );
-  expect(side).toBe(large);
+  const master = await group.master();
+  expect(await space.client.command(await group.at(master.ip), "GET", "side")).toBe(large);
+  // The former master applies replicated writes only after redis-ha has disconnected its clients and lifted its pause.
+  await waitUntil("the write on the former master", 10_000, async () => {
+    expect(await space.client.command(await group.at(old.ip), "GET", "side")).toBe(large);
+  });
 });

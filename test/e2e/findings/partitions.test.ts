@@ -99,7 +99,10 @@ test("a master that is cut off takes no writes after the handlers have restarted
 
   for (const pod of [B, C]) await drop(group, pod, []);
   await untilWhole(group);
-  expect(await redis(group, A, "GET", "side")).toBe("replicas");
+  // The former master applies replicated writes only after redis-ha has lifted its pause.
+  await waitUntil("the write on the former master", 10_000, async () => {
+    expect(await redis(group, A, "GET", "side")).toBe("replicas");
+  });
 });
 
 test("a master that is cut off gets no new replica, and so takes no writes", async ({ k8s, space }) => {
