@@ -14,7 +14,7 @@ import { EXAMPLES, type K8s, SYSTEM, signal } from "../test/e2e/lib/k8s.ts";
 import { messageOf, waitUntil } from "../test/e2e/lib/wait.ts";
 import { dockerCluster } from "./docker-cluster.ts";
 import { type Fault, observe } from "./fault.ts";
-import { fromCache, fromDownload, fromSource } from "./local-cluster.ts";
+import { fromCache, fromDownload, fromPackages, fromSource } from "./local-cluster.ts";
 import { namedCluster } from "./named-cluster.ts";
 import { bold, dim, green, headline, line, type Moment, red, timeline } from "./output.ts";
 import { servePage } from "./page.ts";
@@ -56,6 +56,7 @@ function waysFor({ context, name }: Pick<Options, "context" | "name">): Way[] {
   return [
     namedCluster(context, NAMESPACE),
     fromCache(name),
+    fromPackages(name),
     dockerCluster("kind", name),
     dockerCluster("minikube", name),
     fromDownload(name),

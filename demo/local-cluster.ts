@@ -4,22 +4,22 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Binaries, buildBinaries } from "../test/cluster/build/all.ts";
+import { type Binaries, buildBinaries, quickBinaries } from "../test/cluster/build/all.ts";
 import { installPackages } from "../test/cluster/build/debian.ts";
 import { kubernetesPath } from "../test/cluster/build/kubernetes.ts";
 import { buildPause } from "../test/cluster/build/node-tools.ts";
 import { downloadOfficial, officialPath, Unreachable } from "../test/cluster/build/official.ts";
-import { quickBinaries } from "../test/cluster/build/quick.ts";
+import { packagesObstacle } from "../test/cluster/build/packages.ts";
 import { buildProjectImages, down, up } from "../test/cluster/cluster.ts";
 import { CACHE } from "../test/cluster/paths.ts";
 import { succeeds } from "../test/cluster/process.ts";
-import { kubernetesVersion } from "../test/cluster/versions.ts";
+import { DEFAULT_KUBERNETES, kubernetesVersion, NEWEST_KUBERNETES } from "../test/cluster/versions.ts";
 import { connectK8s, installFromSources } from "../test/e2e/lib/k8s.ts";
 import type { DemoCluster, Offer, Way } from "./ways.ts";
 
 type Origin = (version: string) => Promise<Binaries>;
 
-const VERSION = kubernetesVersion();
+const VERSION = kubernetesVersion(NEWEST_KUBERNETES);
 const official: Origin = async (version) => ({ ...(await downloadOfficial(version)), pause: await buildPause() });
 
 function asRoot(name: string, check: () => Promise<Offer>): Way {
@@ -38,6 +38,19 @@ export function fromCache(name: string): Way {
     const origin = origins.find(([path]) => existsSync(join(CACHE, path)))?.[1];
     if (origin === undefined) return { why: `it does not have Kubernetes ${VERSION} yet` };
     return { why: `it has Kubernetes ${VERSION} from an earlier run`, start: () => start(name, origin) };
+  });
+}
+
+/** Returns the `Way` that takes all programs from packages of conda-forge and Debian. */
+export function fromPackages(name: string): Way {
+  const version = kubernetesVersion(DEFAULT_KUBERNETES);
+  return asRoot("packages", async () => {
+    const obstacle = packagesObstacle(version);
+    if (obstacle !== undefined) return { why: `${obstacle} (with micromamba, nothing has to be compiled)` };
+    return {
+      why: `conda-forge and Debian have Kubernetes ${version} ready-made`,
+      start: () => start(name, buildBinaries, version),
+    };
   });
 }
 
@@ -61,14 +74,17 @@ export function fromDownload(name: string): Way {
 export function fromSource(name: string): Way {
   return asRoot("source", async () =>
     (await succeeds("go", ["version"]))
-      ? { why: "Go is installed and can compile Kubernetes", start: () => start(name, quickBinaries) }
+      ? {
+          why: "Go can compile Kubernetes, in 10 to 25 minutes; to save them, install micromamba",
+          start: () => start(name, quickBinaries),
+        }
       : { why: "Go is not installed" },
   );
 }
 
-async function start(name: string, binaries: Origin): Promise<DemoCluster> {
+async function start(name: string, binaries: Origin, kubernetes: string = VERSION): Promise<DemoCluster> {
   await installPackages();
-  const [images] = await Promise.all([buildProjectImages("packed"), up({ name, binaries })]);
+  const [images] = await Promise.all([buildProjectImages("packed"), up({ name, binaries, kubernetes })]);
   const k8s = connectK8s({ cluster: name });
   return {
     k8s,

@@ -32,5 +32,7 @@ export async function startFirst(ways: readonly Way[], print: (text: string) => 
     print(`${start === undefined ? "skipping" : "using"} ${name}: ${why}`);
     if (start !== undefined) return await start();
   }
-  throw new Error("no cluster can be started: name your cluster with --context, or install Docker, kubectl and kind");
+  throw new Error(
+    "no cluster can be started: name your cluster with --context, or install micromamba (Linux, as root), or Docker, kubectl and kind",
+  );
 }

@@ -4,9 +4,9 @@
  */
 import { arch, availableParallelism, totalmem } from "node:os";
 import { parseArgs } from "node:util";
+import { chooseKubernetes } from "../../test/cluster/build/all.ts";
 import { down, up } from "../../test/cluster/cluster.ts";
 import { fullName } from "../../test/cluster/images/catalog.ts";
-import { DEFAULT_KUBERNETES } from "../../test/cluster/versions.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
 import { messageOf, say } from "../../test/e2e/lib/wait.ts";
 import { FAULTS, type Fault } from "./faults.ts";
@@ -74,7 +74,7 @@ const about = {
   date: new Date().toISOString().slice(0, 10),
   commit: commit(),
   image: fullName(values.image),
-  kubernetes: DEFAULT_KUBERNETES,
+  kubernetes: chooseKubernetes(),
   nodes: NODES,
   cores: availableParallelism(),
   memoryGiB: Math.round(totalmem() / 2 ** 30),

@@ -6,9 +6,9 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { chooseKubernetes } from "../../test/cluster/build/all.ts";
 import { down, up } from "../../test/cluster/cluster.ts";
 import { fullName } from "../../test/cluster/images/catalog.ts";
-import { DEFAULT_KUBERNETES } from "../../test/cluster/versions.ts";
 import { ClientPod } from "../../test/e2e/lib/client-pod.ts";
 import { commit, withCommit } from "../../test/e2e/lib/commit.ts";
 import { untilSettled } from "../../test/e2e/lib/settled.ts";
@@ -171,7 +171,7 @@ function load(): MatrixResults {
       date,
       commit: commit(),
       image,
-      kubernetes: DEFAULT_KUBERNETES,
+      kubernetes: chooseKubernetes(),
       nodes: NODES,
       cores: availableParallelism(),
       ...DURABLE,

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Api, connectApi } from "../../test/cluster/api.ts";
-import { buildKubernetes } from "../../test/cluster/build/kubernetes.ts";
+import { chooseKubernetes, kubernetesPrograms } from "../../test/cluster/build/all.ts";
 import { makeCertificates } from "../../test/cluster/certs.ts";
 import { makeCgroup } from "../../test/cluster/cgroups.ts";
 import { down, waitFor } from "../../test/cluster/cluster.ts";
@@ -13,7 +13,6 @@ import { type Layout, layoutOf, POD_NETWORK } from "../../test/cluster/layout.ts
 import { makeNetwork } from "../../test/cluster/network.ts";
 import { run } from "../../test/cluster/process.ts";
 import { createRecord } from "../../test/cluster/state.ts";
-import { kubernetesVersion } from "../../test/cluster/versions.ts";
 
 /** The folder with all objects of the API server. */
 export const etcdFolder = ({ controlPlane }: Layout): string => join(controlPlane.dir, "etcd");
@@ -26,8 +25,8 @@ export const etcdFolder = ({ controlPlane }: Layout): string => join(controlPlan
  */
 export async function startApi(name: string, stored?: string): Promise<{ layout: Layout; api: Api }> {
   await down({ name });
-  const version = kubernetesVersion();
-  const kubernetes = await buildKubernetes(version);
+  const version = chooseKubernetes();
+  const kubernetes = await kubernetesPrograms(version);
   const { index, nodes } = await createRecord({ name, nodes: 1, kubernetes: version, auditLog: true });
   const layout = layoutOf(name, index, nodes);
   const machine = layout.controlPlane;

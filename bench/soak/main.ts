@@ -7,9 +7,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, loadavg } from "node:os";
 import { parseArgs } from "node:util";
 import { SYSTEM_NAMESPACE } from "../../model/names.ts";
+import { chooseKubernetes } from "../../test/cluster/build/all.ts";
 import { down, up } from "../../test/cluster/cluster.ts";
 import { fullName } from "../../test/cluster/images/catalog.ts";
-import { DEFAULT_KUBERNETES } from "../../test/cluster/versions.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
 import { diagnose } from "../../test/e2e/lib/diagnose.ts";
 import { messageOf, say, waitUntil } from "../../test/e2e/lib/wait.ts";
@@ -71,7 +71,7 @@ const results: SoakResults = {
     minutes: values.minutes,
     seed: values.seed,
     image,
-    kubernetes: DEFAULT_KUBERNETES,
+    kubernetes: chooseKubernetes(),
     cores: availableParallelism(),
   },
   episodes: [],

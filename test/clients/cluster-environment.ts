@@ -10,10 +10,10 @@ import { FAULTS } from "../../bench/failover/faults.ts";
 import type { RedisHaStack } from "../../bench/failover/redis-ha-stack.ts";
 import { untilWhole } from "../../bench/failover/run.ts";
 import { Site } from "../../bench/failover/site.ts";
+import { chooseKubernetes } from "../cluster/build/all.ts";
 import { down, heal, nodeCommand, partition, up } from "../cluster/cluster.ts";
 import { fullName } from "../cluster/images/catalog.ts";
 import { DNS_SERVICE_ADDRESS } from "../cluster/layout.ts";
-import { DEFAULT_KUBERNETES } from "../cluster/versions.ts";
 import { waitUntil } from "../e2e/lib/wait.ts";
 import { type Environment, writersIn } from "./environment.ts";
 
@@ -51,7 +51,7 @@ export async function openCluster({ cluster, image, keep }: ClusterOptions): Pro
     await untilWhole(stack, "at the start");
     return {
       ...(await environmentOf(site, stack, folder)),
-      about: { image: full, kubernetes: DEFAULT_KUBERNETES, nodes: NODES },
+      about: { image: full, kubernetes: chooseKubernetes(), nodes: NODES },
       close,
     };
   } catch (error) {

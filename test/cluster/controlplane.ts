@@ -139,8 +139,8 @@ export async function startControllers(layout: Layout, binaries: Binaries): Prom
 }
 
 /**
- * Returns a minimal configuration of CoreDNS. Its `kubernetes` and `cache` blocks are modelled on those of kubeadm. It
- * has no `forward`, because the cluster cannot reach other DNS servers.
+ * Returns a minimal configuration of CoreDNS. Its `kubernetes` block is modelled on that of kubeadm. It has no `forward`,
+ * because the cluster cannot reach other DNS servers, and no `cache`, because kubeadm caches no names of the cluster.
  */
 function corefileText(kubeconfig: string): string {
   return `.:53 {
@@ -149,10 +149,6 @@ function corefileText(kubeconfig: string): string {
     kubeconfig ${kubeconfig}
     pods insecure
     ttl 30
-  }
-  cache 30 {
-    disable success cluster.local
-    disable denial cluster.local
   }
 }
 `;

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Api, connectApi } from "./api.ts";
-import { type Binaries, buildBinaries } from "./build/all.ts";
+import { type Binaries, buildBinaries, chooseKubernetes } from "./build/all.ts";
 import { installPackages } from "./build/debian.ts";
 import { makeCertificates } from "./certs.ts";
 import { makeCgroup } from "./cgroups.ts";
@@ -32,11 +32,11 @@ export type UpOptions = {
   /** images that every node has at the start, by name or as tar files; default: redis:7 */
   images?: readonly string[];
   auditLog?: boolean;
-  /** the maximum CrashLoopBackOff delay in s, for tests that kill a container repeatedly; needs Kubernetes 1.35 */
+  /** the maximum CrashLoopBackOff delay in s, for tests that kill a container repeatedly; needs Kubernetes 1.32 */
   restartBackoffMaxS?: number;
   /** the mode of kube-proxy; default: iptables */
   proxyMode?: string;
-  /** returns the programs for a version of Kubernetes; default: the optimized build from source */
+  /** returns the programs for a version of Kubernetes; default: `buildBinaries` */
   binaries?: (version: string) => Promise<Binaries>;
 };
 
@@ -51,7 +51,7 @@ const DEFAULT_IMAGES = ["docker.io/library/redis:7"];
 export async function up(options: UpOptions = {}): Promise<Layout> {
   requireRoot();
   const name = checkName(options.name ?? DEFAULT_NAME);
-  const version = kubernetesVersion(options.kubernetes);
+  const version = chooseKubernetes(options.kubernetes);
   return await withLock(join(CACHE, "locks", `cluster-${name}`), `a start or stop of the cluster ${name}`, async () => {
     const running = await runningCluster(name);
     if (running !== undefined) return await keepRunning(running, options);

@@ -1,6 +1,6 @@
 import { argv, env, exit, stderr, stdout } from "node:process";
 import { Command } from "commander";
-import { buildBinaries } from "./build/all.ts";
+import { buildBinaries, chooseKubernetes } from "./build/all.ts";
 import { downloadCrun } from "./build/crun.ts";
 import { installPackages } from "./build/debian.ts";
 import { allImages, archivesOf, imageArchive } from "./images/catalog.ts";
@@ -10,9 +10,11 @@ import { heal, kubeconfigPath, kubectlCommand, load, nodeCommand, partition, pow
 import { runAttached } from "./process.ts";
 import { step } from "./progress.ts";
 import { printStatus } from "./status.ts";
-import { DEFAULT_KUBERNETES, kubernetesVersion, PAUSE_IMAGE } from "./versions.ts";
+import { KUBERNETES, PAUSE_IMAGE } from "./versions.ts";
 
 type Named = { name: string };
+
+const VERSION_HELP = `one of ${Object.keys(KUBERNETES).join(", ")} (default on this machine: ${chooseKubernetes()})`;
 
 const program = new Command("npm run cluster --")
   .description("A real Kubernetes cluster on this one machine, for tests and the demo")
@@ -24,9 +26,9 @@ function command(usage: string, description: string): Command {
   return program.command(usage).description(description).option("--name <name>", "the cluster's name", name);
 }
 
-command("up", "start a cluster; the first start builds its programs")
+command("up", "start a cluster; the first start gets its programs")
   .option("--nodes <number>", "how many nodes (default: 2)")
-  .option("--kubernetes <version>", `the Kubernetes version (default: ${DEFAULT_KUBERNETES})`)
+  .option("--kubernetes <version>", VERSION_HELP)
   .option("--image <image...>", "images for the nodes, by name or as tar files")
   .option("--proxy-mode <mode>", "mode of kube-proxy: iptables (default), nftables or ipvs")
   .option("--audit-log", "let the API server write an audit log of all requests (level Metadata)", false)
@@ -89,21 +91,22 @@ for (const [word, { description, act }] of Object.entries(ACTIONS)) {
 
 program
   .command("build")
-  .description("build the cluster's programs, without starting anything")
-  .option("--kubernetes <version>", "the Kubernetes version", DEFAULT_KUBERNETES)
+  .description("download or build the cluster's programs, without starting anything")
+  .option("--kubernetes <version>", VERSION_HELP)
   .option("--image <image...>", "images to make too, by name", [])
   .option("--project", "build the project's own images too", false)
-  .action(async ({ kubernetes, image, project }: { kubernetes: string; image: string[]; project: boolean }) => {
+  .action(async ({ kubernetes, image, project }: { kubernetes?: string; image: string[]; project: boolean }) => {
     await installPackages();
-    await Promise.all([buildBinaries(kubernetesVersion(kubernetes)), archivesOf([PAUSE_IMAGE, ...image])]);
-    await downloadCrun();
-    if (project) await buildProjectImages();
+    const programs = buildBinaries(chooseKubernetes(kubernetes)).then(downloadCrun);
+    const ownImages = project ? programs.then(async () => await buildProjectImages()) : programs;
+    await Promise.all([ownImages, archivesOf([PAUSE_IMAGE, ...image])]);
   });
 
 program
   .command("images [names...]")
   .description("make the images that need no registry, and print their names and files")
   .action(async (names: string[]) => {
+    await installPackages();
     for (const image of names.length === 0 ? allImages() : names) stdout.write(`${image} ${await imageArchive(image)}\n`);
   });
 

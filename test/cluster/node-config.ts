@@ -82,7 +82,13 @@ export function podsCgroup(node: NodeMachine): string {
 /** The configuration of a node's kubelet. */
 export function kubeletConfig(layout: Layout, node: NodeMachine, restartBackoffMaxS?: number): object {
   return {
-    ...(restartBackoffMaxS === undefined ? {} : { crashLoopBackOff: { maxContainerRestartPeriod: `${restartBackoffMaxS}s` } }),
+    ...(restartBackoffMaxS === undefined
+      ? {}
+      : {
+          // The gate is on by default from Kubernetes 1.35.
+          featureGates: { KubeletCrashLoopBackOffMax: true },
+          crashLoopBackOff: { maxContainerRestartPeriod: `${restartBackoffMaxS}s` },
+        }),
     apiVersion: "kubelet.config.k8s.io/v1beta1",
     kind: "KubeletConfiguration",
     authentication: {

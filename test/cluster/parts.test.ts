@@ -33,7 +33,7 @@ test.each(["", "-a", "a-", "A", "a/b", "..", "a".repeat(21)])("%j is refused as 
 });
 
 test("a Kubernetes version is found by its minor or its full number", () => {
-  expect([kubernetesVersion(), kubernetesVersion("1.34"), kubernetesVersion("1.34.4")]).toEqual(["1.37.2", "1.34.4", "1.34.4"]);
+  expect(["1.37", "1.34", "1.34.4"].map(kubernetesVersion)).toEqual(["1.37.2", "1.34.3", "1.34.4"]);
   expect(() => kubernetesVersion("1.2")).toThrow("choose one of");
 });
 

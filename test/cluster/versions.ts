@@ -1,13 +1,31 @@
 /** The versions of everything that test/cluster builds or installs. */
 
-/** Maps each minor version of Kubernetes to a full version. The newest is the default. Others are built on request. */
+/** Maps each minor version of Kubernetes to a full version. */
 export const KUBERNETES: Readonly<Record<string, string>> = {
   "1.37": "1.37.2",
   "1.36": "1.36.3",
   "1.35": "1.35.4",
-  "1.34": "1.34.4",
+  "1.34": "1.34.3",
+  "1.30": "1.30.3",
 };
-export const DEFAULT_KUBERNETES = "1.37";
+/** The versions that conda-forge has. All others are compiled. */
+export const PACKAGED_KUBERNETES: readonly string[] = ["1.34.3", "1.30.3"];
+/** The newest version of conda-forge. */
+export const DEFAULT_KUBERNETES = "1.34";
+/** The default on a machine that cannot get the packages of conda-forge. */
+export const NEWEST_KUBERNETES = "1.37";
+export const KUBERNETES_COMMANDS = [
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-scheduler",
+  "kube-proxy",
+  "kubelet",
+  "kubectl",
+];
+/** The newest CoreDNS of conda-forge. */
+export const PACKAGED_COREDNS = "1.8.4";
+/** The oldest Debian release that has etcd 3.5. */
+export const ETCD_SUITE = "trixie";
 
 export const CONTAINERD = "2.1.5";
 export const RUNC = "1.3.4";
@@ -17,7 +35,7 @@ export const CNI_PLUGINS = "1.7.1";
 export const COREDNS = "1.12.4";
 /** Applies only with the official binaries. A build from source uses the etcd version that Kubernetes requires. */
 export const ETCD = "3.7.0";
-/** The oldest Debian release that has containerd 2. The demo downloads its container runtime from this release. */
+/** The oldest Debian release that has containerd 2. The nodes get their container runtime from this release. */
 export const RUNTIME_SUITE = "forky";
 /** The architecture of this machine, as Go and OCI name it. */
 export const ARCHITECTURE = process.arch === "arm64" ? "arm64" : "amd64";
@@ -25,8 +43,8 @@ export const ARCHITECTURE = process.arch === "arm64" ? "arm64" : "amd64";
 export const CERT_MANAGER = "1.21.2";
 /** The version of Prometheus' Go module: 0.316.0 is Prometheus 3.16.0. Only for `npm run test:monitoring`. */
 export const PROMETHEUS = "0.316.0";
-/** Only for `npm run test:chart`, `npm run test:charts` and `npm run test:release`. */
-export const HELM = "3.22.0";
+/** Maps each major version of Helm to a full version that conda-forge has. */
+export const HELM = { 3: "3.19.0", 4: "4.2.0" } as const;
 /** The name under which containerd and the kubelet look for the pause image. */
 export const PAUSE_IMAGE = "registry.k8s.io/pause:3.10";
 
@@ -47,8 +65,9 @@ export const DEBIAN_PACKAGES: Readonly<Record<string, string>> = {
 };
 
 /** Returns the full version for a full or minor version from the command line ("1.37" or "1.37.2"). */
-export function kubernetesVersion(wanted: string = DEFAULT_KUBERNETES): string {
-  const version = KUBERNETES[wanted] ?? Object.values(KUBERNETES).find((known) => known === wanted);
+export function kubernetesVersion(wanted: string): string {
+  const minor = /^(\d+\.\d+)\.\d+$/.exec(wanted)?.[1];
+  const version = minor !== undefined && minor in KUBERNETES ? wanted : KUBERNETES[wanted];
   if (version === undefined) {
     throw new Error(
       `Kubernetes ${wanted} is not known here; choose one of ${Object.keys(KUBERNETES).join(", ")} (test/cluster/versions.ts)`,

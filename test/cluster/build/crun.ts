@@ -1,12 +1,11 @@
 /** crun replaces runc in the cluster tests, because it needs a third of the CPU time (ADR 0108). */
-import { mkdirSync, readdirSync } from "node:fs";
 import { machine } from "node:os";
 import { basename, join } from "node:path";
 import { CACHE } from "../paths.ts";
 import { run } from "../process.ts";
 import { CRUN_SUITE } from "../versions.ts";
 import { cached } from "./artifact.ts";
-import { downloadFromSuite, installPackage } from "./debian.ts";
+import { downloadFromSuite, extractPackages, installPackage } from "./debian.ts";
 
 const PACKAGES = ["crun", "libc6", "libcap2", "libseccomp2", "libsystemd0", "libyajl2"];
 const FOLDER = `bin/crun-${CRUN_SUITE}`;
@@ -18,12 +17,8 @@ export async function downloadCrun(): Promise<string> {
     path: FOLDER,
     what: "download crun from Debian",
     make: async (target, log) => {
-      const download = `${target}-download`;
-      mkdirSync(download);
       await installPackage("patchelf", "/usr/bin/patchelf");
-      await downloadFromSuite(CRUN_SUITE, PACKAGES, download, log);
-      for (const name of readdirSync(download).filter((file) => file.endsWith(".deb")))
-        await run("dpkg-deb", ["--extract", join(download, name), target], { log });
+      await extractPackages(target, log, async (download) => await downloadFromSuite(CRUN_SUITE, PACKAGES, download, log));
       // Make crun load the downloaded libraries, because the host's C library may be too old.
       const program = join(target, PROGRAM);
       const libraries = join(CACHE, FOLDER, "usr/lib", `${machine()}-linux-gnu`);

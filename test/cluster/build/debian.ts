@@ -46,6 +46,15 @@ function hasLists(): boolean {
   return existsSync("/var/lib/apt/lists") && readdirSync("/var/lib/apt/lists").some((name) => name.endsWith("_Packages"));
 }
 
+/** Extracts into `target` all packages that `download` puts into the folder that it is given. */
+export async function extractPackages(target: string, log: string, download: (folder: string) => Promise<void>): Promise<void> {
+  const folder = `${target}-download`;
+  mkdirSync(folder);
+  await download(folder);
+  for (const name of readdirSync(folder).filter((file) => file.endsWith(".deb")))
+    await run("dpkg-deb", ["--extract", join(folder, name), target], { log });
+}
+
 /** Downloads the file of a package into a folder, without installing it. */
 export async function downloadPackage(name: string, folder: string, log: string): Promise<void> {
   const download = ["download", "-o", "APT::Sandbox::User=root", name];

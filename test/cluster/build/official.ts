@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { sha256 } from "../images/archive.ts";
 import { run } from "../process.ts";
 import { step } from "../progress.ts";
-import { ARCHITECTURE, CNI_PLUGINS, CONTAINERD, COREDNS, ETCD, RUNC } from "../versions.ts";
+import { ARCHITECTURE, CNI_PLUGINS, CONTAINERD, COREDNS, ETCD, KUBERNETES_COMMANDS, RUNC } from "../versions.ts";
 import type { Binaries } from "./all.ts";
 import { cached } from "./artifact.ts";
 
@@ -14,7 +14,6 @@ type Download = { folder: keyof Folders; url: string; sums: string } & ({ progra
 type Sites = { kubernetes: string; github: string };
 
 const SITES: Sites = { kubernetes: "https://dl.k8s.io", github: "https://github.com" };
-const COMMANDS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kubelet", "kubectl"];
 /** Downloads use curl, because fetch ignores the proxy environment variables. */
 const CURL = ["--fail", "--silent", "--show-error", "--location"];
 const CHECKSUM_LIMIT = ["--max-time", "5"];
@@ -31,7 +30,7 @@ function downloadsOf(version: string, sites: Sites): Download[] {
   const containerd = `containerd-static-${CONTAINERD}-linux-${ARCHITECTURE}.tar.gz`;
   const cni = `cni-plugins-linux-${ARCHITECTURE}-v${CNI_PLUGINS}.tgz`;
   return [
-    ...COMMANDS.map((program): Download => {
+    ...KUBERNETES_COMMANDS.map((program): Download => {
       const url = `${sites.kubernetes}/release/v${version}/bin/linux/${ARCHITECTURE}/${program}`;
       return { folder: "kubernetes", program, url, sums: `${url}.sha256` };
     }),

@@ -33,8 +33,9 @@ async function binaries(version: string): Promise<Binaries> {
 }
 
 async function start(cluster: string, images: Promise<readonly ProjectImage[]>): Promise<void> {
+  const kubernetes = env.REDIS_HA_E2E_KUBERNETES;
   // rights.test.ts reads the audit log.
-  await up({ name: cluster, images: IMAGES, auditLog: true, binaries });
+  await up({ name: cluster, images: IMAGES, auditLog: true, binaries, ...(kubernetes === undefined ? {} : { kubernetes }) });
   const k8s = connectK8s({ cluster });
   // Delete leftover namespaces from interrupted runs, and from failed tests with REDIS_HA_KEEP=all.
   await k8s.kubectl(["delete", "namespaces", "-l", "redis-ha-test=true", "--wait=false"]);
