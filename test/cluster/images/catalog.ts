@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { versions } from "node:process";
 import { cached } from "../build/artifact.ts";
 import { buildPause } from "../build/node-tools.ts";
@@ -9,11 +9,14 @@ import { PAUSE_IMAGE } from "../versions.ts";
 import { writeArchive } from "./archive.ts";
 import { makeBusyboxImage, makeHaproxyImage, makeNodeImage } from "./bases.ts";
 import { makeServerImage, type Server } from "./servers.ts";
+import { makeStandIn, STAND_INS, type StandIn, sourcesOf } from "./stand-ins.ts";
 
 type Recipe = {
   tags: readonly string[];
   what: string;
   make: (target: string, log: string) => Promise<void>;
+  /** more files whose change makes a rebuild necessary */
+  sources?: readonly string[];
 };
 
 /** Increase this number to force a rebuild of the cached images. `recipeHash` does not cover the build code. */
@@ -26,6 +29,12 @@ function server(name: string, what: Server, tags: readonly string[]): Recipe {
     what: `image ${all[0]} from Debian ${what.suite} (about 40 s)`,
     make: async (target, log) => await makeServerImage(what, all, target, log),
   };
+}
+
+function standIn([tag, what]: [string, StandIn]): [string, Recipe] {
+  const make: Recipe["make"] = async (target, log) => await makeStandIn(what, tag, await imageArchive("redis:7"), target, log);
+  const file = `stand-in-${basename(tag).replace(":", "-")}`;
+  return [file, { tags: [tag], what: `stand-in for the image ${tag}`, make, sources: sourcesOf(what) }];
 }
 
 type Make = (tags: readonly string[], target: string, log: string) => Promise<void>;
@@ -47,6 +56,7 @@ const CATALOG: Readonly<Record<string, Recipe>> = {
   "redis-8": server("8", { flavour: "redis", suite: "trixie" }, ["8.0"]),
   "valkey-8": server("8", { flavour: "valkey", suite: "trixie" }, ["8.1"]),
   "valkey-9": server("9", { flavour: "valkey", suite: "forky" }, ["9.1"]),
+  ...Object.fromEntries(Object.entries(STAND_INS).map(standIn)),
   "node-24": base(
     "node:24-bookworm-slim",
     ["node:24-slim", `node:${versions.node}-bookworm-slim`],
@@ -94,6 +104,7 @@ function recipeHash(recipe: Recipe): string {
   return createHash("sha256")
     .update(`${REVISION} ${recipe.tags.join(" ")}\n`)
     .update(entrypoint)
+    .update(Buffer.concat((recipe.sources ?? []).map((file) => readFileSync(file))))
     .digest("hex")
     .slice(0, 10);
 }

@@ -7,6 +7,8 @@ import { run } from "../process.ts";
  * Between them are the alias, the flags, five functions and a pointer.
  */
 const DEFAULT_OFFSET = 72;
+/** Redis 6 has four functions there. */
+const DEFAULT_OFFSET_IN_6 = 64;
 const RELATIVE = new Set([8n, 1027n]); // R_X86_64_RELATIVE and R_AARCH64_RELATIVE
 const RELA_SECTION = 4;
 const RELA_BYTES = 24;
@@ -15,12 +17,11 @@ const RELA_BYTES = 24;
  * Patches a Redis or Valkey binary so that `protected-mode` defaults to "no", as in the official images. Debian's
  * default is "yes", which can refuse clients from other pods.
  */
-export function patchProtectedMode(program: Buffer): Buffer {
-  const setting = findSetting(program, "protected-mode");
-  if (program.readInt32LE(setting + DEFAULT_OFFSET) !== 1)
-    throw new Error("the default of protected-mode is not where it was expected");
+export function patchProtectedMode(program: Buffer, version = ""): Buffer {
+  const value = findSetting(program, "protected-mode") + (version.startsWith("6.") ? DEFAULT_OFFSET_IN_6 : DEFAULT_OFFSET);
+  if (program.readInt32LE(value) !== 1) throw new Error("the default of protected-mode is not where it was expected");
   const patched = Buffer.from(program);
-  patched.writeInt32LE(0, setting + DEFAULT_OFFSET);
+  patched.writeInt32LE(0, value);
   return patched;
 }
 

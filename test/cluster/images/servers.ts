@@ -17,7 +17,7 @@ const UID = "999";
 /** If another package's group already has the ID `UID`, that group is moved to SPARE_GID. */
 const SPARE_GID = "899";
 
-/** Makes an image of Redis or Valkey from Debian's packages that behaves like the official image. */
+/** Makes a lenient stand-in for an official image from Debian's packages. stand-ins.ts makes the strict ones. */
 export async function makeServerImage(server: Server, tags: readonly string[], target: string, log: string): Promise<void> {
   const { flavour, suite } = server;
   const root = `${target}-root`;
