@@ -140,8 +140,12 @@ export const handlersAccount = (namespace: string | undefined): string =>
 export const GROUPS_ROLE = "redis-ha-groups";
 /** The MutatingWebhookConfiguration of redis-ha. */
 export const WEBHOOK_CONFIGURATION = "redis-ha";
-/** The webhook that protects the selectors of master Services. It is the only one with failurePolicy Ignore. */
+/** The webhook that protects the selectors of master Services. Its failurePolicy is Ignore. */
 export const SERVICES_WEBHOOK = "services.redis-ha.io";
+/** The webhook that checks `kubectl scale` and autoscalers. Its failurePolicy is Ignore. */
+export const SCALE_WEBHOOK = "scale.redis-ha.io";
+/** The ClusterRole that lets the webhook read the workload that is scaled. */
+export const SCALE_ROLE = "redis-ha-scale";
 /** The plain HTTP port of redis-ha's pods: probes, metrics, and the state of the groups. */
 export const ADMIN_PORT = 8080;
 

@@ -1,7 +1,7 @@
 /** The checks that `redis-ha doctor` runs on the installation. Each check turns facts into findings. Pure. */
 import { authoritiesOf } from "../../certs/inspect.ts";
 import { parseJson } from "../../model/long-values.ts";
-import { MARK, SERVICES_WEBHOOK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { MARK, SCALE_WEBHOOK, SERVICES_WEBHOOK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import { duration } from "../terminal.ts";
 import { type Check, type Finding, MISSING } from "./findings.ts";
@@ -102,7 +102,7 @@ export const certificates: Check = ({ webhook, now, system }) => {
           logs,
         ),
       );
-    if (failurePolicy !== "Fail" && name !== SERVICES_WEBHOOK)
+    if (failurePolicy !== "Fail" && name !== SERVICES_WEBHOOK && name !== SCALE_WEBHOOK)
       found.push(
         warning(
           "webhook",

@@ -49,6 +49,10 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
     warnings.push(
       "spec.podManagementPolicy: use Parallel. Otherwise a restart of all pods may wait long for the pod with the data",
     );
+  if (settings.masterService !== undefined && settings.masterService === field(spec, "serviceName"))
+    warnings.push(
+      "redis-ha.io/master-service: if spec.serviceName is headless, only the master keeps its DNS name. Name another Service",
+    );
   return {
     errors: claim === undefined || asked <= 1 ? [] : [sharedFolder(claim)],
     warnings,
