@@ -6,9 +6,9 @@ import { TLS_ARGUMENT } from "../handlers/tls/command.ts";
 // No top-level await: the bundle is CommonJS (scripts/bundle.ts).
 async function main(): Promise<void> {
   if (process.argv[2] === TLS_ARGUMENT) return (await import("../handlers/tls/child/main.ts")).serveTls();
-  const { createProgram } = await import("./program.ts");
+  const { runProgram } = await import("./program.ts");
   const commands = process.argv[2] === "serve" ? [] : (await import("./user-commands.ts")).userCommands();
-  await createProgram(commands).parseAsync();
+  await runProgram(commands, process.argv.slice(2));
 }
 
 main().catch((error: unknown) => {

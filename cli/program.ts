@@ -1,5 +1,6 @@
 /** Builds the `redis-ha` command line from its subcommands. */
 import { Command } from "commander";
+import { commandFirst, globalOptions } from "./global-flags.ts";
 import { serveCommand } from "./serve-command.ts";
 import { VERSION } from "./version.ts";
 
@@ -10,6 +11,7 @@ export function createProgram(commands: readonly Command[]): Command {
   const program = new Command(NAME)
     .description("Annotate a plain Deployment of Redis or Valkey, and it becomes a highly available group.")
     .version(VERSION, "-v, --version", "print the version")
+    .addHelpText("after", globalHelp)
     .showHelpAfterError("(see redis-ha --help)");
   for (const command of commands) program.addCommand(command);
   program.addCommand(serveCommand());
@@ -18,4 +20,17 @@ export function createProgram(commands: readonly Command[]): Command {
     .description("print the version")
     .action(() => console.log(VERSION));
   return program;
+}
+
+function globalHelp(): string {
+  const options = globalOptions();
+  const width = Math.max(...options.map(({ flags }) => flags.length));
+  const lines = options.map(({ flags, description }) => `  ${flags.padEnd(width)}  ${description}`);
+  return ["", "Global options, before or after the command:", ...lines].join("\n");
+}
+
+/** @param args the words after the program's name */
+export async function runProgram(commands: readonly Command[], args: readonly string[]): Promise<void> {
+  const program = createProgram(commands);
+  await program.parseAsync(commandFirst(program, args), { from: "user" });
 }

@@ -2,11 +2,13 @@
  * Selects the cluster and the namespace that a command works on. All options except `--system-namespace` have the same
  * name and meaning as in kubectl.
  */
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { connectKube, type Kube } from "../kube/client.ts";
-import { kubeconfigFiles, kubeconfigNamespace } from "../kube/kubeconfig.ts";
+import { impersonating } from "../kube/impersonation.ts";
 import { SYSTEM_NAMESPACE } from "../model/names.ts";
 import { Problem } from "./exit.ts";
+import { findCluster } from "./find-cluster.ts";
+import { allNamespacesOption, clusterOptions, namespaceOption } from "./global-flags.ts";
 import { harmless, harmlessValue } from "./terminal.ts";
 import { VERSION } from "./version.ts";
 
@@ -15,6 +17,9 @@ export interface TargetFlags {
   allNamespaces?: boolean;
   context?: string;
   kubeconfig?: string;
+  as?: string;
+  asGroup?: string[];
+  asUid?: string;
   systemNamespace: string;
 }
 
@@ -44,10 +49,8 @@ export interface GroupName {
 
 /** Adds the options for commands that work on the whole cluster. */
 export function withCluster(command: Command): Command {
-  return command
-    .addOption(new Option("--context <name>", "context of the kubeconfig"))
-    .addOption(new Option("--kubeconfig <file>", "file to use instead of KUBECONFIG or ~/.kube/config"))
-    .addOption(new Option("--system-namespace <name>", "where redis-ha is installed").default(SYSTEM_NAMESPACE));
+  for (const option of clusterOptions()) command.addOption(option);
+  return command;
 }
 
 /**
@@ -55,25 +58,24 @@ export function withCluster(command: Command): Command {
  * @param all whether to add -A, which selects the groups of all namespaces
  */
 export function withTarget(command: Command, all = false): Command {
-  command.addOption(new Option("-n, --namespace <name>", "namespace of the group (default: that of the kubeconfig's context)"));
-  if (all) command.option("-A, --all-namespaces", "groups of all namespaces");
+  command.addOption(namespaceOption());
+  if (all) command.addOption(allNamespacesOption());
   return withCluster(command);
 }
 
 /** The time limit for an API request. It allows for a slow connection to a distant cluster. */
 const TIMEOUT_MS = 15_000;
 
-/** Connects to the cluster. The caller must close the connection. */
-export function connect(flags: TargetFlags): Target {
-  const kube = connectKube({
-    ...(flags.kubeconfig === undefined ? {} : { kubeconfig: flags.kubeconfig }),
-    ...(flags.context === undefined ? {} : { context: flags.context }),
-    userAgent: `redis-ha-cli/${VERSION}`,
-    timeoutMs: TIMEOUT_MS,
-  });
+/** Logs in and connects to the cluster. The caller must close the connection. */
+export async function connect(flags: TargetFlags): Promise<Target> {
+  const found = await findCluster(flags);
+  const access = impersonating(found, { as: flags.as, "as-groups": flags.asGroup, "as-uid": flags.asUid });
+  // Log in first, so that no progress line runs into a login's prompt, and a failed login is not asked for again.
+  await access.load();
+  const kube = connectKube({ access, userAgent: `redis-ha-cli/${VERSION}`, timeoutMs: TIMEOUT_MS });
   return {
     kube: withHarmlessTexts(kube),
-    namespace: flags.allNamespaces === true ? undefined : namespaceOf(flags),
+    namespace: flags.allNamespaces === true ? undefined : flags.namespace || found.namespace,
     system: flags.systemNamespace,
   };
 }
@@ -100,11 +102,6 @@ function throwHarmless(error: unknown): never {
   throw error;
 }
 
-function namespaceOf({ namespace, kubeconfig, context }: TargetFlags): string {
-  if (namespace !== undefined) return namespace;
-  return kubeconfigNamespace(kubeconfig === undefined ? kubeconfigFiles() : [kubeconfig], context) ?? "default";
-}
-
 /** @throws Problem if `text` is not a valid group name, or if neither `text` nor `target` has a namespace */
 export function groupName(text: string, target: Target): GroupName {
   const [first = "", second, ...more] = text.split("/");
@@ -118,7 +115,7 @@ export function groupName(text: string, target: Target): GroupName {
 
 /** Connects, runs `work`, and always closes the connection. */
 export async function onCluster<T>(flags: TargetFlags, work: (target: Target) => Promise<T>): Promise<T> {
-  const target = connect(flags);
+  const target = await connect(flags);
   try {
     return await work(target);
   } finally {

@@ -101,11 +101,11 @@ export interface Kube {
 export interface ConnectOptions {
   /**
    * A kubeconfig file. Default: KUBECONFIG or ~/.kube/config. In a pod, the default is the pod's service account,
-   * unless `context` is given.
+   * unless `context` is given. That suits the server; commands choose like kubectl (cli/find-cluster.ts).
    */
   kubeconfig?: string;
   context?: string;
-  /** Replaces `kubeconfig` and `context`, for tests. */
+  /** Replaces `kubeconfig` and `context`. */
   access?: Access;
   /** The time limit of a request that sets none. Default 5 s. */
   timeoutMs?: number;

@@ -121,7 +121,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
     const url = base as URL;
     const pools = agentsFor(url);
     const make = url.protocol === "https:" ? httpsRequest : httpRequest;
-    const headers: Record<string, string | number> = {
+    const headers: Record<string, string | string[] | number> = {
       accept: "application/json",
       "user-agent": userAgent,
       ...currentCredentials.headers,
@@ -130,7 +130,7 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
     if (raw.body !== undefined) headers["content-length"] = Buffer.byteLength(raw.body);
     return new Promise((resolve, reject) => {
       const request = make({
-        agent: pools[streaming ? "streams" : raw.path.startsWith(LEASES) ? "leases" : "requests"],
+        agent: currentCredentials.proxy ?? pools[streaming ? "streams" : raw.path.startsWith(LEASES) ? "leases" : "requests"],
         hostname: url.hostname.replace(/^\[|\]$/g, ""),
         port: url.port || (url.protocol === "https:" ? 443 : 80),
         method: raw.method,
@@ -145,9 +145,10 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
         // that has received a response since this request was sent: the API server may only be busy.
         for (const sockets of [pools.requests, pools.leases].flatMap(({ freeSockets }) => Object.values(freeSockets)))
           for (const socket of sockets ?? []) if ((answeredAt.get(socket) ?? 0) < sentAt) socket.destroy();
-        request.destroy(
-          new KubeError({ status: 0, reason: "Timeout", message: `${what(raw)}: no answer in ${raw.timeoutMs} ms` }),
-        );
+        const late = new KubeError({ status: 0, reason: "Timeout", message: `${what(raw)}: no answer in ${raw.timeoutMs} ms` });
+        request.destroy(late);
+        // A request that still waits for a proxy's tunnel has no socket, and reports no error until it gets one.
+        if (currentCredentials.proxy) reject(late);
       }, raw.timeoutMs);
       const finish = (): void => clearTimeout(timer);
       request.on("response", (message) => {

@@ -4,6 +4,7 @@ import { mkdir, rename, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { build, type Metafile } from "esbuild";
 import { pageInBundle } from "../page/build.ts";
+import { onlyKubeconfigInBundle } from "./client-node.ts";
 import { type Images, manifestsInBundle } from "./manifests.ts";
 
 export const ROOT = join(import.meta.dirname, "..");
@@ -46,7 +47,7 @@ export async function buildProgram(folder: string, images?: Images): Promise<Met
     legalComments: "none",
     metafile: true,
     logLevel: "warning",
-    plugins: [pageInBundle, manifestsInBundle(images)],
+    plugins: [pageInBundle, manifestsInBundle(images), onlyKubeconfigInBundle],
   });
   // Replace the file atomically. Tests run in parallel, and one may start the program while another rebuilds it.
   const draft = `${out}.${randomUUID()}`;

@@ -21,7 +21,7 @@ async function connectTo(path: string, object: object): Promise<Kube> {
   return connectToServer(api.server);
 }
 
-function connectToServer(listener: Server): Kube {
+async function connectToServer(listener: Server): Promise<Kube> {
   const folder = mkdtempSync(join(tmpdir(), "target-"));
   const kubeconfig = join(folder, "config");
   const server = `http://127.0.0.1:${(listener.address() as AddressInfo).port}`;
@@ -32,7 +32,7 @@ function connectToServer(listener: Server): Kube {
     users: [{ name: "test", user: { token: "test" } }],
   };
   writeFileSync(kubeconfig, JSON.stringify(config));
-  const { kube } = connect({ kubeconfig, namespace: "shop", systemNamespace: "redis-ha" });
+  const { kube } = await connect({ kubeconfig, namespace: "shop", systemNamespace: "redis-ha" });
   onTestFinished(() => {
     kube.close();
     rmSync(folder, { recursive: true });
@@ -51,7 +51,7 @@ test.each([400, 200])("the error for an answer with status %i has no control cha
   const server = createServer((_request, response) => response.writeHead(status).end("\u001b[32m\n     ok"));
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
-  const kube = connectToServer(server);
+  const kube = await connectToServer(server);
   const path = PATH.pods("shop", "cache");
   for (const send of [() => kube.get(path), () => kube.list(path), () => kube.create(path, {}), () => kube.mergePatch(path, {})])
     await expect(send()).rejects.toThrow("?[32m  ok");
