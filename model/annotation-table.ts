@@ -286,4 +286,12 @@ export const TABLE = {
     description:
       "Clients, replication and sentinels use only TLS, on the same ports. The group loads a renewed certificate while it runs (docs/tls.md).",
   },
+  adoption: {
+    key: ANNOTATION.adoption,
+    parse: oneOf("copy", "restart", "start-empty"),
+    allowed: "copy, restart or start-empty",
+    defaultText: "the webhook sets copy, or restart for one pod that saves on one claim",
+    description:
+      "How a running plain Redis becomes a group. copy: a new pod copies its data. restart: it restarts on its volume. start-empty: its data in memory is given up (docs/adoption.md).",
+  },
 } as const satisfies Record<keyof typeof ANNOTATION, AnnotationRow<unknown>>;

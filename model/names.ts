@@ -37,6 +37,7 @@ export const ANNOTATION = {
   injectedResources: `${PREFIX}injected-resources`,
   expose: `${PREFIX}expose`,
   tls: `${PREFIX}tls`,
+  adoption: `${PREFIX}adoption`,
 } as const;
 
 /**
@@ -85,6 +86,9 @@ export const MARK = {
   /** On a Service that was taken over: "true" if the original Service had publishNotReadyAddresses. */
   originalPublish: `${PREFIX}original-publish-not-ready`,
 } as const;
+
+/** The webhook writes this on a workload that ran a plain Redis (webhook/inject/adoption-record.ts). */
+export const ADOPTED = `${PREFIX}adopted`;
 
 /** Labels that redis-ha writes or reads. */
 export const LABEL = {

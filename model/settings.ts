@@ -69,6 +69,8 @@ export interface GroupSettings {
   readonly expose?: "NodePort" | "LoadBalancer";
   /** the Secret with the group's certificate; absent: no TLS */
   readonly tlsSecret?: string;
+  /** how the group takes over from a plain Redis; absent: the workload ran none when it got its annotation */
+  readonly adoption?: "copy" | "restart" | "start-empty";
 }
 
 export interface ParsedSettings {
@@ -147,6 +149,7 @@ export function parseSettings(
     ...optional("injectedResources", read(TABLE.injectedResources)),
     ...optional("expose", expose === "none" ? undefined : expose),
     ...optional("tlsSecret", read(TABLE.tls)),
+    ...optional("adoption", read(TABLE.adoption)),
   };
   checkTogether(settings, given, errors, warnings);
   const refused = exposeErrors(settings);

@@ -22,6 +22,7 @@ const OF_POD: ReadonlySet<string> = new Set<keyof GroupSettings>([
   "priority",
   "replicas",
   "injectedResources",
+  "adoption",
 ]);
 
 export const annotationProblems: Policy = ({ facts }) => {

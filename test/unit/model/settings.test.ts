@@ -94,6 +94,7 @@ describe("each annotation", () => {
     ["injectedResources", "cpu=100m, memory=128Mi", { injectedResources: { cpu: "100m", memory: "128Mi" } }],
     ["expose", "LoadBalancer", { expose: "LoadBalancer" }],
     ["expose", "none", {}],
+    ["adoption", "start-empty", { adoption: "start-empty" }],
   ];
   test.each(allowed)("%s: %s", (name, text, expected) => {
     const { settings, errors } = parseSettings({ ...CLUSTER, [ANNOTATION[name]]: text });
@@ -159,6 +160,7 @@ describe("each annotation", () => {
     ["expose", "nodeport"],
     ["disruptionBudget", "50%"],
     ["priority", "2147483648"],
+    ["adoption", "empty"],
   ];
   test.each(refused)("%s: %j is refused and named", (name, text) => {
     const { errors } = parseSettings({ ...CLUSTER, [ANNOTATION[name]]: text });
