@@ -3,6 +3,7 @@
  * otherwise. `createdAt` is by the API server's clock.
  */
 import type { BootReport } from "./boot-report.ts";
+import type { Kill, Obstacle, Usage } from "./causes.ts";
 import type { GroupSettings } from "./settings.ts";
 
 export interface GroupId {
@@ -46,6 +47,12 @@ export interface PodFact {
   readonly restarts: number;
   /** the last error message of the container that runs Redis, or Sentinel for role sentinel (model/last-error.ts) */
   readonly lastError?: string;
+  /** absent: the scheduler and the kubelet name nothing that keeps the pod from being ready */
+  readonly obstacle?: Obstacle;
+  /** the pod's eviction, or else the last kill of one of its servers */
+  readonly kill?: Kill;
+  /** the memory limit of the Redis container, or else of the pod, in bytes */
+  readonly memoryLimit?: number;
   /** the node is cordoned or deleted */
   readonly nodeGoing: boolean;
   readonly slot: number | undefined;
@@ -104,6 +111,8 @@ export interface RedisUp {
   readonly version: string;
   /** the number of full synchronizations that this server has begun to serve, including failed ones (sync_full) */
   readonly fullSyncs: number;
+  /** absent: the server reports no memory */
+  readonly usage?: Usage;
   readonly runId: string;
   readonly replicas: readonly ReplicaSeen[];
   /** undefined: the boot script did not start this server */
@@ -273,6 +282,8 @@ export interface GroupFacts {
   readonly masterService: ServiceFact | undefined;
   /** UIDs of the pods behind the master Service, from its EndpointSlices */
   readonly endpoints: readonly string[];
+  /** by pod UID: the kubelet's last Event that names a cause; read only for pods whose status names none */
+  readonly podEvents?: ReadonlyMap<string, Obstacle | "reading">;
   readonly hint: PromotionHint | undefined;
   /** estimated ms until the rate limit of kube-proxy (minSyncPeriod) allows the next Service change; 0: no wait */
   readonly proxiesFreeInMs: number;

@@ -1,7 +1,8 @@
 /** Defines the state that decide() keeps between the rounds of a group's loop. Losing this state does no harm. */
+import type { CausesMemory } from "./causes.ts";
 import type { Address } from "./facts.ts";
 
-export interface Memory {
+export interface Memory extends CausesMemory {
   /** the last confirmed master */
   readonly master:
     | {

@@ -85,6 +85,14 @@ export const REASON = {
   SentinelGhostForgotten: "SentinelGhostForgotten",
   QuorumLost: "QuorumLost",
   QuorumRestored: "QuorumRestored",
+  // what stands still, has died, or is near a limit
+  Stalled: "Stalled",
+  ServerKilled: "ServerKilled",
+  MemoryLow: "MemoryLow",
+  MaxmemoryReached: "MaxmemoryReached",
+  MaxclientsReached: "MaxclientsReached",
+  BufferLimitReached: "BufferLimitReached",
+  MasterUnreachable: "MasterUnreachable",
   // the loop of a group, and the Lease
   ActFailed: "ActFailed",
   LeaseTaken: "LeaseTaken",
@@ -154,6 +162,13 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   REASON.StaleMasterFenced,
   REASON.WritesLost,
   REASON.QuorumLost,
+  REASON.Stalled,
+  REASON.ServerKilled,
+  REASON.MemoryLow,
+  REASON.MaxmemoryReached,
+  REASON.MaxclientsReached,
+  REASON.BufferLimitReached,
+  REASON.MasterUnreachable,
   REASON.ActFailed,
 ]);
 

@@ -120,6 +120,10 @@ export interface MemberStatus {
   readonly inSync?: boolean;
   /** the group name in the pod's annotation; set only if the pod actually runs in a different group */
   readonly otherGroup?: string;
+  /** the kubelet's word for what keeps the pod from being ready, such as ImagePullBackOff */
+  readonly obstacle?: string;
+  /** the kubelet's word for the last kill or the eviction, such as OOMKilled */
+  readonly killed?: string;
   /** absent: this pod runs no Redis server */
   readonly redis?: RedisStatus | Down;
   /** absent: this pod runs no sentinel */
@@ -153,10 +157,19 @@ export interface RedisStatus {
   /** the replication offset, in bytes */
   readonly offset: number;
   readonly keys: number;
+  readonly memory?: MemoryStatus;
   /** bytes behind the confirmed master; absent: no master is confirmed, or it does not list this replica as online */
   readonly lagBytes?: number;
   /** seconds since its last acknowledgement, as the master reports */
   readonly lagSeconds?: number;
+}
+
+/** The memory of a server against its limits, in bytes. A limit that is not set is absent. */
+export interface MemoryStatus {
+  readonly usedBytes: number;
+  /** the container's limit */
+  readonly limitBytes?: number;
+  readonly maxmemoryBytes?: number;
 }
 
 export interface SentinelStatus {

@@ -17,5 +17,5 @@ export { PROXIES, ROUTING } from "./timing/routing.ts";
 export { CERTIFICATES, SECRETS } from "./timing/secrets.ts";
 // A planned change of master: hand-over, adoption and release. Also the fence of a second master.
 export { TRANSFER } from "./timing/transfer.ts";
-// The upkeep of a group: its sentinels, the links of its replicas, and the replacement of its pods.
-export { REPLICATION, ROLL_OUT, SENTINELS } from "./timing/upkeep.ts";
+// The upkeep of a group: its sentinels, the links of its replicas, the replacement of its pods, and its warnings.
+export { CAUSES, REPLICATION, ROLL_OUT, SENTINELS } from "./timing/upkeep.ts";

@@ -8,6 +8,7 @@ import type { Address, Monitored, PeerSeen, RedisUp, ReplicaSeen, SentinelUp } f
 import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
 import { copyOf } from "../../model/short.ts";
 import { knownFlags } from "./sentinel-flags.ts";
+import { OF_USAGE, OOM_ERRORS, usageOf } from "./usage.ts";
 
 /** The CONFIG parameters that decide whether a server that cannot save refuses writes. */
 export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"];
@@ -58,7 +59,7 @@ const kept = (value = ""): string => readable(value.slice(0, MAX.text));
 const keptId = (value = ""): string => readable(value.slice(0, MAX.id));
 
 /**
- * Parses the `key:value` lines of INFO. Skips the error counters (errorstat_…), because Lua scripts can create any
+ * Parses the `key:value` lines of INFO. Skips the error counters (errorstat_…) but one, because scripts can create any
  * number of them. Returns an empty map if there are more lines than a real Redis sends.
  * @param unused a regex with the sticky flag (y); lines that start with a match are skipped
  */
@@ -69,7 +70,7 @@ export function infoFields(reply: unknown, unused?: RegExp): Map<string, string>
   for (let start = 0, end = 0; start < info.length; start = end + 1) {
     end = info.indexOf("\n", start);
     if (end < 0) end = info.length;
-    if (info.startsWith("errorstat_", start)) continue;
+    if (info.startsWith("errorstat_", start) && !info.startsWith(`${OOM_ERRORS}:`, start)) continue;
     lines += 1;
     if (lines > MAX.infoLines) return new Map();
     if (unused !== undefined) unused.lastIndex = start;
@@ -161,9 +162,11 @@ function versionOf(fields: ReadonlyMap<string, string>): string {
   return valkey === undefined ? `redis ${kept(fields.get("redis_version"))}` : `valkey ${kept(valkey)}`;
 }
 
-/** Prefixes of the INFO lines to skip. These statistics make up most of INFO, and no fact needs them. */
-const STATISTICS =
-  /used_|mem_|allocator_|total_|instantaneous_|active_|current_|expire|evict|event|io_|tracking_|acl_|pubsub|client/y;
+/** Prefixes of the INFO lines to skip. These statistics make up most of INFO, and facts need only a few. */
+const STATISTICS = new RegExp(
+  `(?!${OF_USAGE.source})(?:used_|mem_|allocator_|total_|instantaneous_|active_|current_|expire|evict|event|io_|tracking_|acl_|pubsub|client)`,
+  "y",
+);
 
 /** Converts the replies of INFO (default sections) and CONFIG GET. Returns undefined if `info` has no field `role`. */
 export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
@@ -197,6 +200,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     parameters: Object.fromEntries([...parameters].slice(0, 10).map(([name, value]) => [keptId(name), keptId(value)])),
     version: versionOf(fields),
     fullSyncs: number(fields.get("sync_full")),
+    ...(fields.has("used_memory") ? { usage: usageOf(fields, number) } : {}),
     runId: keptId(fields.get("run_id")),
     replicas: replicasOf(fields),
     report,

@@ -1,5 +1,5 @@
 /**
- * Lists all policies. The order matters only in MASTER_POLICIES. After you change this file, run
+ * Lists all policies. The order matters in MASTER_POLICIES. After you change this file, run
  * `npm run docs:policies` to update the tables in docs/architecture.md.
  */
 import { adopt, release } from "./adopt.ts";
@@ -14,6 +14,8 @@ import { fence } from "./fence.ts";
 import { handover } from "./handover.ts";
 import { inherit } from "./inherit.ts";
 import { invalidReplies } from "./invalid-replies.ts";
+import { kills } from "./kills.ts";
+import { limits } from "./limits.ts";
 import { marks } from "./marks.ts";
 import type { Policy } from "./policy.ts";
 import { promoteOnRequest } from "./promote-on-request.ts";
@@ -23,6 +25,8 @@ import { recover } from "./recover.ts";
 import { route } from "./route.ts";
 import { forget, identity, sentinels, slots } from "./sentinels.ts";
 import { serverErrors } from "./server-errors.ts";
+import { stalls } from "./stalls.ts";
+import { unreachedMaster } from "./unreached-master.ts";
 
 interface Entry {
   readonly policy: Policy;
@@ -101,7 +105,7 @@ export const MASTER_POLICIES: readonly MasterPolicy[] = [
   },
 ];
 
-/** The policies that maintain the group. They never return `stop`, and their order does not matter. */
+/** The policies that maintain the group. They never return `stop`, and only `stalls` has a fixed place: the last. */
 export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   {
     policy: slots,
@@ -161,4 +165,8 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
     does: "reports servers that do not start or cannot save",
     everyRound: true,
   },
+  { policy: unreachedMaster, does: "reports sentinels that do not reach the running master", everyRound: true },
+  { policy: kills, does: "reports servers that were killed, and evicted pods", everyRound: true },
+  { policy: limits, does: "warns of a limit of memory, connections or buffers", everyRound: true },
+  { policy: stalls, does: "reports what has made no progress for a minute, unless a policy above says why", everyRound: true },
 ];

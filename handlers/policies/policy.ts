@@ -8,6 +8,8 @@ export interface Context {
   readonly facts: GroupFacts;
   readonly found: FoundMaster;
   readonly memory: Memory;
+  /** what the earlier policies of this round have reported */
+  readonly notices?: readonly Notice[];
 }
 
 export interface Step {

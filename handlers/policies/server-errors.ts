@@ -1,4 +1,5 @@
 /** Reports servers that exit right after their start or cannot save their data. This policy plans no actions. */
+import { withHelp } from "../../model/causes.ts";
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { missedAnswer, redisUp } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";
@@ -29,10 +30,17 @@ function stopped({ members }: GroupFacts): Notice | undefined {
 }
 
 function unsaved(facts: GroupFacts): Notice | undefined {
-  const pods = redisUp(facts).flatMap(({ member, redis }) => (redis.cannotSave && !member.pod.orphan ? [member.pod.name] : []));
-  if (pods.length === 0) return undefined;
-  const message =
-    `${listed(pods)} cannot write to the data folder. As master such a pod refuses writes. ` +
-    "Free some space on its volume, or give the container's user write access to the folder";
+  const failing = redisUp(facts).filter(
+    ({ member, redis }) => !member.pod.orphan && (redis.cannotSave || (redis.saves && redis.usage?.saveFailed === true)),
+  );
+  if (failing.length === 0) return undefined;
+  const effect = failing.some(({ redis }) => redis.cannotSave)
+    ? "As master such a pod refuses writes (MISCONF)"
+    : "Its files get old";
+  const message = withHelp(
+    `${listed(failing.map(({ member }) => member.pod.name))} cannot write to the data folder. ${effect}`,
+    "free some space on its volume, or give the container's user write access to the folder. " +
+      'If its log says "fork" or "terminated by signal", raise its limit of memory or of processes',
+  );
   return { reason: REASON.CannotSave, message };
 }

@@ -4,6 +4,7 @@ import type { PodFact } from "../../model/facts.ts";
 import { lastError } from "../../model/last-error.ts";
 import { ANNOTATION, IN_SYNC_GATE, INJECTED, LABEL, MARK } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
+import { kubeletWords } from "./kubelet-words.ts";
 import { admittedSettings, groupOf, withFixedSettings } from "./pod-spec.ts";
 
 /**
@@ -58,6 +59,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
       (status.state?.terminated ?? status.lastState?.terminated) !== undefined,
     restarts: status?.restartCount ?? 0,
     lastError: lacksShell(pod) ? NO_SHELL : lastErrorOf(status),
+    ...kubeletWords(pod, redis?.name),
     nodeGoing: false,
     slot: Number.isInteger(slot) ? slot : undefined,
     roleLabel: labels[LABEL.role],

@@ -7,15 +7,21 @@ import type { NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kub
 import { ENV, LABEL, MANAGED_BY } from "../../model/names.ts";
 import { IN_SPEC } from "./pod-spec.ts";
 
+const RESOURCES = { limits: { memory: true } } as const;
 const CONTAINER = {
   name: true,
   command: true,
   env: true,
+  resources: RESOURCES,
   ports: { name: true, containerPort: true },
   volumeMounts: { name: true },
 } as const;
-const STATE = { running: {}, terminated: { exitCode: true, message: true } } as const;
-const STATUS = { name: true, restartCount: true, state: STATE, lastState: STATE } as const;
+const STATE = {
+  running: {},
+  waiting: { reason: true, message: true },
+  terminated: { exitCode: true, reason: true, message: true, finishedAt: true },
+} as const;
+const STATUS = { name: true, ready: true, restartCount: true, state: STATE, lastState: STATE } as const;
 const POD: Fields<Pod> = {
   metadata: {
     ...METADATA,
@@ -27,6 +33,7 @@ const POD: Fields<Pod> = {
   },
   spec: {
     nodeName: true,
+    resources: RESOURCES,
     terminationGracePeriodSeconds: true,
     readinessGates: true,
     containers: CONTAINER,
@@ -35,8 +42,10 @@ const POD: Fields<Pod> = {
   },
   status: {
     phase: true,
+    reason: true,
+    message: true,
     podIP: true,
-    conditions: { type: true, status: true },
+    conditions: { type: true, status: true, reason: true, message: true, lastTransitionTime: true },
     containerStatuses: STATUS,
     initContainerStatuses: STATUS,
   },

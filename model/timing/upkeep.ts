@@ -78,3 +78,13 @@ export const ROLL_OUT = {
    */
   settledMs: 120_000,
 } as const;
+
+/** The warnings about what stands still, has died, or is near a limit. */
+export const CAUSES = {
+  /** A pod or an adoption without progress for this long is reported. The messages call it "a minute". */
+  stallMs: 60_000,
+  /** How long the status shows a single occurrence, such as a kill. */
+  shownMs: 900_000,
+  /** A warning outlasts its condition by this time, so that a condition that comes and goes gives one Event. */
+  heldMs: 30_000,
+} as const;

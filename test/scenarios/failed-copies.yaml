@@ -32,6 +32,12 @@ a long first copy is not reported:
       service: { selects: a, record: a epoch 7 }
       plan: []
     - at: 300s
-      redis: { a: master 1000 copies=30 }
+      redis: { c: replica a 0 down=always syncing loading linked=a }
       plan: []
       says: []
+    - at: 400s
+      when: the copy has begun again and again
+      redis: { a: master 1000 copies=30, c: replica a 0 down=always syncing linked=a }
+      plan: []
+      says: [Stalled]
+      because: [client-output-buffer-limit]

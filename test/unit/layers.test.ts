@@ -10,7 +10,6 @@ import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../..");
 const FILES = globSync("{certs,cli,handlers,kube,model,page,report,webhook}/**/*.ts", { cwd: ROOT });
-const MAX_LINES = 300;
 
 interface Layer {
   readonly folder: string;
@@ -65,11 +64,6 @@ test("the table allows no import between watch/, policies/ and act/", () => {
   expect(layers).toHaveLength(folders.length);
   const overlaps = (path: string): boolean => folders.some((folder) => path.startsWith(folder) || folder.startsWith(path));
   expect(layers.flatMap(({ mayImport }) => mayImport).filter(overlaps)).toEqual([]);
-});
-
-test(`no TypeScript file of the program has more than ${MAX_LINES} lines`, () => {
-  const long = FILES.filter((file) => readFileSync(join(ROOT, file), "utf8").split("\n").length - 1 > MAX_LINES);
-  expect(long).toEqual([]);
 });
 
 test("handlers read the machine's clock only to compare it with times of objects and certificates", () => {

@@ -1,0 +1,70 @@
+/** Reports servers that were killed and pods that were evicted, with the kubelet's reason. Plans no actions. */
+import { type Kill, withHelp } from "../../model/causes.ts";
+import type { GroupFacts, PodFact } from "../../model/facts.ts";
+import { REASON } from "../../model/reasons.ts";
+import { shell } from "../../model/shell.ts";
+import { listed } from "../../model/short.ts";
+import { CAUSES } from "../../model/timing.ts";
+import { NOTHING, type Policy } from "./policy.ts";
+import { helpFor, mebibytes, wordsOf } from "./what-helps.ts";
+
+/** How many kills a group remembers, and how many pods a message names. */
+const MAX = { remembered: 20, named: 3 } as const;
+
+export const kills: Policy = ({ facts, memory }) => {
+  const isRecent = ({ at }: Kill): boolean => facts.wallTime - at < CAUSES.shownMs;
+  // Forget all kills at once. A list that shrinks would be a new message, and so a new Warning.
+  const known = new Map([...(memory.kills?.values() ?? [])].some(isRecent) ? memory.kills : []);
+  for (const { pod } of facts.members) {
+    const { kill } = pod;
+    if (kill === undefined || !isRecent(kill) || kill.at <= (known.get(pod.name)?.at ?? 0)) continue;
+    if (!awaitsEvent(pod, facts)) known.set(pod.name, { ...kill, ...explain(kill, pod, facts) });
+  }
+  const all = [...known].sort(([, a], [, b]) => b.at - a.at).slice(0, MAX.remembered);
+  const newest = all[0]?.[1];
+  if (newest === undefined) return memory.kills === undefined ? NOTHING : { actions: [], memory: { kills: undefined } };
+  const pods = all.flatMap(([name, { said }]) => (said === newest.said ? [name] : [])).sort();
+  const subject = pods.length === 1 ? `pod ${pods[0]}` : `pods ${listed(pods, MAX.named)}`;
+  return {
+    actions: [],
+    notices: [{ reason: REASON.ServerKilled, message: withHelp(`${subject}: ${newest.said}`, newest.help) }],
+    memory: { kills: new Map(all) },
+  };
+};
+
+/** Whether the kubelet may have stopped the server after a failed probe. It says that only in an Event of the pod. */
+export const mayBeProbe = (kill: Kill): boolean => kill.exitCode !== undefined && kill.reason !== "OOMKilled";
+
+const awaitsEvent = ({ kill, uid }: PodFact, { podEvents }: GroupFacts): boolean =>
+  kill !== undefined && mayBeProbe(kill) && podEvents?.get(uid) === "reading";
+
+const SIGNALS: Readonly<Record<number, string>> = {
+  134: "SIGABRT",
+  135: "SIGBUS",
+  137: "SIGKILL",
+  139: "SIGSEGV",
+  143: "SIGTERM",
+};
+
+function explain(kill: Kill, pod: PodFact, facts: GroupFacts): { said: string; help: string } {
+  const { namespace } = facts.group;
+  const { container = "", exitCode, reason } = kill;
+  if (exitCode === undefined) return { said: `stopped by Kubernetes: ${wordsOf(kill)}`, help: helpFor(kill, pod, namespace) };
+  const code = `exit code ${exitCode}${exitCode in SIGNALS ? `, ${SIGNALS[exitCode]}` : ""}`;
+  if (!mayBeProbe(kill))
+    return {
+      said: `container ${container} was killed for lack of memory (${reason}, ${code})`,
+      help: helpFor(kill, pod, namespace),
+    };
+  const said = `container ${container} was ${exitCode === 0 ? "stopped" : "killed"} (${reason}, ${code})`;
+  const event = facts.podEvents?.get(pod.uid);
+  if (typeof event === "object" && /^(Liveness|Startup) probe/.test(event.message) && kill.reason !== "Unknown")
+    return { said: `${said}: ${event.message}`, help: helpFor(event, pod, namespace) };
+  const log = shell`kubectl -n ${namespace} logs ${pod.name} -c ${container} --previous`;
+  if (exitCode === 0) return { said, help: `find the client that sent SHUTDOWN, or the probe that failed: ${log}` };
+  if (exitCode === 255) return { said, help: "find out why the node or its container runtime restarted" };
+  if (exitCode !== 137) return { said, help: `correct what its log names: ${log}` };
+  // Some runtimes miss the kernel's report, and give the reason Error for a lack of memory.
+  const limit = pod.memoryLimit === undefined ? "the node's memory" : `the memory limit of ${mebibytes(pod.memoryLimit)}`;
+  return { said, help: `if nobody killed it on purpose, compare its use with ${limit}, and set maxmemory to half of that` };
+}

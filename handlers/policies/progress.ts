@@ -1,0 +1,92 @@
+/** Measures whether the pods that are not ready or not in sync still get on. Pure. */
+import type { Progress } from "../../model/causes.ts";
+import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
+import { memberAt, ownRedis, sameAddress } from "../../model/members.ts";
+import { CAUGHT_UP_BYTES } from "./marks.ts";
+
+/** The server that a replica copies from: a member, or a plain Redis in an adoption. */
+export interface Source {
+  readonly pod: string;
+  readonly redis: RedisUp;
+}
+
+export function sourceOf(facts: GroupFacts, { master }: RedisUp): Source | undefined {
+  if (master === undefined) return undefined;
+  const member = memberAt(facts, master);
+  const outsider = facts.outsiders.find(({ address }) => sameAddress(address, master));
+  const [pod, redis] = outsider === undefined ? [member?.pod.name, member && ownRedis(member)] : [outsider.pod, outsider.redis];
+  return pod !== undefined && redis?.state === "up" ? { pod, redis } : undefined;
+}
+
+/** Whether the pod has nothing left to do. Without a master, a replica that answers can only wait. */
+function isSettled(facts: GroupFacts, member: MemberFact, hasMaster: boolean): boolean {
+  const { pod, sentinel } = member;
+  if (pod.ended || pod.orphan) return true;
+  if (pod.terminating || pod.obstacle !== undefined || (pod.hasSentinel && sentinel?.state !== "up")) return false;
+  if (!pod.hasRedis) return true;
+  const redis = ownRedis(member);
+  if (redis === undefined || redis.loading) return false;
+  if (redis.role === "master") return true;
+  const source = sourceOf(facts, redis);
+  if (source?.redis.role !== "master") return !hasMaster;
+  return redis.linkUp && source.redis.offset - redis.offset < CAUGHT_UP_BYTES;
+}
+
+/** How many full copies the source has begun since this pod began to copy. */
+export const copiesBegun = ({ source }: Progress, { redis }: Source): number =>
+  redis.fullSyncs - (source?.fullSyncs ?? redis.fullSyncs);
+
+/** The steps of a pod's start and end, each as 0 or 1. */
+function steps({ pod, redis, sentinel }: MemberFact): Record<string, number> {
+  return {
+    scheduled: Number(pod.node !== undefined),
+    addressed: Number(pod.ip !== undefined),
+    started: Number(pod.started),
+    answers: Number(redis?.state === "up"),
+    watches: Number(sentinel?.state === "up"),
+    terminating: Number(pod.terminating),
+  };
+}
+
+/** The measures of a load and of a copy. Each rises while the work goes on. */
+function work({ usage, loading, syncing, linkUp, offset }: RedisUp, source: RedisUp | undefined): Record<string, number> {
+  const { received = 0, loaded = 0 } = usage?.done ?? {};
+  return {
+    ...(loading ? { [syncing ? "loadedCopy" : "loadedFile"]: loaded } : {}),
+    ...(syncing ? { received } : {}),
+    ...(source === undefined ? {} : linkUp ? { lead: offset - source.offset } : { saved: source.usage?.done.saved ?? 0 }),
+  };
+}
+
+function advance(facts: GroupFacts, before: Progress | undefined, own: Record<string, number>, redis?: RedisUp): Progress {
+  const from = redis && sourceOf(facts, redis);
+  const isNewSource = from !== undefined && from.redis.runId !== before?.source?.runId;
+  const source = isNewSource ? { runId: from.redis.runId, fullSyncs: from.redis.fullSyncs } : before?.source;
+  // Each replica needs one copy. More are repeats, and no progress even if growing data makes each of them longer.
+  const repeats =
+    from !== undefined && before !== undefined && !isNewSource && copiesBegun(before, from) > facts.members.length + 1;
+  const now = { ...own, ...(redis === undefined || repeats ? {} : work(redis, from?.redis)) };
+  const best = isNewSource ? {} : (before?.best ?? {});
+  const risen = Object.entries(now).filter(([name, value]) => value > (best[name] ?? Number.NEGATIVE_INFINITY));
+  return {
+    best: { ...best, ...Object.fromEntries(risen) },
+    at: before === undefined || risen.length > 0 ? facts.at : before.at,
+    source,
+  };
+}
+
+/** Returns the progress of each pod that is not settled, and of each plain Redis that copies from the group, by UID. */
+export function progressOf(
+  facts: GroupFacts,
+  hasMaster: boolean,
+  before: ReadonlyMap<string, Progress> | undefined,
+): Map<string, Progress> {
+  const now = new Map<string, Progress>();
+  for (const member of facts.members) {
+    const { uid } = member.pod;
+    if (!isSettled(facts, member, hasMaster)) now.set(uid, advance(facts, before?.get(uid), steps(member), ownRedis(member)));
+  }
+  for (const { uid, redis } of facts.outsiders)
+    if (redis.state === "up" && redis.role === "replica") now.set(uid, advance(facts, before?.get(uid), {}, redis));
+  return now;
+}

@@ -1,0 +1,204 @@
+/** Reports an adoption, a roll-out, a start or a copy that has made no progress for a minute. Plans no actions. */
+import { type Held, type Progress, withHelp } from "../../model/causes.ts";
+import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
+import { lastAnswer, ownRedis } from "../../model/members.ts";
+import type { Notice } from "../../model/plan.ts";
+import { REASON, type Reason } from "../../model/reasons.ts";
+import { shell } from "../../model/shell.ts";
+import { CAUSES } from "../../model/timing.ts";
+import { withValue } from "./limits.ts";
+import type { Context, Policy } from "./policy.ts";
+import { copiesBegun, progressOf, type Source, sourceOf } from "./progress.ts";
+import { helpFor, wordsOf } from "./what-helps.ts";
+
+/** With these reasons redis-ha says that it waits. Their Events are no Warnings, because the wait is usually short. */
+const WAITS: ReadonlySet<Reason> = new Set([
+  REASON.Adopting,
+  REASON.WaitingForPods,
+  REASON.WaitingForReplica,
+  REASON.WaitingForSentinel,
+]);
+
+/** A Warning with one of these reasons already says why the pod that it names stands still. */
+const EXPLAINS: ReadonlySet<Reason> = new Set([REASON.StartRefused, REASON.CopyFailed, REASON.InvalidReply]);
+
+/** In an outage, these Warnings say what to do about servers that do not answer. */
+const OF_OUTAGE: ReadonlySet<Reason> = new Set([REASON.QuorumLost, REASON.WaitingForLastMaster]);
+
+interface Cause {
+  /** stays the same while the cause does, even if the words change */
+  readonly kind: string;
+  readonly words: string;
+  readonly help: string;
+}
+
+export const stalls: Policy = (context) => {
+  const { facts, found, memory, notices = [] } = context;
+  const progress = progressOf(facts, found.kind === "confirmed", memory.progress);
+  const wait = facts.members.length === 0 ? undefined : notices.find(({ reason }) => WAITS.has(reason));
+  const waitingSince = wait === undefined ? undefined : (memory.waitingSince ?? facts.at);
+  const standing = facts.members.filter(({ pod }) => {
+    const since = progress.get(pod.uid)?.at ?? facts.at;
+    return facts.at - since >= CAUSES.stallMs + (pod.terminating ? pod.graceMs : 0);
+  });
+  const lastStep = Math.max(waitingSince ?? facts.at, ...[...progress.values()].map(({ at }) => at));
+  const now =
+    standing.length > 0
+      ? ofPods(context, standing, progress)
+      : wait && facts.at - lastStep >= CAUSES.stallMs
+        ? ofWait(facts, wait)
+        : undefined;
+  const stall = now && hold(memory.stall, now);
+  return {
+    actions: [],
+    notices: stall === undefined ? [] : [{ reason: REASON.Stalled, message: stall.message }],
+    ...(standing.length > 0 ? { state: "degraded" } : {}),
+    memory: { progress: progress.size === 0 ? undefined : progress, waitingSince, stall },
+  };
+};
+
+/** Keeps the message while its cause comes back again and again, as in a crash loop. */
+function hold(before: Held | undefined, now: Held): Held {
+  if (before === undefined) return now;
+  if (before.subject === now.subject) return { ...before, seenAt: now.seenAt };
+  const isSamePod = before.subject.split(" ")[0] === now.subject.split(" ")[0];
+  return isSamePod && now.seenAt - before.seenAt < CAUSES.heldMs ? before : now;
+}
+
+const ofWait = (facts: GroupFacts, { reason, message }: Notice): Held => ({
+  message: `${reason === REASON.Adopting ? "the adoption" : "the choice of a master"} has made no progress for a minute: ${message}`,
+  subject: `${reason} ${message}`,
+  seenAt: facts.at,
+});
+
+function ofPods(
+  { facts, found, memory, notices = [] }: Context,
+  standing: readonly MemberFact[],
+  progress: ReadonlyMap<string, Progress>,
+): Held | undefined {
+  const isHeld = ({ pod }: MemberFact): boolean => memory.stall?.subject.startsWith(`${pod.uid} `) === true;
+  const isExplained = ({ pod }: MemberFact): boolean =>
+    (pod.obstacle === undefined && found.kind !== "confirmed" && notices.some(({ reason }) => OF_OUTAGE.has(reason))) ||
+    notices.some(({ reason, message }) => EXPLAINS.has(reason) && message.includes(`pod ${pod.name} `));
+  // The kubelet's words come first: a pod that cannot start is often the reason why others wait.
+  const member = standing.find(isHeld) ?? standing.find(({ pod }) => pod.obstacle !== undefined) ?? standing[0];
+  if (member === undefined || (!isHeld(member) && isExplained(member))) return undefined;
+  const { pod } = member;
+  if (!isHeld(member) && facts.podEvents?.get(pod.uid) === "reading") return undefined;
+  const { kind, words, help } = causeOf(facts, member, progress.get(pod.uid));
+  const more = standing.length > 1 ? ` (and ${standing.length - 1} more)` : "";
+  const during = facts.outsiders.length > 0 ? "the adoption waits: " : "";
+  return {
+    message: withHelp(`${during}pod ${pod.name}${more} has made no progress for a minute: ${words}`, help),
+    subject: `${pod.uid} ${kind}`,
+    seenAt: facts.at,
+  };
+}
+
+/** With these reasons the pod's status names no cause. The kubelet writes the cause into an Event. */
+export const VAGUE: ReadonlySet<string> = new Set([
+  "ContainerCreating",
+  "PodInitializing",
+  "ContainersNotReady",
+  "CrashLoopBackOff",
+]);
+
+function causeOf(facts: GroupFacts, member: MemberFact, progress: Progress | undefined): Cause {
+  const { pod } = member;
+  const { namespace } = facts.group;
+  if (pod.terminating) {
+    const force = shell`kubectl -n ${namespace} delete pod ${pod.name} --force`;
+    return {
+      kind: "terminating",
+      words: "it is still terminating after its grace period",
+      help: `check its node and its finalizers. If the node is gone for good: ${force}`,
+    };
+  }
+  const redis = ownRedis(member);
+  const source = redis && !redis.linkUp ? sourceOf(facts, redis) : undefined;
+  // A probe such as PING fails on a replica that has no data yet. The copy is then the cause, and not the probe.
+  if (pod.obstacle !== undefined && (source === undefined || pod.obstacle.reason !== "ContainersNotReady")) {
+    const event = VAGUE.has(pod.obstacle.reason) ? facts.podEvents?.get(pod.uid) : undefined;
+    const all =
+      typeof event === "object" ? { ...pod.obstacle, message: `${pod.obstacle.message} ${wordsOf(event)}`.trim() } : pod.obstacle;
+    return {
+      kind: all.reason.replace("ErrImagePull", "ImagePullBackOff"),
+      words: wordsOf(all),
+      help: helpFor(all, pod, namespace),
+    };
+  }
+  if (redis === undefined ? pod.hasRedis : member.sentinel !== undefined && member.sentinel.state !== "up")
+    return silent(facts, member);
+  return redis === undefined ? silent(facts, member) : ofCopy(facts, member, redis, progress);
+}
+
+function silent({ group }: GroupFacts, member: MemberFact): Cause {
+  const { pod } = member;
+  const describe = shell`kubectl -n ${group.namespace} describe pod ${pod.name}`;
+  if (pod.ip === undefined) {
+    const words = pod.node === undefined ? "no scheduler has taken it" : `the kubelet of node ${pod.node} has not started it`;
+    return { kind: "pending", words, help: `check its schedulerName and its node: ${describe}` };
+  }
+  const isRedis = pod.hasRedis && ownRedis(member) === undefined;
+  const server = isRedis ? `its Redis on port ${pod.port}` : "its sentinel";
+  const state = (isRedis ? member.redis : member.sentinel)?.state;
+  if (state === "refused")
+    return { kind: state, words: `${server} refuses connections`, help: `check the server's port and bind: ${describe}` };
+  if (state === "denied")
+    return {
+      kind: state,
+      words: `${server} refuses the password or the certificate`,
+      help: "restart the pod, so that it reads the current Secrets",
+    };
+  const { clients = 0, maxclients = 0 } = (isRedis ? lastAnswer(member)?.usage : undefined) ?? {};
+  const full = maxclients > 0 && clients >= maxclients ? `raise maxclients (${maxclients}), or ` : "";
+  return {
+    kind: "silent",
+    words: `${server} does not answer redis-ha`,
+    help: `${full}check its node, a command or script that blocks it, and NetworkPolicies (redis-ha doctor)`,
+  };
+}
+
+function ofCopy(facts: GroupFacts, { pod }: MemberFact, redis: RedisUp, progress: Progress | undefined): Cause {
+  const log = `correct what the server's log names: ${shell`kubectl -n ${facts.group.namespace} logs ${pod.name}`}`;
+  const source = sourceOf(facts, redis);
+  if (source === undefined)
+    return redis.loading
+      ? { kind: "loading", words: "it loads its data", help: "check its disk and its CPU limit" }
+      : { kind: "detached", words: "it does not replicate from the master", help: log };
+  const copy = (kind: string, words: string, help: string): Cause => ({
+    kind,
+    words: `its copy from ${source.pod} ${words}`,
+    help,
+  });
+  if (redis.linkUp) return copy("behind", "does not catch up", "give the pods more CPU or network bandwidth, or write less");
+  const copies = progress === undefined ? 0 : copiesBegun(progress, source);
+  const known = whyCopyFails(source, copies);
+  if (known !== undefined) return copy(known.kind, known.words, known.help);
+  if (redis.syncing)
+    return copy("frozen", "has stopped (master_sync_in_progress:1)", "check the network between the pods, and the disks of both");
+  return copy("down", "does not begin (master_link_status:down)", `let the pods reach each other (NetworkPolicies), or ${log}`);
+}
+
+/** Says which limit keeps a copy from ending, as far as the source shows it. */
+export function whyCopyFails({ pod, redis }: Source, copies: number): Cause | undefined {
+  const { saveFailed = false, clients = 0, maxclients = 0 } = redis.usage ?? {};
+  if (maxclients > 0 && clients >= maxclients)
+    return {
+      kind: "maxclients",
+      words: 'gets "ERR max number of clients reached"',
+      help: `raise maxclients (${maxclients}) on ${pod}`,
+    };
+  if (saveFailed)
+    return {
+      kind: "snapshot",
+      words: "fails, because that pod cannot make a snapshot (rdb_last_bgsave_status:err)",
+      help: `give ${pod} free disk space, and the memory and the process for a fork`,
+    };
+  if (copies < 2) return undefined;
+  return {
+    kind: "repeats",
+    words: `begins again and again. Usually the writes during the copy exceed ${withValue("client-output-buffer-limit", redis)}, or the replica's disk is full. The servers' logs say which`,
+    help: `raise the limit for replicas on ${pod} (CONFIG SET client-output-buffer-limit "replica 1gb 512mb 120", if it has the memory), or enlarge the replica's volume`,
+  };
+}

@@ -1,0 +1,93 @@
+/** Reads from a pod's status why the pod is not ready, and how its servers were killed. Pure. */
+import type { ContainerStatus, Pod } from "../../kube/types.ts";
+import type { Kill, Obstacle } from "../../model/causes.ts";
+import type { PodFact } from "../../model/facts.ts";
+import { lastError } from "../../model/last-error.ts";
+import { IN_SYNC_GATE, INJECTED } from "../../model/names.ts";
+import { thousandths } from "../../model/quantity.ts";
+import { short } from "../../model/short.ts";
+
+/** An Event may have 1024 bytes. These lengths leave room for the change that helps. */
+const MAX = { reason: 40, message: 400 } as const;
+
+/** Makes a text of the kubelet short and printable. It can quote the output of any program. */
+export const quoted = (text = "", longest: number = MAX.message): string => short(lastError(text), longest);
+
+const said = (reason: string | undefined, message: string | undefined, container?: string): Obstacle => ({
+  reason: quoted(reason, MAX.reason),
+  message: quoted(message),
+  ...(container === undefined ? {} : { container }),
+});
+
+/** @param server the name of the container that runs Redis */
+export function kubeletWords(pod: Pod, server: string | undefined): Pick<PodFact, "obstacle" | "kill" | "memoryLimit"> {
+  const own = pod.spec?.containers.find(({ name }) => name === server)?.resources;
+  const memoryLimit = thousandths(own?.limits?.memory ?? pod.spec?.resources?.limits?.memory) / 1000;
+  const obstacle = obstacleOf(pod);
+  const kill = evictionOf(pod) ?? killOf(pod, server);
+  return {
+    ...(obstacle === undefined ? {} : { obstacle }),
+    ...(kill === undefined ? {} : { kill }),
+    ...(memoryLimit > 0 ? { memoryLimit } : {}),
+  };
+}
+
+const conditionOf = ({ status }: Pod, type: string) => status?.conditions?.find((one) => one.type === type);
+
+function obstacleOf(pod: Pod): Obstacle | undefined {
+  const scheduled = conditionOf(pod, "PodScheduled");
+  if (scheduled?.status === "False") return said(scheduled.reason, scheduled.message);
+  const unready = [
+    ...(pod.status?.initContainerStatuses ?? []).filter(({ state }) => state?.terminated?.exitCode !== 0),
+    ...(pod.status?.containerStatuses ?? []),
+  ].find(({ ready }) => ready === false);
+  if (unready !== undefined) return obstacleOfContainer(unready);
+  const ready = conditionOf(pod, "Ready");
+  // The gate of redis-ha is no obstacle: the servers say why a pod is not in sync.
+  const waitsForGate = ready?.message?.includes(IN_SYNC_GATE) === true;
+  return ready?.status === "False" && !waitsForGate ? said(ready.reason ?? "NotReady", ready.message) : undefined;
+}
+
+function obstacleOfContainer({ name, state, lastState }: ContainerStatus): Obstacle {
+  const end = state?.terminated ?? (state?.waiting?.reason === "CrashLoopBackOff" ? lastState?.terminated : undefined);
+  if (end !== undefined) {
+    const how = `${end.reason ?? "Error"}, exit code ${end.exitCode}`;
+    return said("CrashLoopBackOff", `${how}. ${end.exitCode < 128 ? quoted(end.message) : ""}`, name);
+  }
+  if (state?.running !== undefined) return said("ContainersNotReady", "it runs, but is not ready", name);
+  const reason = state?.waiting?.reason ?? "ContainerCreating";
+  return said(reason, state?.waiting?.message, name);
+}
+
+const timeOf = (time: string | undefined): number => Date.parse(time ?? "") || 0;
+
+/** The end of a pod that nobody asked for. A drain is planned, and so is not among them. */
+function evictionOf(pod: Pod): Kill | undefined {
+  const { phase, reason, message, containerStatuses = [] } = pod.status ?? {};
+  const target = conditionOf(pod, "DisruptionTarget");
+  const disrupted = target?.status === "True" && target.reason !== "EvictionByEvictionAPI" ? target : undefined;
+  const at = Math.max(
+    timeOf(pod.metadata?.creationTimestamp),
+    timeOf(disrupted?.lastTransitionTime),
+    ...containerStatuses.map(({ state }) => timeOf(state?.terminated?.finishedAt)),
+  );
+  if (phase === "Failed" && reason !== undefined) return { ...said(reason, message), at };
+  // The kubelet sets its condition before it stops the pod, and the reason afterwards. Waiting gives one report.
+  if (disrupted === undefined || disrupted.reason === "TerminationByKubelet") return undefined;
+  return { ...said(disrupted.reason, disrupted.message), at };
+}
+
+/** The last kill of the pod's Redis, or else of its sentinel. An exit with an error is in `PodFact.lastError`. */
+function killOf({ metadata, status }: Pod, server: string | undefined): Kill | undefined {
+  const all = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
+  const isStopping = metadata?.deletionTimestamp !== undefined || status?.phase === "Failed" || status?.phase === "Succeeded";
+  const kills = all.flatMap(({ name, state, lastState }): Kill[] => {
+    const end = state?.terminated ?? lastState?.terminated;
+    if (end === undefined || (name !== server && name !== INJECTED.sentinelContainer)) return [];
+    // After a failed liveness probe, Redis ends with exit code 0. A sentinel does so when redis-ha restarts it.
+    const isKill = end.exitCode >= 128 || (end.exitCode === 0 && name !== INJECTED.sentinelContainer);
+    const isUnplanned = end.reason === "OOMKilled" || (isKill && !isStopping);
+    return isUnplanned ? [{ ...said(end.reason, "", name), exitCode: end.exitCode, at: timeOf(end.finishedAt) }] : [];
+  });
+  return kills.sort((a, b) => b.at - a.at)[0];
+}

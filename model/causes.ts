@@ -1,0 +1,85 @@
+/** The types with which redis-ha says why a pod stands still or a server has died, and the form of such a message. */
+
+/** What keeps a pod from being ready, in the words of the scheduler or the kubelet. */
+export interface Obstacle {
+  /** such as Unschedulable, ImagePullBackOff or CrashLoopBackOff */
+  readonly reason: string;
+  readonly message: string;
+  /** absent: it concerns the whole pod */
+  readonly container?: string;
+}
+
+/** How a server was killed or its pod was evicted, in the words of the kubelet. */
+export interface Kill extends Obstacle {
+  readonly exitCode?: number;
+  /** by the clock of the node */
+  readonly at: number;
+}
+
+/** What a server uses of its limits, from INFO. A value is 0 if the server does not report it. */
+export interface Usage {
+  /** the larger of `used_memory` and `used_memory_rss` */
+  readonly bytes: number;
+  /** the bytes that count against `maxmemory` */
+  readonly dataBytes: number;
+  readonly maxmemory: number;
+  /** `maxmemory-policy` */
+  readonly policy: string;
+  readonly clients: number;
+  readonly maxclients: number;
+  /** the last snapshot failed, even if the server still takes writes */
+  readonly saveFailed: boolean;
+  /** how often the server has enforced each limit since its start */
+  readonly enforced: Readonly<Record<"maxmemory" | "maxclients" | "outputBuffer" | "queryBuffer", number>>;
+  /** how far a running snapshot (keys), download (bytes) and load (bytes) are */
+  readonly done: Readonly<Record<"saved" | "received" | "loaded", number>>;
+}
+
+/** The progress of a pod that is not ready or not in sync. */
+export interface Progress {
+  /** the highest value so far of each measure of progress; a pod that starts again and again exceeds none */
+  readonly best: Readonly<Record<string, number>>;
+  /** when a value last rose */
+  readonly at: number;
+  /** the server that the pod copies from, and its `fullSyncs` when the copy began */
+  readonly source?: { readonly runId: string; readonly fullSyncs: number } | undefined;
+}
+
+/** A message that is repeated word for word while its condition lasts, because each new text causes another Event. */
+export interface Held {
+  readonly message: string;
+  /** what the message is about; another subject gets another message */
+  readonly subject: string;
+  /** when the condition was last seen */
+  readonly seenAt: number;
+}
+
+/** The part of a group's memory for the warnings about stalls, kills and limits. */
+export interface CausesMemory {
+  /** by pod UID */
+  readonly progress?: ReadonlyMap<string, Progress> | undefined;
+  /** since when redis-ha has reported that it waits */
+  readonly waitingSince?: number | undefined;
+  readonly stall?: Held | undefined;
+  /** the recent kills by pod name. They are kept because a workload deletes an evicted pod */
+  readonly kills?: ReadonlyMap<string, Kill & { readonly said: string; readonly help: string }> | undefined;
+  /** by reason */
+  readonly limits?: ReadonlyMap<string, Held> | undefined;
+  /** the last counters of each server, by run ID */
+  readonly enforced?: ReadonlyMap<string, Usage["enforced"]> | undefined;
+  /** since when too few sentinels have answered */
+  readonly quorumShortSince?: number | undefined;
+  /** since when too few sentinels have reached the confirmed master with this pod UID */
+  readonly unreached?: { readonly uid: string; readonly since: number } | undefined;
+}
+
+const HELP = ". What helps: ";
+
+/** Joins a cause and the change that helps into one message. */
+export const withHelp = (cause: string, help: string): string => `${cause.replace(/\.+$/, "")}${HELP}${help}`;
+
+/** Splits a message of `withHelp`. Any other message has no `help`. */
+export function splitHelp(message: string): { readonly cause: string; readonly help?: string } {
+  const at = message.lastIndexOf(HELP);
+  return at < 0 ? { cause: message } : { cause: message.slice(0, at), help: message.slice(at + HELP.length) };
+}
