@@ -1,6 +1,6 @@
 /** Plans updates to the role label, readiness gate and deletion cost of the pods. Plans no change in Redis. */
 import type { MemberFact } from "../../model/facts.ts";
-import { redisMembers, sameAddress } from "../../model/members.ts";
+import { addressOf, redisMembers, sameAddress } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { waitsForProxies } from "./proxies.ts";
@@ -9,17 +9,23 @@ import { waitsForProxies } from "./proxies.ts";
 export const CAUGHT_UP_BYTES = 1024 * 1024;
 
 /**
- * Returns the value for the readiness gate. The value is true for the master, and for a connected replica that has
- * caught up. Returns undefined if the state is unknown; the gate then stays unchanged.
+ * Returns the value for the readiness gate. The value is true for the master, and for a replica that has caught up
+ * and that the master counts. Returns undefined if the state is unknown; the gate then stays unchanged.
  */
-export function inSync({ found }: Context, member: MemberFact): boolean | undefined {
+export function inSync({ facts, found }: Context, member: MemberFact): boolean | undefined {
   const { redis } = member;
   if (found.kind !== "confirmed") return undefined;
   if (member === found.member) return true;
   if (redis?.state !== "up") return redis?.state === "refused" ? false : undefined;
   if (redis.role === "master") return false;
   const follows = sameAddress(redis.master, found.address) && redis.linkUp && !redis.syncing && !redis.loading;
-  return follows && found.redis.offset - redis.offset < CAUGHT_UP_BYTES;
+  if (!follows || found.redis.offset - redis.offset >= CAUGHT_UP_BYTES) return false;
+  // A replica reports its link as up before the master counts it for min-replicas-to-write.
+  const seen = found.redis.replicas.find((replica) => sameAddress(addressOf(member), replica));
+  if (seen?.online === false) return false;
+  if (seen !== undefined && seen.lagS <= facts.settings.minReplicasMaxLagS) return true;
+  // The master may have been read just before the replica connected, or may just have been busy. Keep an earlier mark.
+  return member.pod.inSync === true ? undefined : false;
 }
 
 /** Plans updates of role labels and readiness gates. Does nothing unless this process holds the Lease. */

@@ -18,6 +18,20 @@ a pod that copies is not in sync; a silent one keeps its mark:
       service: { selects: a, record: a epoch 7 }
       plan: [mark b not in sync]
 
+a replica is in sync only when the master counts it too:
+  about: a roll-out would otherwise remove the replicas that min-replicas-to-write needs
+  show: [mark-pod]
+  rounds:
+    - redis: { a: master 1000, b: replica a 1000 not-online, c: replica a 1000 unlisted }
+      pods: { a: gate in-sync, b: gate, c: gate }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: [mark b not in sync, mark c not in sync]
+    - at: 1s
+      when: both were in sync before, and c may have connected just after the master was read
+      pods: { a: gate in-sync, b: gate in-sync, c: gate in-sync }
+      plan: [mark b not in sync]
+
 without a confirmed master the marks stay:
   about: it is unknown which replica is in sync
   show: [mark-pod]

@@ -106,7 +106,8 @@ function replicasOf(master: PodFact, group: Group, pods: readonly PodFact[]): Re
     const [kind, of, offset] = words.plain;
     if (words.text("linked") === master.name && ip !== undefined) return [{ ip, port, online: true, offset: 1000, lagS: 0 }];
     const online = kind === "replica" && of === master.name && words.text("down") === undefined && !words.has("syncing");
-    return online && ip !== undefined ? [{ ip, port, online, offset: Number(offset ?? 1000), lagS: 0 }] : [];
+    if (!online || ip === undefined || words.has("unlisted")) return [];
+    return [{ ip, port, online: !words.has("not-online"), offset: Number(offset ?? 1000), lagS: 0 }];
   });
 }
 
