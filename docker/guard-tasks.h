@@ -43,8 +43,8 @@ static bool start(struct task *task, long interval, char *argument) {
 }
 
 /*
- * Reaps finished tasks, and orphaned processes that the tasks leave behind (busybox's `timeout` leaves some). main()
- * makes the guard a subreaper. Otherwise Redis would inherit the orphans and leave them as zombies.
+ * Reaps finished tasks, and orphaned processes that the tasks leave behind. main() makes the guard a subreaper.
+ * Otherwise Redis would inherit the orphans and leave them as zombies.
  */
 static void collect_children(void) {
   for (int pid, status; (pid = waitpid(-1, &status, WNOHANG)) > 0;)

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "guard-tasks.h"
+#include "guard-timeout.h"
 
 enum { TICK_MS = 100 };
 /* Time limits, all in ticks. Most mirror model/timing/guard.ts, which has their reasons. */
@@ -271,8 +272,9 @@ static void report_states(int own_state) {
 }
 
 int main(int count, char **words) {
+  if (count > 3 && strcmp(words[1], "timeout") == 0) return run_with_timeout(atoi(words[2]), words + 3);
   if (count != 5) {
-    fputs("usage: guard SERVER_PID POD_IP PORT SCRIPT\n", stderr);
+    fputs("usage: guard SERVER_PID POD_IP PORT SCRIPT | timeout SECONDS COMMAND...\n", stderr);
     return 2;
   }
   own_ip = words[2];
@@ -284,6 +286,8 @@ int main(int count, char **words) {
   if (stat_file < 0 || listener < 0) {
     fprintf(stderr, "redis-ha: the guard cannot read %s or listen on port %s: %s. A failover waits for down-after\n", path,
             port, strerror(errno));
+    /* End only with the server, which would leave this process as a zombie. */
+    while (pread(stat_file, path, 1, 0) > 0) sleep(1);
     return 1;
   }
   prctl(PR_SET_CHILD_SUBREAPER, 1);

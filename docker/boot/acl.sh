@@ -91,7 +91,7 @@ check_default_user() {
       echo 'echo ANONYMOUS'
       echo 'auth default redis-ha-not-the-password'
       echo 'echo END'
-    } | (unset REDISCLI_AUTH VALKEYCLI_AUTH && timeout 20 "$HA_CLI" -s "$socket" 2>&1)
+    } | (unset REDISCLI_AUTH VALKEYCLI_AUTH && limited 20 "$HA_CLI" -s "$socket" 2>&1)
   )
   kill "$server_pid" 2>/dev/null
   wait "$server_pid" 2>/dev/null

@@ -61,6 +61,12 @@ line() { printf '%s\n' "$1"; }
 nap() { sleep 0.1 2>/dev/null || sleep 1; }
 blink() { sleep 0.02 2>/dev/null || sleep 1; }
 
+# limited SECONDS COMMAND…: runs a command with a time limit. The guard reaps all that the command starts.
+# BusyBox's `timeout` would leave an orphan, which a server that is process 1 keeps as a zombie.
+limited() {
+  if [ -x "$HA_BIN/guard" ]; then "$HA_BIN/guard" timeout "$@"; else timeout "$@"; fi
+}
+
 # HA_PATH: PATH without bin/shim, the directory of the wrappers that run instead of the image's programs
 HA_PATH=:$PATH:
 while :; do
@@ -118,7 +124,7 @@ cli() {
 
 run_cli() {
   # shellcheck disable=SC2086 # words without spaces
-  timeout "$cli_seconds" "$HA_CLI" $HA_CLI_TLS -h "$cli_host" -p "$cli_port" "$@" </dev/null 2>/dev/null
+  limited "$cli_seconds" "$HA_CLI" $HA_CLI_TLS -h "$cli_host" -p "$cli_port" "$@" </dev/null 2>/dev/null
 }
 
 # True if a server answers at the placeholder address, with or without TLS.
@@ -145,7 +151,7 @@ quote() {
 # Prints the addresses behind the sentinel Service, except the address of this pod.
 sentinel_addresses() {
   [ -n "${REDIS_HA_SENTINEL_HOST:-}" ] || return 0
-  timeout 1 getent ahosts "$REDIS_HA_SENTINEL_HOST" 2>/dev/null | awk -v own="$HA_POD_IP" 'NF && $1 != own && !seen[$1]++ { print $1 }'
+  limited 1 getent ahosts "$REDIS_HA_SENTINEL_HOST" 2>/dev/null | awk -v own="$HA_POD_IP" 'NF && $1 != own && !seen[$1]++ { print $1 }'
 }
 
 # ask_sentinel ADDRESS: prints `EPOCH IP PORT OTHERS ADDRESS QUORUM DOWN_AFTER FAILOVER_TIMEOUT PARALLEL_SYNCS

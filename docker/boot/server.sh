@@ -54,7 +54,6 @@ rm -f "$draft" "$final" "$folder/started" "$folder/watched"
 : >"$draft" || die "cannot write to $folder as user $(id -u): is the volume mounted read-only?"
 # This marker file tells check_start in bin/redis that the server starts through server.sh.
 : >"$folder/started"
-[ -z "${REDIS_HA_START_CHECK:-}" ] || kill "$REDIS_HA_START_CHECK" 2>/dev/null
 begin_tls
 
 # Copy the user's configuration to $draft in the order in which Redis reads it: file, standard input, then options.
@@ -152,6 +151,13 @@ watch_server $$ </dev/null &
 # Without the placeholder, the server would log failed connections.
 tries=0
 while [ ! -e "$folder/watched" ] && [ $tries -lt 50 ]; do
+  tries=$((tries + 1))
+  blink
+done
+# check_start ends when it sees the file `started`. If it is a child of this shell, wait for that: the shell reaps it,
+# and the server would not.
+tries=0
+while [ -n "${REDIS_HA_START_CHECK:-}" ] && [ $tries -lt 150 ] && grep -qs "^PPid:.$$\$" "/proc/$REDIS_HA_START_CHECK/status"; do
   tries=$((tries + 1))
   blink
 done

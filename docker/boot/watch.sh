@@ -167,7 +167,8 @@ watch_server() {
   : >"$HA_HOME/redis/watched"
   if [ -z "$HA_CLI" ]; then
     log "the image has neither redis-cli nor valkey-cli: only redis-ha-handlers watches this server"
-    return 0
+    # End only with the server, which would leave this process as a zombie.
+    while kill -0 "$main" 2>/dev/null; do sleep 10; done
   fi
   while kill -0 "$main" 2>/dev/null; do
     apply_users

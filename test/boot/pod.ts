@@ -11,6 +11,8 @@ export interface Start {
   /** true: the container spec sets `command`, which comes first in `words`; false: the spec sets only `args` */
   readonly command?: boolean;
   readonly env?: Variables;
+  /** a command that runs the container's start command, such as `unshare` with its options */
+  readonly through?: readonly string[];
 }
 
 /** The settings that all pods of a test share. */
@@ -78,15 +80,10 @@ export class Pod {
   }
 
   /** Starts the redis container with the user's command or arguments. */
-  startRedis(words: readonly string[], { command = false, env = {} }: Start = {}): Running {
+  startRedis(words: readonly string[], { command = false, env = {}, through = [] }: Start = {}): Running {
     const more = { REDIS_HA_COMMAND_GIVEN: command ? "yes" : "no", ...env };
-    this.#redis = new Running(
-      join(this.home, "bin/redis"),
-      words,
-      this.data,
-      this.environment(more),
-      join(this.home, "redis.log"),
-    );
+    const [program = "", ...rest] = [...through, join(this.home, "bin/redis"), ...words];
+    this.#redis = new Running(program, rest, this.data, this.environment(more), join(this.home, "redis.log"));
     return this.#redis;
   }
 

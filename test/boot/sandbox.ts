@@ -10,6 +10,7 @@ import { promisify } from "node:util";
 import { busyboxBinary, type ServerBinary } from "../servers/install.ts";
 import { reserveNetwork } from "../servers/network.ts";
 import type { Login } from "./ask.ts";
+import { guardBinary } from "./guard-binary.ts";
 import { Pod } from "./pod.ts";
 
 const run = promisify(execFile);
@@ -93,6 +94,7 @@ export class Sandbox {
     for (const name of ["redis", "sentinel", "data", "info"]) await mkdir(join(home, name));
     await writeFile(join(home, "termination-log"), "");
     if (this.shell === "ash") await this.#useAsh(join(home, "bin"));
+    await symlink(await guardBinary(), join(home, "bin/guard"));
     if (slot !== undefined) await pod.giveSlot(slot);
     return pod;
   }

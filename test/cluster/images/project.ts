@@ -20,7 +20,7 @@ export type ProjectImage = { name: string; archive: string };
 /** The project's images, with the files and folders that each is made of. */
 const TARGETS: Readonly<Record<string, readonly string[]>> = {
   "redis-ha": ["dist/redis-ha.cjs", "dist/redis-ha.cdx.json", "dist/LICENSES.txt"],
-  "redis-ha-boot": ["docker/boot", "docker/install.c", "docker/guard.c", "docker/guard-tasks.h"],
+  "redis-ha-boot": ["docker"],
 };
 const DOCKERFILE = "docker/Dockerfile";
 const PACKING = ["scripts/release", "package-lock.json"];

@@ -1,0 +1,54 @@
+/*
+ * Part of guard.c: `guard timeout SECONDS COMMAND…` runs a command with a time limit (0: none), and leaves no orphan.
+ * The server is usually process 1 and does not reap orphans. BusyBox's `timeout` leaves one for each call.
+ */
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* How long to wait for what the command has left running. The helper of BusyBox's `timeout` ends within 1 s. */
+enum { ORPHANS_S = 2 };
+/* The exit codes of timeout(1). */
+enum { TIMED_OUT = 124, CANNOT_FORK = 125, CANNOT_RUN = 126, NOT_FOUND = 127 };
+
+static int run_with_timeout(unsigned seconds, char **command) {
+  sigset_t signals, before;
+  sigemptyset(&signals);
+  sigaddset(&signals, SIGCHLD);
+  sigaddset(&signals, SIGALRM);
+  sigprocmask(SIG_BLOCK, &signals, &before);
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  pid_t child = fork();
+  if (child == 0) {
+    setpgid(0, 0);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    execvp(command[0], command);
+  }
+  if (child <= 0) {
+    int code = child < 0 ? CANNOT_FORK : errno == ENOENT ? NOT_FOUND : CANNOT_RUN;
+    fprintf(stderr, "redis-ha: cannot run %s: %s\n", command[0], strerror(errno));
+    return code;
+  }
+  setpgid(child, child);
+  alarm(seconds);
+  for (int code = -1;;) {
+    int pid, status;
+    while ((pid = waitpid(-1, &status, WNOHANG)) > 0) {
+      if (pid != child || code >= 0) continue;
+      code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+      alarm(ORPHANS_S);
+    }
+    if (pid < 0) return code;
+    if (sigwaitinfo(&signals, NULL) != SIGALRM) continue;
+    if (code >= 0) return code;
+    code = TIMED_OUT;
+    kill(-child, SIGKILL);
+    alarm(ORPHANS_S);
+  }
+}
