@@ -41,7 +41,7 @@ function writeSources({ base, sources }: Flags): void {
     // VitePress skips a picture that a page only links to. So also copy each picture to the folder for static files.
     else cpSync(copy, join(srcDir, "public", path));
   }
-  const sidebar = sidebarOf(read("README.md"), read("docs/compatibility.md"));
+  const sidebar = sidebarOf(read("README.md"));
   writeFileSync(join(WORK, "settings.json"), JSON.stringify({ base, srcDir, outDir: join(PUBLIC, base), sidebar }));
 }
 

@@ -36,17 +36,13 @@ export function sitePage(path: string, markdown: string, { onSite, exists, sourc
     });
 }
 
-/** Builds the sidebar from the README's list "Documentation" and from the charts in docs/compatibility.md. */
-export function sidebarOf(readme: string, compatibility: string): Section[] {
+/** Builds the sidebar from the README's list "Documentation". */
+export function sidebarOf(readme: string): Section[] {
   const lists = [...readme.matchAll(/^- \*\*(\w+)\*\*:(.*(?:\n {2}.*)*)/gm)];
-  const charts = pagesIn(compatibility, "/docs").filter(({ link }) => link.startsWith("/docs/charts/"));
-  return [
-    ...lists.map(([, text = "", links = ""]) => ({ text, items: pagesIn(links, "/") })),
-    { text: "From a chart", items: charts },
-  ];
+  return lists.map(([, text = "", links = ""]) => ({ text, items: pagesIn(links) }));
 }
 
-const pagesIn = (markdown: string, folder: string): Section["items"] =>
+const pagesIn = (markdown: string): Section["items"] =>
   [...markdown.matchAll(RELATIVE_LINK)]
-    .map(([, text = "", link = ""]) => ({ text, link: join(folder, sitePath(link)) }))
+    .map(([, text = "", link = ""]) => ({ text, link: join("/", sitePath(link)) }))
     .filter(({ link }) => link.endsWith(".md"));

@@ -3,15 +3,14 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT } from "../../../scripts/bundle.ts";
-import { chartPages } from "../../../scripts/site/chart-pages.ts";
 import { type Files, sidebarOf, sitePage } from "../../../scripts/site/pages.ts";
 
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 const files: Files = { onSite: new Set(["README.md"]), exists: (path) => path === "cli/main.ts" };
 
-test("each chart with values has a current page (after a change: npm run docs:charts)", () => {
-  const paths = globSync("docs/charts/*.yaml", { cwd: ROOT }).map((path) => path.replace(/yaml$/, "md"));
-  expect(new Map(paths.map((path) => [path, read(path)]))).toEqual(chartPages());
+test("the page about charts links to each file of values", () => {
+  const linked = [...read("docs/charts/README.md").matchAll(/\]\(([\w-]+\.yaml)\)/g)].map(([, file]) => file);
+  expect(linked.toSorted()).toEqual(globSync("*.yaml", { cwd: join(ROOT, "docs/charts") }).toSorted());
 });
 
 test("a link to a page stays on the site, and a link to a source file leads to the repository", () => {
@@ -26,8 +25,8 @@ test("a link without a target is an error", () => {
   expect(() => sitePage("docs/a.md", "[b](b.md)", files)).toThrow("docs/a.md links to b.md");
 });
 
-test("the sidebar begins with the quickstart and ends with the charts", () => {
-  const sidebar = sidebarOf(read("README.md"), read("docs/compatibility.md"));
+test("the sidebar begins with the quickstart and has the charts", () => {
+  const sidebar = sidebarOf(read("README.md"));
   expect(sidebar[0]?.items[0]?.link).toBe("/docs/quickstart.md");
-  expect(sidebar.at(-1)?.items).toHaveLength(chartPages().size);
+  expect(sidebar.flatMap(({ items }) => items.map(({ link }) => link))).toContain("/docs/charts/index.md");
 });
