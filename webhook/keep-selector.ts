@@ -26,8 +26,11 @@ export function keepSelector(service: unknown, old: unknown): InjectResult {
   const kept = { [LABEL.cluster]: cluster, [LABEL.instance]: instance };
   const wanted = selectorOf(service);
   if (isSame(wanted, kept) || isSame(wanted, { [LABEL.cluster]: group, [LABEL.instance]: instanceOf(record) })) return none();
+  // Some charts write `publishNotReadyAddresses: false`, which would hide a new master until its pod is Ready.
+  const publishes = (one: unknown): boolean => at(one, "spec", "publishNotReadyAddresses") === true;
+  const publish = { op: "add", path: "/spec/publishNotReadyAddresses", value: true } as const;
   return {
-    operations: [{ op: "add", path: "/spec/selector", value: kept }],
+    operations: [{ op: "add", path: "/spec/selector", value: kept }, ...(publishes(old) && !publishes(service) ? [publish] : [])],
     warnings: [
       `spec.selector was not changed: redis-ha leads this Service to the master of group ${group}`,
       `to take the Service back, remove its label ${LABEL.cluster} in the same change`,

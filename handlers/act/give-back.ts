@@ -8,6 +8,7 @@ import type { Service } from "../../kube/types.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import { serviceFact } from "../service/service-fact.ts";
+import { disownGivenBack } from "../service/spec-ownership.ts";
 import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
 
 /** The step of the linear backoff between retries, in ms. */
@@ -22,7 +23,10 @@ const SOURCE_RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
  * the Service, also removes the group's label. Returns an error message, or undefined on success.
  * @param deadline a performance.now() timestamp; a retry starts only if it will end by this time
  */
-export async function giveBack({ kube, group, facts, leading }: ActContext, deadline: number): Promise<string | undefined> {
+export async function giveBack(
+  { kube, group, facts, leading, background }: ActContext,
+  deadline: number,
+): Promise<string | undefined> {
   const name = facts.masterService?.name;
   // Nothing to do: the Service was deleted, or an earlier patch gave it back although the answer was lost.
   if (name === undefined) return undefined;
@@ -38,7 +42,8 @@ export async function giveBack({ kube, group, facts, leading }: ActContext, dead
       // The patch sends clients to the Redis that runs without redis-ha. Stop if this handlers pod has lost the Lease,
       // because a new leader may have made that Redis a replica again.
       if (!leading()) return NOT_LEADING;
-      await kube.mergePatch(path, givenBack(service, original, facts.outsiderSelector), { timeoutMs });
+      const restored = await kube.mergePatch<Service>(path, givenBack(service, original, facts.outsiderSelector), { timeoutMs });
+      background(disownGivenBack(kube, restored));
       return undefined;
     } catch (error) {
       const wait = WAIT_MS * attempt;

@@ -23,6 +23,7 @@ import { type Budgets, promotePlainReplica } from "../act/left-replica.ts";
 import { passwordsOn } from "../group/kept-passwords.ts";
 import { type AddressOwner, listedOwner } from "../observe/address-owner.ts";
 import { masterRecord } from "../service/service-fact.ts";
+import { disownGivenBack } from "../service/spec-ownership.ts";
 import { hasNoSandbox } from "../watch/address-state.ts";
 import { outsiderOf } from "../watch/workloads.ts";
 
@@ -175,7 +176,8 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     await promotePlainReplicas(service, record.ip, outsiders);
     // The patch contains the resourceVersion. So the API server refuses the patch if the Service has changed meanwhile,
     // for example because the group has pods and a master again.
-    await kube.mergePatch(PATH.services(namespace, name), givenBack(service, originalOf(service), selector));
+    const patch = givenBack(service, originalOf(service), selector);
+    await disownGivenBack(kube, await kube.mergePatch<Service>(PATH.services(namespace, name), patch));
     const pods = listed(outsiders.map(({ name = "" }) => name));
     options.reporter.report({
       reason: REASON.ServiceGivenBack,

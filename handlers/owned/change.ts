@@ -2,13 +2,14 @@
  * Describes a change that brings a Kubernetes object of a group to its desired state. Pure functions compute the
  * change, and `reconcile.ts` sends it to the API server.
  */
+import type { PatchOperation } from "../../kube/types.ts";
 import type { ServiceFact } from "../../model/facts.ts";
 import type { Notice } from "../../model/plan.ts";
 
 export interface Change {
   readonly kind: "Service" | "PodDisruptionBudget" | "NetworkPolicy";
   readonly name: string;
-  readonly write: SpecWrite | PatchWrite;
+  readonly write: SpecWrite | PatchWrite | { readonly operations: readonly PatchOperation[] };
   readonly pace: Pace;
   /** debounce: write the change only after it has been needed for this many ms; absent: write at once */
   readonly steadyMs?: number;

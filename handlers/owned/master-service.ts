@@ -42,10 +42,11 @@ export interface Asked {
 }
 
 /** Returns why a Service cannot become the group's master Service, with a remedy. Returns undefined if it can. */
-export function objection({ group, service, byAnnotation, pods, endpointsByHand }: Asked): string | undefined {
+export function objection(asked: Asked): string | undefined {
+  const { group, service, pods, endpointsByHand } = asked;
   const { name = "", namespace } = service.metadata ?? {};
   const owner = ownerOf(service);
-  const another = byAnnotation ? ANOTHER : `delete the Service, or name another one in ${ANNOTATION.masterService}`;
+  const another = otherRemedy(asked);
   if (owner !== undefined && owner !== group.cluster) return usedBy(owner, another);
   if (namespace === "default" && name === "kubernetes") return `it leads to the Kubernetes API; ${another}`;
   if (service.spec?.type === "ExternalName") return `its type is ExternalName, so it cannot lead to pods; ${another}`;
@@ -55,13 +56,41 @@ export function objection({ group, service, byAnnotation, pods, endpointsByHand 
   const port = pods.find(({ hasRedis }) => hasRedis)?.port;
   if (port !== undefined && !leadsToPort(service, pods))
     return `none of its ports leads to port ${port} of the Redis pods; give it such a port, or ${another}`;
-  if (consents({ group, service, byAnnotation, pods })) return undefined;
+  return consents(asked) || selectsWorkload(asked) ? undefined : lacksConsent(asked);
+}
+
+const otherRemedy = ({ byAnnotation }: Asked): string =>
+  byAnnotation ? ANOTHER : `delete the Service, or name another one in ${ANNOTATION.masterService}`;
+
+/** The objection to a Service that does not name the group; undefined if it does. */
+export function lacksConsent(asked: Asked): string | undefined {
+  if (consents(asked)) return undefined;
+  const { group, service } = asked;
+  const name = service.metadata?.name ?? "";
   const command = shell`kubectl -n ${group.namespace} annotate service ${name} ${`${ANNOTATION.cluster}=${group.cluster}`} --overwrite`;
-  return `another application may use it, since it does not name the group; to give it to the group, run: ${command}. Else ${another}`;
+  return `another application may use it, since it does not name the group; to give it to the group, run: ${command}. Else ${otherRemedy(asked)}`;
+}
+
+/** The label by which the Service of a chart selects the first pod of a StatefulSet. */
+const POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name";
+
+/**
+ * Whether `master-service` names the Service, and the Service selects the group's own pods and names no other group.
+ * The default installation takes such a Service without consent. On a cluster of many tenants, the admission policy of
+ * the handlers refuses the patch (manifests/base/handlers-policy.yaml).
+ */
+function selectsWorkload({ service, byAnnotation, pods, selectsGroup }: Asked): boolean {
+  const selector = service.spec?.selector ?? {};
+  if (!byAnnotation || service.metadata?.annotations?.[ANNOTATION.cluster] !== undefined) return false;
+  // A StatefulSet replaces its first pod last, so that pod may not be in the group yet.
+  const { [POD_NAME_LABEL]: pinned, ...labels } = selector;
+  const statefulSetOf = (pod: string): string => pod.replace(/-\d+$/, "");
+  if (pinned !== undefined && !pods.some(({ name }) => statefulSetOf(name) === statefulSetOf(pinned))) return false;
+  return Object.keys(selector).length > 0 && selectsGroup(labels);
 }
 
 /**
- * Whether the group has permission to use the Service. A selector that merely matches its pods is not enough: a user
+ * Whether the Service's owner lets the group use it. A selector that merely matches its pods is no consent: a user
  * with no rights on the Service could label pods to match it. One of these conditions must hold:
  * - The Service has the group's name under `redis-ha.io/cluster`, in its annotations, labels or selector.
  * - Its master record names a pod of the group.

@@ -6,11 +6,12 @@
 import type { Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { selectorPatch } from "../../model/master-selector.ts";
-import { LABEL, MARK } from "../../model/names.ts";
+import { LABEL, MARK, replicasServiceName, sentinelServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import type { GroupSource } from "../group/source.ts";
 import { selectorManager } from "../service/selector-manager.ts";
+import { disownSpec } from "../service/spec-ownership.ts";
 import { MAX_IN_SERVICE } from "../watch/used-fields.ts";
 import type { Change, Pace } from "./change.ts";
 import { type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";
@@ -39,6 +40,23 @@ export function serviceRepairs(
     takenOver ? undefined : repair(master, specs.master, false),
     ...follow(master, settings.cluster, source.formerMasterServices),
   ].filter((change) => change !== undefined);
+}
+
+/** The pace is short, because a server-side apply of the Service fails until the change is written. */
+const OWNERSHIP_PACE: Pace = { done: 0, conflict: 0, failed: 2000 };
+
+/** Gives up the ownership of what the routing or a repair wrote into the specs of a user's Services. */
+export function ownershipChanges(
+  source: Pick<GroupSource, "service" | "masterServiceName" | "formerMasterServices">,
+  { cluster }: GroupSettings,
+): Change[] {
+  const names = [source.masterServiceName(), replicasServiceName(cluster), sentinelServiceName(cluster)];
+  const isRouted = source.service(source.masterServiceName())?.metadata?.annotations?.[MARK.master] !== undefined;
+  const former = isRouted ? source.formerMasterServices().slice(0, MAX_FORMER) : [];
+  return [...names.flatMap((name) => source.service(name) ?? []), ...former]
+    .map((service) => ({ name: service.metadata?.name ?? "", operations: disownSpec(service) }))
+    .filter(({ operations }) => operations.length > 0)
+    .map(({ name, operations }) => ({ kind: "Service", name, write: { operations }, pace: OWNERSHIP_PACE }));
 }
 
 /**

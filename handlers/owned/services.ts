@@ -10,7 +10,7 @@ import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { masterServiceNames, unusable, yieldsTo } from "./master-service.ts";
 import { Reconciler } from "./reconcile.ts";
-import { serviceRepairs } from "./service-repairs.ts";
+import { ownershipChanges, serviceRepairs } from "./service-repairs.ts";
 import { type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 import { relabel, takeOver } from "./take-over.ts";
 import { createObject } from "./write.ts";
@@ -35,6 +35,7 @@ export class GroupServices {
   readonly #refused = new Map<string, Refusal>();
   readonly #notBefore = new Map<string, number>();
   readonly #repairs: Reconciler;
+  readonly #ownership: Reconciler;
   #halted: Notice | undefined;
   /** a Service that was taken over and is not reported yet */
   #takenOver: string | undefined;
@@ -43,6 +44,7 @@ export class GroupServices {
     this.#options = options;
     this.#notifier = notifier;
     this.#repairs = new Reconciler(options, notifier);
+    this.#ownership = new Reconciler(options, notifier);
   }
 
   /**
@@ -68,6 +70,7 @@ export class GroupServices {
     if (created.length > 0) this.#notifier.report(REASON.ServiceCreated, `created Services ${created.join(", ")}`);
     this.#checkTakenOver(source.service(source.masterServiceName()), pods);
     this.#repairs.keep(serviceRepairs(source, pods, settings));
+    this.#ownership.keep(ownershipChanges(source, settings));
   }
 
   /** Raises a notice if redis-ha took over this Service, and its type or ports keep clients from reaching Redis. */

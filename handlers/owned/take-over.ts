@@ -1,6 +1,6 @@
 /** Makes an existing Service the master Service of a group (ADR 0064). */
 import type { Kube } from "../../kube/client.ts";
-import { isConflict, isNotFound } from "../../kube/error.ts";
+import { isConflict, isNotFound, KubeError, lacksRight } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import { readPart } from "../../kube/read-part.ts";
 import type { Service } from "../../kube/types.ts";
@@ -8,7 +8,7 @@ import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, MARK } from "../../model/names.ts";
 import { askSlices } from "../service/endpoints-view.ts";
 import { isOwn, ownerOf } from "../service/service-fact.ts";
-import { awaitsConsent, objection } from "./master-service.ts";
+import { awaitsConsent, lacksConsent, objection } from "./master-service.ts";
 
 /**
  * Restores the group's label on a Service after another program removed the label. Returns false if the Service does
@@ -65,8 +65,13 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverReque
     const endpointsByHand = slices.some(({ endpoints }) => (endpoints ?? []).length > 0);
     const refused = endpointsByHand ? plan.objectionWithEndpoints : plan.objection;
     if (refused !== undefined) return { refused, waits: plan.waits };
-    await kube.mergePatch(path, plan.patch);
-    return "taken";
+    return await kube.mergePatch(path, plan.patch).then(
+      () => "taken",
+      (error: unknown) => {
+        if (plan.lacksConsent === undefined || !isDenied(error)) throw error;
+        return { refused: plan.lacksConsent, waits: plan.waits };
+      },
+    );
   } catch (error) {
     if (byAnnotation && isNotFound(error))
       return { refused: `it does not exist; create it, or remove ${ANNOTATION.masterService}` };
@@ -74,6 +79,9 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverReque
     throw error;
   }
 }
+
+/** Whether an admission policy refused the request. */
+const isDenied = (error: unknown): boolean => error instanceof KubeError && error.status === 403 && !lacksRight(error);
 
 /** Returns the patch for the take-over and any reasons to refuse it; undefined if the group already has the Service. */
 function planTakeOver(service: Service, group: GroupId, { byAnnotation, pods, selectsGroup, former }: TakeOverRequest) {
@@ -86,6 +94,7 @@ function planTakeOver(service: Service, group: GroupId, { byAnnotation, pods, se
     hasSelector: Object.keys(service.spec?.selector ?? {}).length > 0,
     objection: why,
     objectionWithEndpoints: objection({ ...asked, endpointsByHand: true }),
+    lacksConsent: lacksConsent(asked),
     waits: awaitsConsent(asked),
     patch: { metadata: { resourceVersion, labels: { [LABEL.cluster]: group.cluster }, annotations } },
   };

@@ -56,6 +56,10 @@ export async function writeChange(
       source.learnService(await kube.mergePatch<Service>(path, write.patch));
       return true;
     }
+    if ("operations" in write) {
+      source.learnService(await kube.jsonPatch<Service>(path, write.operations));
+      return true;
+    }
     const { spec, version, owner } = write;
     if (version === undefined) return await createObject(kube, group, kind, name, { spec }, owner);
     // Use a JSON patch, because a merge patch would keep parts of the old selector.

@@ -174,7 +174,45 @@ test("a Service of another application is taken over only if its annotation name
   expect(stored("billing")?.metadata?.labels).toEqual({ "redis-ha.io/cluster": "orders" });
 });
 
-test.each(["legacy", "orders-master"])("a new group waits until Service %s, which selects its pods, names it", async (name) => {
+/** Refuses each patch, as the admission policy of the installation for many tenants does for a Service without consent. */
+function asForManyTenants(): void {
+  const status = JSON.stringify({ reason: "Forbidden", message: "can change only Services that name a group" });
+  api.fault = ({ method }, response) => method === "PATCH" && Boolean(response.writeHead(403).end(status));
+}
+
+const PINNED = "statefulset.kubernetes.io/pod-name";
+test.each([
+  ["selects the group's pods", PLAIN, true],
+  ["selects the first pod of their StatefulSet", { ...PLAIN, selector: { ...POD_LABELS, [PINNED]: "a-0" } }, true],
+  ["selects a pod of another StatefulSet", { ...PLAIN, selector: { ...POD_LABELS, [PINNED]: "other-0" } }, false],
+  ["has one more label than the pods", { ...PLAIN, selector: { ...POD_LABELS, tier: "web" } }, false],
+  ["has no selector", { ports: PLAIN.ports }, false],
+  ["names another group", { ...PLAIN, annotations: { "redis-ha.io/cluster": "carts" } }, false],
+])("the Service of master-service, which %s and does not name the group", async (_, spec, isTaken) => {
+  put("legacy", spec);
+  await group("legacy").rounds(1);
+  expect(stored("legacy")?.metadata?.labels).toEqual(isTaken ? { "redis-ha.io/cluster": "orders" } : undefined);
+});
+
+test("a user's Service loses redis-ha as the manager of its spec, and a Service of redis-ha does not", async () => {
+  const ofRedisHa = { manager: "redis-ha", fieldsV1: { "f:metadata": {}, "f:spec": { "f:selector": {} } } };
+  const ofHelm = { manager: "helm", fieldsV1: { "f:spec": { "f:ports": {} } } };
+  const { rounds } = group("legacy");
+  put("legacy", { ...PLAIN, ...CONSENT });
+  await rounds(1);
+  for (const name of ["legacy", "orders-replicas"])
+    await api.kube.mergePatch(PATH.services("shop", name), { metadata: { managedFields: [ofHelm, ofRedisHa] } });
+  await rounds(1);
+  const disowned = [ofHelm, { manager: "redis-ha", fieldsV1: { "f:metadata": {} } }];
+  await vi.waitFor(() => expect(stored("legacy")?.metadata?.managedFields).toEqual(disowned), 15_000);
+  expect(stored("orders-replicas")?.metadata?.managedFields).toEqual([ofHelm, ofRedisHa]);
+  api.seen.length = 0;
+  await rounds(2);
+  expect(api.seen).toEqual([]);
+});
+
+test.each(["legacy", "orders-master"])("with many tenants, a new group waits until Service %s names it", async (name) => {
+  asForManyTenants();
   put(name, PLAIN);
   const { rounds, services } = group(name);
   await rounds(2);
@@ -183,6 +221,7 @@ test.each(["legacy", "orders-master"])("a new group waits until Service %s, whic
 });
 
 test("a running group does not wait for consent", async () => {
+  asForManyTenants();
   await group().rounds(1);
   put("legacy", PLAIN);
   const { rounds, services } = group("legacy");
@@ -192,7 +231,7 @@ test("a running group does not wait for consent", async () => {
 
 test.each([PODS[0]?.uid, "foreign"])("the record of pod %s is consent only if the pod is in the group", async (uid) => {
   const record = { pod: "a", uid, instance: "i", ip: "", since: "2026-01-01T00:00:00.000Z", reason: "Bootstrapped", epoch: 1 };
-  put("legacy", { ...PLAIN, annotations: { "redis-ha.io/master": JSON.stringify(record) } });
+  put("legacy", { ...PLAIN, selector: { app: "old" }, annotations: { "redis-ha.io/master": JSON.stringify(record) } });
   await group("legacy").rounds(1);
   expect(stored("legacy")?.metadata?.labels === undefined).toBe(uid === "foreign");
 });

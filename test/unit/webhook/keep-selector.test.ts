@@ -68,3 +68,11 @@ test.each([
 test("the owner may change the selector of a Service that redis-ha has not taken over", () => {
   expect(update(service({ app: "new" }), service({ app: "old" }))).toMatchObject({ operations: [], outcome: "unchanged" });
 });
+
+test("a chart that writes publishNotReadyAddresses: false with its selector changes neither", () => {
+  const publishing = (selector: Record<string, string>, publishNotReadyAddresses: boolean): JsonObject => ({
+    ...service(selector),
+    spec: { selector, publishNotReadyAddresses },
+  });
+  expect(update(publishing({ app: "cache" }, false), publishing(OURS, true)).object).toEqual(publishing(OURS, true));
+});
