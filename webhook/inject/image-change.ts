@@ -53,13 +53,14 @@ const LAST_SHARED_FORMAT = 11;
 
 /**
  * Returns the RDB format that this version writes (RDB_VERSION in rdb.h). A tag without a minor version means the
- * newest minor version: `redis:7` is 7.4. For versions after Redis 8.2 and Valkey 9, the result is a guess.
+ * newest minor version: `redis:7` is 7.4. For versions after Redis 8.8 and Valkey 9, the result is a guess.
  */
 function formatOf({ product, major, minor = Number.POSITIVE_INFINITY }: Version): number {
   if (product === "valkey") return major < 9 ? LAST_SHARED_FORMAT : 80 + (major - 9);
   if (major < 7) return 9;
   if (major === 7 && minor < 4) return minor < 2 ? 10 : LAST_SHARED_FORMAT;
-  return major === 7 || (major === 8 && minor <= 2) ? 12 : 13 + (major - 8);
+  if (major === 7 || (major === 8 && minor < 6)) return 12;
+  return major === 8 && minor < 8 ? 13 : 14 + (major - 8);
 }
 
 const nameOf = ({ product, major, minor }: Version): string => `${product} ${major}${minor === undefined ? "" : `.${minor}`}`;
