@@ -8,6 +8,7 @@ import type { Login } from "../../model/login.ts";
 import { lastAnswer } from "../../model/members.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import type { Link } from "../observe/link.ts";
+import { withParameters } from "../observe/parameters.ts";
 import { flatFields } from "../observe/replies.ts";
 
 /** A password in the form in which `ACL GETUSER` shows it. */
@@ -45,10 +46,7 @@ async function redisLogin(
   userDecides: boolean,
 ): Promise<LinkedLogin | undefined> {
   if (link === undefined) return undefined;
-  const [user, config] = await link.all([
-    ["ACL", "GETUSER", "default"],
-    ["CONFIG", "GET", "masterauth", "requirepass", "aclfile"],
-  ]);
+  const [user, config] = await withParameters(link, [["ACL", "GETUSER", "default"]], ["masterauth", "requirepass", "aclfile"]);
   const accepts = acceptedBy(user, groupHashes);
   const fields = flatFields(config);
   const [started, uses] = [fields.get("requirepass"), fields.get("masterauth")];

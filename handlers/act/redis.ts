@@ -46,7 +46,9 @@ export async function demoteUnused(context: ActContext, { member }: DemoteUnused
 }
 
 export async function configureRedis(context: ActContext, action: ConfigureRedisAction): Promise<ActResult> {
-  const result = await send(context, action.member, ["CONFIG", "SET", ...Object.entries(action.parameters).flat()]);
+  // Before Redis 7, CONFIG SET takes only one parameter.
+  const commands = Object.entries(action.parameters).map((parameter) => ["CONFIG", "SET", ...parameter]);
+  const result = await send(context, action.member, ...commands);
   if (result.outcome === "done")
     context.log(REASON.ReplicaConfigured, "parameters set", { pod: action.member.pod.name, ...action.parameters });
   return result;

@@ -8,6 +8,7 @@ import { sizeOf } from "../../model/size.ts";
 import { LinkError } from "./calls.ts";
 import { parseAndChargeCpu } from "./cpu-budget.ts";
 import type { Link } from "./link.ts";
+import { withParameters } from "./parameters.ts";
 import { redisFact, SAVING, sentinelFact } from "./replies.ts";
 import { ALL_SETTINGS, type SettingsReader } from "./settings-reader.ts";
 
@@ -35,7 +36,7 @@ export async function readRedis(member: Member, withSettings: boolean): Promise<
   if (link.state === "up") {
     const names = member.pod.settings.tlsSecret === undefined ? CONFIG_NAMES : [...CONFIG_NAMES, TLS_REPLICATION];
     const isDue = withSettings && member.settings.isDue(member.lastRedis);
-    const [info, config, all] = await link.all([["INFO"], ["CONFIG", "GET", ...names], ...(isDue ? [ALL_SETTINGS] : [])]);
+    const [info, config, all] = await withParameters(link, [["INFO"]], names, isDue ? [ALL_SETTINGS] : []);
     // INFO must succeed. CONFIG GET may return an error reply, but must not go unanswered (LinkError). It returns the
     // boot report, which identifies the server's process.
     const incomplete = info instanceof Error || config instanceof LinkError;
