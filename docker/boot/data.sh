@@ -219,7 +219,52 @@ check_data_folder() {
     return 0
   fi
   [ -d "$dir" ] || die "refused: the data folder $dir (setting 'dir') does not exist, or user $(id -u) may not enter it"
+  # Nobody expects data to outlive the pod in these two cases.
+  if saves_nothing || ! { is_on_volume "$dir" || is_on_volume "$aof_dir"; }; then
+    use_spare_folder
+    return 0
+  fi
   setting repl-diskless-load disabled
   [ "$value" != disabled ] || die "refused: user $(id -u) cannot write to the data folder $dir, so this server could not copy the data of a master. Mount a volume there, and set fsGroup in the pod's securityContext to a group of that user"
   log "error: user $(id -u) cannot write to the data folder $dir: nothing will be saved"
+}
+
+# True if the user's settings switch off both snapshots and the append-only file.
+saves_nothing() {
+  setting save default
+  [ -z "$value" ] || return 1
+  setting appendonly no
+  [ "$(yes_or_no "$value")" = no ]
+}
+
+# is_on_volume FOLDER: false if the folder is part of the container's root file system, or is missing.
+is_on_volume() {
+  [ -d "$1" ] || return 1
+  # /proc/mounts writes a space as \040.
+  real="$(cd "$1" && pwd -P | sed 's/ /\\040/g')/"
+  while read -r _ mounted_at _; do
+    case $real in "$mounted_at"/*) return 0 ;; esac
+  done </proc/mounts
+  return 1
+}
+
+# use_spare_folder: moves the data folder into the pod's emptyDir, because replication needs files even if the server
+# saves nothing. The first start copies the data files of the user's folder.
+use_spare_folder() {
+  spare=$folder/data
+  if [ ! -d "$spare" ]; then
+    rm -rf "$spare.new"
+    mkdir "$spare.new" || die "cannot make $spare.new"
+    for name in "$rdb" "$dir/$aof" "$aof_dir"; do
+      [ ! -e "$name" ] || cp -RLp "$name" "$spare.new" || die "refused: cannot copy $name to $spare: is the disk full?"
+    done
+    { chmod -R u+w "$spare.new" && mv "$spare.new" "$spare"; } || die "cannot make $spare"
+  fi
+  log "user $(id -u) cannot write to the data folder $dir: using $spare, whose files end with this pod"
+  # The server resolves a relative path in its data folder.
+  setting aclfile
+  case $value in '' | /*) ;; *) line "aclfile $(quote "$(cd "$dir" && pwd)/$value")" >>"$draft" ;; esac
+  line "dir $(quote "$spare")" >>"$draft"
+  user_settings=$(settings "$draft")
+  data_files
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2034,SC2154 # read and set by bin/redis
+# shellcheck disable=SC2034,SC2154 # read and set by bin/redis and bin/sentinel
 # Finds the start scripts of well-known images. A process in a container cannot read the image's ENTRYPOINT and CMD, so
 # this script recognizes an image by its files (docs/compatibility.md).
 
@@ -31,4 +31,22 @@ copy_start_script() {
   rm -f "$copy"
   sed -E "s#(^|=|$boundary)([[:alnum:]\${}._/-]*/)?((redis|valkey)-server)($boundary|\$)#\1$shim/\3\5#g" "$start_script" >"$copy" &&
     chmod 755 "$copy" && line "$copy"
+}
+
+# give_to_image_user FILE…: as root, gives the files to the user to which the image's entrypoint changes. The
+# entrypoint of Redis 8 does so only in a folder whose entries it all knows. The two variables switch that off.
+give_to_image_user() {
+  [ "$(id -u)" = 0 ] && [ -z "${SKIP_FIX_PERMS:-}${SKIP_DROP_PRIVS:-}" ] || return 0
+  owner=$(find_server) || return 0
+  owner=${owner##*/}
+  # The entrypoint or the server reports a folder that stays unusable.
+  chown -h "${owner%-server}" "$@" 2>/dev/null
+}
+
+# own_new_disk: prepares the working folder as the entrypoint of Redis 8 would without lost+found, which each new ext4
+# disk has. A folder with other unknown entries may belong to another program, and keeps its owner.
+own_new_disk() {
+  [ -d lost+found ] || return 0
+  [ -z "$(find . -mindepth 1 -maxdepth 1 ! -name lost+found ! -name '*.rdb' ! -name appendonlydir 2>/dev/null)" ] || return 0
+  give_to_image_user . ./*.rdb appendonlydir appendonlydir/*
 }
