@@ -83,13 +83,15 @@ function wantedParameters(one: RedisMember, size: number): Readonly<Record<strin
 }
 
 /**
- * Whether a pod counts toward the group size that determines min-replicas-to-write. A Redis that has never answered
+ * Whether a pod counts toward the group size that determines min-replicas-to-write. A pod that has never answered
  * does not count. Otherwise the master would refuse writes for lack of replicas.
  */
 function counts(member: MemberFact, master: MemberFact): boolean {
   const { pod, redis } = member;
   if (pod.orphan) return false;
   if (redis?.state === "up") return member === master || !pod.terminating;
+  // A sentinel votes before the Redis of its pod answers, and can complete a majority against the master.
+  if (member.sentinel?.state === "up" && !pod.terminating) return true;
   // `redis.last` shows that this Redis has answered the running handlers process. But the handlers may have restarted
   // during a partition. The readiness condition (`inSync`) survives such a restart, and only the handlers set it.
   const answered = redis?.last !== undefined || pod.inSync === true;

@@ -8,6 +8,7 @@ import {
   highestEpoch,
   lostForMs,
   majority,
+  missedAnswer,
   monitoring,
   nameOf,
   ownRedis,
@@ -20,10 +21,13 @@ import {
 import type { Memory } from "../../model/memory.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
+import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { wayOf } from "./attempts.ts";
+import { awaitedBeforeVoting, idleSentinels } from "./new-voters.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
+import { toChoose } from "./promote-on-request.ts";
 import { begunPromotions, reasonToReplace } from "./proof.ts";
 import { fitForFailover, rank, silentCandidates } from "./successor.ts";
 
@@ -41,6 +45,8 @@ export const failover: Policy = (context): Step => {
   const candidates = rank(facts, begun.length > 0 ? begun : fitForFailover(facts, replid, memory.lostAt), true);
   const elected = electedBySentinel(context);
   if (elected !== undefined) return elected;
+  const partitioned = waitForOtherSide(context, found.address);
+  if (partitioned !== undefined) return partitioned;
   if (why === undefined) return unproven(context, found.member, found.address.ip);
   if (!facts.leading) return { actions: [], state: "masterless" };
   if (candidates.length === 0) return NOTHING; // `recover` decides
@@ -179,6 +185,18 @@ function unproven({ facts, memory }: Context, member: MemberFact | undefined, ip
 function tooFewVoters(problem: string, watching: number, needed: number): Step {
   const message = `${problem}. A failover needs the votes of ${needed} sentinels, and only ${watching} can vote. Start the missing sentinels`;
   return { actions: [], notices: [{ reason: REASON.FailoverImpossible, message }], state: "masterless" };
+}
+
+/** Reports that only the votes of new sentinels could replace the master, and which pods those sentinels wait for. */
+function waitForOtherSide({ facts }: Context, lost: Address): Step | undefined {
+  const awaited = awaitedBeforeVoting(facts, lost).filter(({ redis }) => !missedAnswer(redis));
+  const couldVote = votingSentinels(facts, lost).length + idleSentinels(facts).length;
+  if (couldVote < majority(facts) || awaited.length === 0) return undefined;
+  const message =
+    `redis-ha promotes no replica until it reaches ${listed(awaited.map(nameOf))}, which may have newer writes behind a network partition. ` +
+    `If such a pod is gone for good, run: ${shell`kubectl -n ${facts.group.namespace} delete pod ${awaited[0]?.pod.name ?? ""} --force`}. ` +
+    `Or give up these writes, and choose a master: ${toChoose(facts)}`;
+  return { actions: [], notices: [{ reason: REASON.WaitingForLastMaster, message }], state: "masterless" };
 }
 
 /** Waits a short time for silent replicas, because they may have newer data than the replicas that answer. */

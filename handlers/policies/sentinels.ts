@@ -18,6 +18,7 @@ import { isClaim, REASON } from "../../model/reasons.ts";
 import { wantedSettings } from "../../model/sentinel-settings.ts";
 import { listed } from "../../model/short.ts";
 import { GUARD, SENTINELS } from "../../model/timing.ts";
+import { awaitedBeforeVoting, idleSentinels, mayOutvote } from "./new-voters.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
 /** Gives each new sentinel the lowest slot that no living pod has. */
@@ -115,8 +116,10 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
   if (found.member.pod.orphan) return NOTHING;
   const wanted = wantedSettings(facts);
   const answersForMs = facts.at - (memory.confirmedSince ?? facts.at);
+  const heldBack = mayOutvote(facts, found.address);
   const actions: Action[] = [];
   for (const { member, sentinel } of sentinelsUp(facts)) {
+    if (heldBack.includes(member)) continue;
     const master = sentinel.master;
     if (master === undefined) {
       actions.push({ kind: "monitor", member, master: found.address, settings: wanted, replace: false });
@@ -164,12 +167,11 @@ function watchLostMaster(
   return [...watchAll(facts, named), ...(facts.settings.promotion === "sentinel" ? [] : hellos)];
 }
 
-/** Makes all sentinels that watch nothing watch the master at this address. */
+/** Makes all sentinels that watch nothing watch the lost master, unless their votes could discard writes. */
 export function watchAll(facts: GroupFacts, master: Address): Action[] {
+  if (awaitedBeforeVoting(facts, master).length > 0) return [];
   const settings = wantedSettings(facts);
-  return sentinelsUp(facts)
-    .filter(({ sentinel }) => sentinel.master === undefined)
-    .map(({ member }) => ({ kind: "monitor", member, master, settings, replace: false }));
+  return idleSentinels(facts).map((member) => ({ kind: "monitor", member, master, settings, replace: false }));
 }
 
 /**

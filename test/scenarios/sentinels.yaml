@@ -271,7 +271,7 @@ with promotion=sentinel a sentinel that is behind first waits for the other sent
 a sentinel that started while the master was down gets the address that the others monitor:
   about: else the majority for an election might never be complete (found by simulation, seed 1002)
   rounds:
-    - redis: { a: timeout, b: replica a 1000, d: replica none 0 keys=0 }
+    - redis: { a: timeout was-master, b: replica a 1000, d: replica none 0 keys=0 }
       sentinels: { b: a 7, d: idle }
       service: { selects: a, record: a epoch 7 }
       plan: ["monitor at d: a quorum 2"]

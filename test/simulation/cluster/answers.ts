@@ -42,12 +42,17 @@ const ANSWER_MS = 1000;
 
 /** ask_sentinels: asks the sentinels at these addresses in parallel which server is the master */
 export async function askSentinels(asker: Asker, addresses: readonly string[]): Promise<SentinelAnswer[]> {
-  const answers = await Promise.all(
-    addresses.map(async (from): Promise<SentinelAnswer | undefined> => {
+  return (await askEach(asker, addresses)).filter((answer) => typeof answer === "object");
+}
+
+/** ask_sentinel for each address: "none" if that sentinel monitors no master, undefined if it does not answer */
+export function askEach(asker: Asker, addresses: readonly string[]): Promise<(SentinelAnswer | "none" | undefined)[]> {
+  return Promise.all(
+    addresses.map(async (from): Promise<SentinelAnswer | "none" | undefined> => {
       const replies = await call(asker, from, SENTINEL_PORT, [["SENTINEL", "MASTER", asker.group]]);
       const fields = flatFields(replies?.[0]);
       const ip = (await promoted(asker, from, fields)) ?? fields.get("ip");
-      if (ip === undefined) return undefined;
+      if (ip === undefined) return replies === undefined ? undefined : "none";
       return {
         from,
         ip,
@@ -58,7 +63,6 @@ export async function askSentinels(asker: Asker, addresses: readonly string[]): 
       };
     }),
   );
-  return answers.filter((answer) => answer !== undefined);
 }
 
 /**

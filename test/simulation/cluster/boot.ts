@@ -8,6 +8,7 @@ import { GUARD } from "../../../model/timing.ts";
 import type { SentinelFile } from "../servers/sentinel.ts";
 import {
   type Asker,
+  askEach,
   askSentinels,
   type Best,
   bestAnswer,
@@ -196,10 +197,16 @@ export async function makeSentinelFile(
   const from = Date.now();
   while (slot() === undefined && Date.now() - from < SLOT_WAIT_MS) await sleep(100);
   const myId = identity(slot() ?? uid);
-  const answers = await askSentinels(pod, otherSentinels(pod));
+  const replies = await askEach(pod, otherSentinels(pod));
+  const answers = replies.filter((reply) => typeof reply === "object");
   const best = bestAnswer(answers);
   const peer = answers.find(({ epoch, ip }) => epoch === best?.epoch && ip === best.ip);
   if (best === undefined || peer === undefined) return { myId, currentEpoch: 0, master: undefined };
+  const mayVote =
+    best.agreeing * 2 > best.voters ||
+    !replies.includes(undefined) ||
+    (await call(pod, best.ip, REDIS_PORT, [["PING"]])) !== undefined;
+  if (!mayVote) return { myId, currentEpoch: 0, master: undefined };
   // Prevent a double vote: this sentinel reuses the ID of the sentinel that it replaces, which may have voted already.
   // Ask the peers for the latest election, and start as if this sentinel had voted in it.
   let voted = best.epoch;
