@@ -1,4 +1,5 @@
 /** The types with which redis-ha says why a pod stands still or a server has died, and the form of such a message. */
+import { REASON } from "./reasons.ts";
 
 /** What keeps a pod from being ready, in the words of the scheduler or the kubelet. */
 export interface Obstacle {
@@ -72,6 +73,20 @@ export interface CausesMemory {
   /** since when too few sentinels have reached the confirmed master with this pod UID */
   readonly unreached?: { readonly uid: string; readonly since: number } | undefined;
 }
+
+/** The Warnings about a stall, a kill or a limit. `doctor` and the list of `status` repeat their messages. */
+export const NAMES_A_CAUSE: ReadonlySet<string> = new Set([
+  REASON.Stalled,
+  REASON.ServerKilled,
+  REASON.MemoryLow,
+  REASON.MaxmemoryReached,
+  REASON.MaxclientsReached,
+  REASON.BufferLimitReached,
+  REASON.MasterUnreachable,
+  REASON.StartRefused,
+  REASON.CannotSave,
+  REASON.CopyFailed,
+]);
 
 const HELP = ". What helps: ";
 

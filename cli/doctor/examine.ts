@@ -4,7 +4,7 @@ import type { Colors } from "../terminal.ts";
 import { certificates, clocks, dns, permissions, versions } from "./checks.ts";
 import { exposure } from "./exposure-check.ts";
 import { bySeverity, type Check, type Facts, type Finding } from "./findings.ts";
-import { annotations, injection, passwords, selectors, states } from "./group-checks.ts";
+import { annotations, causes, injection, passwords, selectors, states } from "./group-checks.ts";
 import { installed } from "./install-check.ts";
 import { networks } from "./network-check.ts";
 import { dedicatedNamespaces, podSecurity } from "./pod-security.ts";
@@ -24,6 +24,7 @@ const CHECKS: readonly Check[] = [
   dns,
   clocks,
   states,
+  causes,
   annotations,
   passwords,
   injection,

@@ -1,5 +1,6 @@
 /** The checks that `redis-ha doctor` runs on the groups. Each check turns facts into findings. Pure. */
 import { findUninjected } from "../../handlers/watch/uninjected.ts";
+import { NAMES_A_CAUSE, splitHelp } from "../../model/causes.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
@@ -42,9 +43,21 @@ export const states: Check = ({ groups }) =>
           "kubectl -n kube-system get pods -l component=kube-controller-manager   (with a hosted control plane, ask its provider)",
         ),
       ];
-    return state === "degraded"
+    return state === "degraded" && !notices.some(({ reason }) => NAMES_A_CAUSE.has(reason))
       ? [finding("warning", "group", `${name} is degraded. Its status shows what is wrong`, shell`redis-ha status ${name}`)]
       : [];
+  });
+
+/** Repeats what the handlers say about stalls, kills and limits. */
+export const causes: Check = ({ groups }) =>
+  groups.flatMap(({ namespace, cluster, notices }) => {
+    const name = `${namespace}/${cluster}`;
+    return notices
+      .filter(({ reason }) => NAMES_A_CAUSE.has(reason))
+      .map(({ reason, message }) => {
+        const { cause, help = shell`redis-ha status ${name}` } = splitHelp(message);
+        return finding("warning", "group", `${name}: ${reason}: ${cause}`, help);
+      });
   });
 
 /** The handlers' notices about the annotations of running pods. */

@@ -1,5 +1,6 @@
 /** Converts a group's status from the handlers into the form that `redis-ha status` prints, without side effects. */
 import { changeOf, reasonOfChange } from "../../model/change-reason.ts";
+import { remarksOf } from "../../model/pod-remarks.ts";
 import type { GroupStatus, MemberStatus } from "../../model/status.ts";
 import { duration } from "../terminal.ts";
 import type { PrintedGroup, PrintedPod } from "./printed.ts";
@@ -43,6 +44,7 @@ function printedPod(member: MemberStatus, master: string | undefined, readAt: nu
     offset: up?.offset,
     lagBytes: up?.lagBytes,
     keys: up?.keys,
+    memory: up?.memory,
     sentinel: sentinelOf(member, master),
     ready: member.inSync,
     note: notes(member, master).join(", "),
@@ -79,6 +81,7 @@ function notes(member: MemberStatus, master: string | undefined): string[] {
     ...(member.ended ? ["ended"] : []),
     ...(member.nodeGoing ? ["its node is cordoned or gone"] : []),
     ...(member.restarts > 0 ? [`${member.restarts} restarts`] : []),
+    ...remarksOf(member),
     ...(member.otherGroup === undefined ? [] : [`its annotation names group ${member.otherGroup}`]),
   ];
 }

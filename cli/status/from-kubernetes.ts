@@ -3,8 +3,10 @@
  * recorded state, which may be out of date. Pure.
  */
 import { serviceFact } from "../../handlers/service/service-fact.ts";
+import { podFact } from "../../handlers/watch/pod-fact.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { ANNOTATION, IN_SYNC_GATE, LABEL } from "../../model/names.ts";
+import { kubeletStatus, remarksOf } from "../../model/pod-remarks.ts";
 import type { GroupName } from "../target.ts";
 import type { PrintedGroup, PrintedPod } from "./printed.ts";
 
@@ -91,6 +93,7 @@ function printedPod(pod: Pod, routed: readonly string[]): PrintedPod {
       ...(asked && !injected ? ["not injected"] : []),
       ...(deletionTimestamp === undefined ? [] : ["terminating"]),
       ...(pod.status?.phase === "Running" ? [] : [pod.status?.phase ?? ""]),
+      ...remarksOf(kubeletStatus(podFact(pod) ?? {})),
     ].join(", "),
   };
 }

@@ -1,5 +1,7 @@
 /** Formats the status of groups as lines of text. Pure. */
 
+import { NAMES_A_CAUSE } from "../../model/causes.ts";
+import { memoryText } from "../../model/pod-remarks.ts";
 import { listed } from "../../model/short.ts";
 import type { Timeline } from "../../model/timeline.ts";
 import { bytes, type Colors, duration, milliseconds, table } from "../terminal.ts";
@@ -25,7 +27,12 @@ export function renderList(groups: readonly PrintedGroup[], colors: Colors, now:
   const notLive = groups.filter(({ source }) => source === "kubernetes");
   const names = listed(notLive.map(({ namespace, cluster }) => `${namespace}/${cluster}`));
   const which = notLive.length > 0 && notLive.length < groups.length ? [`  This applies only to ${names}`] : [];
-  return [...table([head, ...rows]), ...sourceLines(notLive[0] ?? groups[0], colors), ...which];
+  const causes = sorted.flatMap(({ namespace, cluster, notices }) =>
+    notices
+      .filter(({ reason }) => NAMES_A_CAUSE.has(reason))
+      .map(({ reason, message }) => `  ${colors.red("!")} ${namespace}/${cluster} ${colors.bold(reason)}: ${message}`),
+  );
+  return [...table([head, ...rows]), ...sourceLines(notLive[0] ?? groups[0], colors), ...which, ...causes];
 }
 
 /** Returns the detailed status of one group. */
@@ -84,9 +91,10 @@ function podLines(pods: readonly PrintedPod[], colors: Colors): string[] {
       pod.keys === undefined ? NONE : String(pod.keys),
       pod.sentinel === "ok" || pod.sentinel === "" ? pod.sentinel || NONE : colors.yellow(pod.sentinel),
       pod.ready === undefined ? NONE : pod.ready ? "yes" : colors.yellow("no"),
+      pod.memory === undefined ? NONE : memoryText(pod.memory),
       colors.yellow(pod.note),
     ]);
-  const head = ["  POD", "ROLE", "NODE", "LINK", "OFFSET", "LAG", "KEYS", "SENTINEL", "IN SYNC", ""];
+  const head = ["  POD", "ROLE", "NODE", "LINK", "OFFSET", "LAG", "KEYS", "SENTINEL", "IN SYNC", "MEMORY", ""];
   return table([head.map(colors.dim), ...rows]);
 }
 

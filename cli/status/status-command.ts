@@ -78,7 +78,14 @@ function essential(groups: readonly PrintedGroup[]): string {
   const stable = groups.map((group) => ({
     ...group,
     seenAt: 0,
-    pods: group.pods.map((pod) => ({ ...pod, link: pod.link.replaceAll(/\d+/g, ""), offset: 0, lagBytes: 0, keys: 0 })),
+    pods: group.pods.map((pod) => ({
+      ...pod,
+      link: pod.link.replaceAll(/\d+/g, ""),
+      offset: 0,
+      lagBytes: 0,
+      keys: 0,
+      memory: undefined,
+    })),
   }));
   return stable
     .flatMap((group) => [

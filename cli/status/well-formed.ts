@@ -18,9 +18,10 @@ const object = (required: object, optional: object = {}): object => ({
   properties: { ...required, ...optional },
 });
 
+const memory = object({ usedBytes: number }, { limitBytes: number, maxmemoryBytes: number });
 const server = object(
   { state: name },
-  { since: number, role: name, linkDownMs: number, offset: number, keys: number, lagBytes: number, names: text },
+  { since: number, role: name, linkDownMs: number, offset: number, keys: number, lagBytes: number, names: text, memory },
 );
 const steps = list(object({ step: text, ms: number }));
 const GROUP = Compile(
@@ -35,7 +36,12 @@ const GROUP = Compile(
       notes: list(object({ reason: text, message: text })),
       service: object({ name }, { leadsTo: name, outside: text }),
       requests: { type: "object", additionalProperties: text },
-      members: list(object({ pod: name, restarts: number }, { node: name, otherGroup: text, redis: server, sentinel: server })),
+      members: list(
+        object(
+          { pod: name, restarts: number },
+          { node: name, otherGroup: text, obstacle: name, killed: name, redis: server, sentinel: server },
+        ),
+      ),
       changes: list(object({ kind: name, cause: text, startedAt: text, from: text, to: text, outcome: text, steps })),
       candidates: list(object({ pod: name })),
     },

@@ -1,12 +1,13 @@
 /** Reports servers that were killed and pods that were evicted, with the kubelet's reason. Plans no actions. */
 import { type Kill, withHelp } from "../../model/causes.ts";
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
+import { mebibytes } from "../../model/pod-remarks.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { CAUSES } from "../../model/timing.ts";
 import { NOTHING, type Policy } from "./policy.ts";
-import { helpFor, mebibytes, wordsOf } from "./what-helps.ts";
+import { helpFor, wordsOf } from "./what-helps.ts";
 
 /** How many kills a group remembers, and how many pods a message names. */
 const MAX = { remembered: 20, named: 3 } as const;

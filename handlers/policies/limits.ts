@@ -2,10 +2,11 @@
 import { type Held, type Usage, withHelp } from "../../model/causes.ts";
 import type { PodFact, RedisUp } from "../../model/facts.ts";
 import { redisUp } from "../../model/members.ts";
+import { mebibytes } from "../../model/pod-remarks.ts";
 import { REASON, type Reason } from "../../model/reasons.ts";
 import { CAUSES } from "../../model/timing.ts";
 import type { Policy } from "./policy.ts";
-import { mebibytes, moreMemory } from "./what-helps.ts";
+import { moreMemory } from "./what-helps.ts";
 
 /** The share of a limit at which the warning begins. The kernel gives no second chance, so its warning is earlier. */
 const WARN_AT = { container: 0.8, server: 0.9 } as const;

@@ -2,10 +2,8 @@
 import type { Obstacle } from "../../model/causes.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { ANNOTATION, INJECTED } from "../../model/names.ts";
+import { MIB, mebibytes } from "../../model/pod-remarks.ts";
 import { shell } from "../../model/shell.ts";
-
-const MIB = 1024 * 1024;
-export const mebibytes = (bytes: number): string => `${Math.round(bytes / MIB)} MiB`;
 
 /** Half of the limit is left for buffers, and for the pages that a snapshot copies. */
 export function moreMemory({ memoryLimit }: PodFact): string {

@@ -1,8 +1,10 @@
 /** Computes the status of one pod of a group. The functions have no side effects. */
+import type { Usage } from "../../model/causes.ts";
 import type { Address, GroupFacts, MemberFact, RedisDown, ServerDown } from "../../model/facts.ts";
 import { addressOf, memberAt, ownRedis, sameAddress } from "../../model/members.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
-import type { Down, MemberStatus, RedisStatus, SentinelStatus } from "../../model/status.ts";
+import { kubeletStatus } from "../../model/pod-remarks.ts";
+import type { Down, MemberStatus, MemoryStatus, RedisStatus, SentinelStatus } from "../../model/status.ts";
 import type { FoundMaster } from "../policies/find-master.ts";
 
 interface Lag {
@@ -37,6 +39,7 @@ export function memberStatus(member: MemberFact, facts: GroupFacts, found: Found
     ...(pod.volume === undefined ? {} : { volume: pod.volume }),
     ...(pod.inSync === undefined ? {} : { inSync: pod.inSync }),
     ...(pod.settings.cluster === facts.group.cluster ? {} : { otherGroup: pod.settings.cluster }),
+    ...kubeletStatus(pod),
     ...(pod.hasRedis ? { redis: redisStatus(member, facts, found) } : {}),
     ...(pod.hasSentinel ? { sentinel: sentinelStatus(member, facts) } : {}),
   };
@@ -57,9 +60,16 @@ function redisStatus(member: MemberFact, facts: GroupFacts, found: FoundMaster):
     loading,
     offset,
     keys,
+    ...(redis.usage === undefined ? {} : { memory: memoryOf(redis.usage, member.pod.memoryLimit) }),
     ...lagOf(member, found),
   };
 }
+
+const memoryOf = ({ bytes, maxmemory }: Usage, limit: number | undefined): MemoryStatus => ({
+  usedBytes: bytes,
+  ...(limit === undefined ? {} : { limitBytes: limit }),
+  ...(maxmemory > 0 ? { maxmemoryBytes: maxmemory } : {}),
+});
 
 function sentinelStatus({ sentinel }: MemberFact, facts: GroupFacts): SentinelStatus | Down {
   if (sentinel?.state !== "up") return downOf(sentinel, facts);

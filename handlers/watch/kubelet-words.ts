@@ -23,7 +23,7 @@ const said = (reason: string | undefined, message: string | undefined, container
 export function kubeletWords(pod: Pod, server: string | undefined): Pick<PodFact, "obstacle" | "kill" | "memoryLimit"> {
   const own = pod.spec?.containers.find(({ name }) => name === server)?.resources;
   const memoryLimit = thousandths(own?.limits?.memory ?? pod.spec?.resources?.limits?.memory) / 1000;
-  const obstacle = obstacleOf(pod);
+  const obstacle = isStopping(pod) ? undefined : obstacleOf(pod);
   const kill = evictionOf(pod) ?? killOf(pod, server);
   return {
     ...(obstacle === undefined ? {} : { obstacle }),
@@ -31,6 +31,9 @@ export function kubeletWords(pod: Pod, server: string | undefined): Pick<PodFact
     ...(memoryLimit > 0 ? { memoryLimit } : {}),
   };
 }
+
+const isStopping = ({ metadata, status }: Pod): boolean =>
+  metadata?.deletionTimestamp !== undefined || status?.phase === "Failed" || status?.phase === "Succeeded";
 
 const conditionOf = ({ status }: Pod, type: string) => status?.conditions?.find((one) => one.type === type);
 
@@ -78,15 +81,15 @@ function evictionOf(pod: Pod): Kill | undefined {
 }
 
 /** The last kill of the pod's Redis, or else of its sentinel. An exit with an error is in `PodFact.lastError`. */
-function killOf({ metadata, status }: Pod, server: string | undefined): Kill | undefined {
+function killOf(pod: Pod, server: string | undefined): Kill | undefined {
+  const { status } = pod;
   const all = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
-  const isStopping = metadata?.deletionTimestamp !== undefined || status?.phase === "Failed" || status?.phase === "Succeeded";
   const kills = all.flatMap(({ name, state, lastState }): Kill[] => {
     const end = state?.terminated ?? lastState?.terminated;
     if (end === undefined || (name !== server && name !== INJECTED.sentinelContainer)) return [];
     // After a failed liveness probe, Redis ends with exit code 0. A sentinel does so when redis-ha restarts it.
     const isKill = end.exitCode >= 128 || (end.exitCode === 0 && name !== INJECTED.sentinelContainer);
-    const isUnplanned = end.reason === "OOMKilled" || (isKill && !isStopping);
+    const isUnplanned = end.reason === "OOMKilled" || (isKill && !isStopping(pod));
     return isUnplanned ? [{ ...said(end.reason, "", name), exitCode: end.exitCode, at: timeOf(end.finishedAt) }] : [];
   });
   return kills.sort((a, b) => b.at - a.at)[0];

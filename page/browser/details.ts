@@ -1,4 +1,5 @@
 /** Renders the table of a group's pods. It shows the same facts as the group's diagram, in words and numbers. */
+import { memoryText, remarksOf } from "../../model/pod-remarks.ts";
 import type { MemberStatus } from "../../model/status.ts";
 import { duration, grouped } from "../model/format.ts";
 import { lagText } from "../model/picture.ts";
@@ -7,7 +8,7 @@ import type { GroupDetail } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";
 import { podName } from "./elements.ts";
 
-const COLUMNS = ["Pod", "Node", "Redis", "Behind", "Keys", "Offset", "Sentinel", "Age"] as const;
+const COLUMNS = ["Pod", "Node", "Redis", "Behind", "Keys", "Memory", "Offset", "Sentinel", "Age"] as const;
 
 export function detailsView(group: GroupDetail, now: number): Piece {
   return h(
@@ -50,9 +51,10 @@ function rowView(member: MemberStatus, group: GroupDetail, now: number): Piece {
     { key: pod },
     h("th", { scope: "row" }, podName(pod)),
     h("td", {}, node ?? "–"),
-    h("td", {}, redis === undefined ? "–" : roleText(member, group)),
+    h("td", {}, [redis === undefined ? "–" : roleText(member, group), ...remarksOf(member)].join(", ")),
     h("td", {}, (up?.role === "replica" ? lagText(up) : undefined) ?? "–"),
     h("td", { class: "number" }, up === undefined ? "–" : grouped(up.keys)),
+    h("td", {}, up?.memory === undefined ? "–" : memoryText(up.memory)),
     h("td", { class: "number" }, up === undefined ? "–" : grouped(up.offset)),
     h(
       "td",

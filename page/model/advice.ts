@@ -48,6 +48,9 @@ export function adviceFor(group: GroupDetail): Advice[] {
     return [{ text: "Check the TLS Secrets and the pods with TLS in this namespace.", commands: [pods(group)] }];
   if (group.state === "halted") return [halted(group)];
   const advice = [...group.notes.flatMap(({ reason }) => byReason(group, reason))];
+  // Advice to wait would contradict this warning.
+  const isStalled = group.notes.some(({ reason }) => reason === REASON.Stalled);
+  if (isStalled) return [...advice, { text: "Make the change that the warning names.", commands: [pods(group)] }];
   if (group.state === "waiting" && advice.length === 0)
     advice.push({ text: "redis-ha waits, and continues by itself.", commands: [pods(group)] });
   if (group.state === "masterless" && advice.length === 0) advice.push(masterless(group));

@@ -1,5 +1,6 @@
 /** The summary of a group: which pod is the master, since when, why, whether data was lost, and what to do. Pure. */
 
+import { NAMES_A_CAUSE } from "../../model/causes.ts";
 import { changeOf, reasonOfChange } from "../../model/change-reason.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { Note } from "../../model/status.ts";
@@ -88,13 +89,16 @@ function stateOfLastMaster({ record, members }: GroupDetail): string | undefined
 
 const RANK = { halted: 0, warning: 1, info: 2 } as const;
 
+const WARNS = "The master works, but there is a warning below.";
+
 function headlineOf(group: GroupDetail): string {
   const { redis, sentinels, state, staleSince } = group;
   if (staleSince !== undefined)
     return `The state at ${clock(staleSince)}, when redis-ha last read the group, was: ${STATE[state].word.toLowerCase()}.`;
+  const warns = group.notes.some(({ reason }) => NAMES_A_CAUSE.has(reason));
   switch (state) {
     case "ok":
-      return "Everything is as it should be.";
+      return warns ? WARNS : "Everything is as it should be.";
     case "handover":
       return "The master is being moved; writes pause for a moment.";
     case "halted":
@@ -111,6 +115,7 @@ function headlineOf(group: GroupDetail): string {
         sentinels.up < sentinels.all ? `only ${sentinels.up} of ${sentinels.all} sentinels answer` : "",
       ].filter((text) => text !== "");
       if (group.notes.some(({ reason }) => reason === REASON.EndpointsLate)) problems.push("new connections do not reach it yet");
+      if (warns && problems.length === 0) return WARNS;
       return `The master works${problems.length === 0 ? "" : `, but ${problems.join(" and ")}`}.`;
     }
   }
