@@ -100,8 +100,8 @@ export function readAnswer(answer: unknown): Answer {
   };
 }
 
-export const proxyPath = (namespace: string, pod: string, path: string): string =>
-  `${PATH.pods(namespace)}/${encodeURIComponent(pod)}:${ADMIN_PORT}/proxy/${path}`;
+export const proxyPath = (namespace: string, pod: string, path: string, port: number = ADMIN_PORT): string =>
+  `${PATH.pods(namespace)}/${encodeURIComponent(pod)}:${port}/proxy/${path}`;
 
 function reasonOf(error: unknown): string {
   if (error instanceof KubeError && error.status === 403)

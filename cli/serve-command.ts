@@ -11,6 +11,9 @@ import { wholeNumber } from "./whole-number.ts";
 /** The levels of report/log.ts, repeated here so that `--help` does not load the logger. */
 const LEVELS: LogLevel[] = ["trace", "debug", "info", "warn", "error", "silent"];
 
+/** The default of `--webhook-port`, which the manifests rely on. */
+export const WEBHOOK_PORT = 8443;
+
 export function serveCommand(): Command {
   const command = new Command("serve")
     .description("run the webhook and the handlers, in the cluster (with flags: only one of them)")
@@ -36,7 +39,7 @@ export function serveCommand(): Command {
         .default(ADMIN_PORT)
         .argParser(wholeNumber),
     )
-    .addOption(new Option("--webhook-port <port>", "HTTPS, for the API server").default(8443).argParser(wholeNumber))
+    .addOption(new Option("--webhook-port <port>", "HTTPS, for the API server").default(WEBHOOK_PORT).argParser(wholeNumber))
     .addOption(
       new Option("--drain-ms <ms>", "after SIGTERM, keep answering until no caller has connected for this time")
         .default(2000)

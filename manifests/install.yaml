@@ -720,6 +720,8 @@ metadata:
   labels:
     app.kubernetes.io/name: redis-ha
     app.kubernetes.io/component: webhook
+  annotations:
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: pods.redis-ha.io
     admissionReviewVersions:

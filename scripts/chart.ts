@@ -8,7 +8,9 @@ import { join } from "node:path";
 import { asYaml } from "../cli/install/manifests.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "../cli/install/namespace-rules.ts";
 import { separateAccount } from "../cli/install/separate-account.ts";
+import { WEBHOOK_PORT } from "../cli/serve-command.ts";
 import { HANDLERS_FOR, handlersAccount, SYSTEM_NAMESPACE } from "../model/names.ts";
+import { AKS_TERMS, FIND_AKS_TERMS, NETWORK_CHANGES, NETWORK_VARIABLES } from "./chart-managed.ts";
 import { refusalYaml } from "./components.ts";
 import { baseFiles } from "./manifests.ts";
 
@@ -127,8 +129,9 @@ const CHANGES: Readonly<Record<string, readonly Change[]>> = {
     ],
     [
       "          values: [disabled]\n",
-      `          values: [disabled]\n        ${IF_POD_SECURITY}\n        - ${JSON.stringify(POD_SECURITY_RULE.label)}\n        {{- end }}\n`,
+      `          values: [disabled]\n        ${IF_POD_SECURITY}\n        - ${JSON.stringify(POD_SECURITY_RULE.label)}\n        {{- end }}\n${AKS_TERMS}`,
     ],
+    ["kind: MutatingWebhookConfiguration\n", `kind: MutatingWebhookConfiguration\n${FIND_AKS_TERMS}`],
   ],
   "handlers.yaml": [
     ...changesOfDeployment("--no-webhook"),
@@ -136,6 +139,7 @@ const CHANGES: Readonly<Record<string, readonly Change[]>> = {
   ],
   "deployment.yaml": [
     ...changesOfDeployment("--no-handlers"),
+    ...NETWORK_CHANGES,
     [
       "              value: redis-ha-boot\n",
       [
@@ -245,7 +249,8 @@ function networkPolicy(): Template {
     "",
   ].join("\n");
   const named = text.replace("metadata:\n", "metadata:\n  namespace: {{ .Release.Namespace }}\n").replace(place, blocks);
-  return { name, text: `${HEAD}{{- if .Values.networkPolicy.apiServer }}\n${named}{{- end }}\n` };
+  const withPort = named.replace(`- port: ${WEBHOOK_PORT}\n`, () => "- port: {{ $port }}\n");
+  return { name, text: `${HEAD}{{- if .Values.networkPolicy.apiServer }}\n${NETWORK_VARIABLES}${withPort}{{- end }}\n` };
 }
 
 /** Templates that are written by hand. */

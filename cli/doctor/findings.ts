@@ -2,6 +2,7 @@
 import type { Labels, Selector } from "../../kube/selector.ts";
 import type { CoreEvent, Deployment, MutatingWebhookConfiguration, Pod, Service } from "../../kube/types.ts";
 import type { DEPLOYMENT } from "../../model/names.ts";
+import type { WebhookCall } from "../install/webhook-call.ts";
 import type { PrintedGroup } from "../status/printed.ts";
 import type { NetworkPolicy } from "./network.ts";
 
@@ -75,6 +76,8 @@ export interface Facts {
   /** each pod's response to /readyz; "ok" if the pod is ready */
   readonly readiness: Readonly<Record<string, string>>;
   readonly webhook: MutatingWebhookConfiguration | typeof MISSING | undefined;
+  /** whether a dry run reached the webhook */
+  readonly webhookCall?: WebhookCall;
   readonly rights: readonly RightSeen[] | undefined;
   readonly systemLabels: Labels;
   /** the labels of the namespaces that were read, by name */

@@ -24,6 +24,7 @@ import { REASON } from "../../model/reasons.ts";
 import { Problem } from "../exit.ts";
 import { ownPods, POD_ANSWER, proxyPath } from "../handlers.ts";
 import { listSeparateHandlers } from "../install/separate-handlers.ts";
+import { callWebhook } from "../install/webhook-call.ts";
 import { readStatus } from "../status/read.ts";
 import type { Target } from "../target.ts";
 import { VERSION } from "../version.ts";
@@ -92,6 +93,7 @@ export async function gather(target: Target): Promise<Facts> {
     tlsSecrets,
     proxy,
     namespaceLabels,
+    webhookCall,
   ] = await Promise.all([
     found("the Deployment of the webhook", kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.webhook))),
     found("the Deployment of the handlers", kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.handlers))),
@@ -109,6 +111,7 @@ export async function gather(target: Target): Promise<Facts> {
     readTlsSecrets(target, concerned, try_),
     try_("the network", readProxy(kube)),
     try_("the labels of the namespaces", readNamespaceLabels(kube, namespace)),
+    callWebhook(kube, namespace === undefined ? withGroups : [namespace]),
   ]);
   return {
     version: VERSION,
@@ -125,6 +128,7 @@ export async function gather(target: Target): Promise<Facts> {
     ownPods: own ?? [],
     readiness,
     webhook,
+    webhookCall,
     rights,
     systemLabels: systemNamespace?.metadata?.labels ?? { "kubernetes.io/metadata.name": system },
     namespaceLabels,
@@ -173,11 +177,12 @@ function isConcerned({ metadata }: Pod): boolean {
 
 async function readyz({ kube, system }: Target, pods: readonly Pod[]): Promise<Record<string, string>> {
   const answers = await Promise.all(
-    pods.map(async ({ metadata }): Promise<[string, string]> => {
+    pods.map(async ({ metadata, spec }): Promise<[string, string]> => {
+      const port = spec?.containers[0]?.ports?.find((one) => one.name === "admin")?.containerPort;
       const name = metadata?.name ?? "";
       // A SyntaxError means that the pod is ready: the request succeeded, and kube.get() then failed to parse the plain
       // text "ok" as JSON.
-      const says = await kube.get(proxyPath(system, name, "readyz"), POD_ANSWER).then(
+      const says = await kube.get(proxyPath(system, name, "readyz", port), POD_ANSWER).then(
         () => "ok",
         (error: unknown) => (error instanceof SyntaxError ? "ok" : (error as Error).message),
       );

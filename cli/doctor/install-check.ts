@@ -1,8 +1,10 @@
-/** Doctor's check that the webhook and the handlers run, and that each group has handlers. Pure. */
+/** Doctor's check that the webhook and the handlers run, that the API server reaches them, and that each group has handlers. Pure. */
 import { managedNamespaceOf } from "../../handlers/other-handlers.ts";
 import type { Deployment } from "../../kube/types.ts";
 import { DEPLOYMENT } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
+import { helpFor } from "../install/webhook-call.ts";
+import { networkOf } from "../install/webhook-network.ts";
 import { type Check, type Facts, type Finding, finding, MISSING } from "./findings.ts";
 import { namespacesWithGroups } from "./group-pods.ts";
 
@@ -12,13 +14,39 @@ const LOSS = { webhook: "annotated pods are refused", handlers: "no Service foll
 export const installed: Check = (facts) => [
   ...(facts.separateHandlers.length === 0 ? checkPartInstalled(facts, "handlers") : checkSeparateHandlers(facts)),
   ...checkPartInstalled(facts, "webhook"),
-  ...facts.ownPods.flatMap(({ metadata }) => {
+  ...checkWebhookCall(facts),
+  ...facts.ownPods.flatMap(({ metadata, status }) => {
     const says = facts.readiness[metadata?.name ?? ""];
     if (says === undefined || says === "ok") return [];
+    const isReady = status?.conditions?.some((one) => one.type === "Ready" && one.status === "True") === true;
+    if (isReady && NO_ROUTE.test(says))
+      return [
+        hint(
+          `pod ${metadata?.name} is ready, but the API server does not reach its admin port: ${says}`,
+          "let the control plane reach that port of the handlers, which redis-ha switchover and promote need (docs/production.md#managed-clusters)",
+        ),
+      ];
     const logs = shell`kubectl -n ${facts.system} logs ${metadata?.name ?? ""}`;
     return [broken(`pod ${metadata?.name} is not ready: ${says}`, logs)];
   }),
 ];
+
+/** The errors of the API server's pod proxy if it cannot connect to a pod. */
+const NO_ROUTE = /error trying to reach service|Address is not allowed|no answer in/;
+
+function checkWebhookCall({ webhookCall: call, webhook, deployments }: Facts): Finding[] {
+  const deployment = deployments.webhook;
+  // Other findings report a missing part, or a webhook without a ready pod.
+  if (webhook === MISSING || deployment === MISSING || (deployment !== undefined && !deployment.status?.readyReplicas)) return [];
+  if (call === undefined || call.result === "reached") return [];
+  if (call.result === "failed")
+    return [
+      broken(`the API server cannot call the webhook, so ${LOSS.webhook}: ${call.why}`, helpFor(call.why, networkOf(deployment))),
+    ];
+  const mend =
+    "run redis-ha doctor -n NAMESPACE for a namespace that may have groups, with the right to create Deployments there";
+  return [hint(`it is not known whether the API server reaches the webhook: ${call.why}`, mend)];
+}
 
 function checkPartInstalled({ deployments, system }: Facts, part: keyof typeof DEPLOYMENT): Finding[] {
   const [deployment, name] = [deployments[part], DEPLOYMENT[part]];
@@ -65,3 +93,4 @@ function checkReplicas(system: string, name: string, { spec, status }: Deploymen
 
 const broken = (message: string, mend: string): Finding => finding("broken", "install", message, mend);
 const warning = (message: string, mend: string): Finding => finding("warning", "install", message, mend);
+const hint = (message: string, mend: string): Finding => finding("hint", "install", message, mend);

@@ -17,6 +17,8 @@ import { hasOnlyNamedSecrets } from "./named-secrets.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "./namespace-rules.ts";
 import { listChosenNamespaces, listSeparateHandlers, objectsOfSeparate } from "./separate-handlers.ts";
 import { untilNotTerminating } from "./terminating-namespace.ts";
+import { callWebhook, helpFor, type WebhookCall } from "./webhook-call.ts";
+import { DEFAULT_NETWORK, isWebhook, networkChange, networkOf, networkProblem, type WebhookNetwork } from "./webhook-network.ts";
 
 interface Flags extends TargetFlags {
   image?: string;
@@ -26,12 +28,21 @@ interface Flags extends TargetFlags {
   requirePodSecurity?: boolean;
   onlyNamedSecrets?: boolean;
   separateHandlers?: boolean;
+  webhookPort?: number;
+  hostNetwork?: boolean;
   dryRun?: boolean;
   timeout: number;
 }
 
 /** The field manager of server-side apply. */
 const FIELD_MANAGER = "redis-ha-install";
+/** No registry has the images of this name, which the manifests of the sources use. */
+const PLACEHOLDER_REGISTRY = "registry.invalid/";
+/**
+ * How long a dry run is repeated after the pods are ready, by its result. The API server learns of a new webhook within
+ * moments. The route to a new pod can take longer.
+ */
+const RETRY_MS: Readonly<Record<WebhookCall["result"], number>> = { reached: 0, untried: 3000, failed: 30_000 };
 
 export function installCommand(): Command {
   return withCluster(new Command("install"))
@@ -53,12 +64,23 @@ export function installCommand(): Command {
     .option("--no-only-named-secrets", "let redis-ha read all Secrets in the namespaces of groups again")
     .option("--separate-handlers", "give each chosen namespace its own handlers (default: as installed)")
     .option("--no-separate-handlers", "let all namespaces share the handlers again")
+    .option(
+      "--webhook-port <port>",
+      `port of the webhook's pods; 10250 for private GKE (default: as installed, else ${DEFAULT_NETWORK.port})`,
+      wholeNumber,
+    )
+    .option(
+      "--host-network",
+      "run the webhook in the network of its nodes; for EKS with an overlay network (default: as installed)",
+    )
+    .option("--no-host-network", "run the webhook in the network of the pods again")
     .option("--dry-run", "print the manifests: redis-ha install --dry-run | kubectl apply -f -")
     .option("--timeout <seconds>", "how long to wait until redis-ha is ready", wholeNumber, 120)
     .action((flags: Flags) =>
       runCommand(async () => {
         requireDefaultNamespace(flags);
-        if (flags.dryRun === true) print(asYaml(manifests(checked(flags))).trimEnd());
+        if (flags.dryRun === true)
+          print(asYaml(manifests(checked({ ...flags, network: networkFor(flags, DEFAULT_NETWORK) }))).trimEnd());
         else await onCluster(flags, async (target) => await install(target, flags));
         return EXIT.ok;
       }),
@@ -107,6 +129,14 @@ function checked(options: InstallOptions): InstallOptions {
   throw new Problem("separate handlers need chosen namespaces: use --only-namespaces=NAMES, or --no-separate-handlers");
 }
 
+/** @throws Problem if the webhook cannot run with the flags, which replace the settings of `installed` */
+function networkFor(flags: Flags, installed: WebhookNetwork): WebhookNetwork {
+  const network = { port: flags.webhookPort ?? installed.port, hostNetwork: flags.hostNetwork ?? installed.hostNetwork };
+  const problem = networkProblem(network);
+  if (problem !== undefined) throw new Problem(`${problem}: choose another with --webhook-port`);
+  return network;
+}
+
 /** Fills in omitted flags from the current installation, so that an upgrade keeps its restrictions. */
 async function optionsOf(target: Target, flags: Flags, hasSeparateHandlers: boolean): Promise<InstallOptions> {
   const given = flags.onlyNamespaces ?? (flags.allNamespaces !== true && (await isLimited(target)) ? [] : undefined);
@@ -129,8 +159,12 @@ async function install(target: Target, flags: Flags): Promise<void> {
   const options = await optionsOf(target, flags, separate.length > 0);
   const { onlyNamespaces, requirePodSecurity, onlyNamedSecrets, separateHandlers } = options;
   const installed = await target.kube.list<Deployment>(PATH.deployments(SYSTEM_NAMESPACE));
-  const objects = manifests(options).map((object) => keepForbidden(object, installed.items));
+  const webhook = installed.items.find(isWebhook);
+  const network = networkFor(flags, networkOf(webhook));
+  const objects = manifests({ ...options, network }).map((object) => keepForbidden(object, installed.items));
   for (const object of objects) {
+    const change = webhook !== undefined && isWebhook(object) ? networkChange(webhook, object as Deployment) : [];
+    if (change.length > 0) await target.kube.jsonPatch(pathOf(object), change, { query: { fieldManager: FIELD_MANAGER } });
     await target.kube.request({
       method: "PATCH",
       path: pathOf(object),
@@ -146,6 +180,8 @@ async function install(target: Target, flags: Flags): Promise<void> {
   if (onlyNamespaces?.length === 0) print("  redis-ha stays limited to the chosen namespaces; --all-namespaces changes that");
   if (requirePodSecurity) print("  groups need a namespace with Pod Security; redis-ha doctor -A lists those that lack it");
   if (separateHandlers) print(`  these namespaces have separate handlers: ${onlyNamespaces?.join(", ")}`);
+  if (network.hostNetwork)
+    print(`  the webhook uses the network of its nodes, so ${SYSTEM_NAMESPACE} has the Pod Security level privileged`);
   const unwanted = [
     ...separate.flatMap(objectsOfSeparate).filter((old) => !objects.some((object) => pathOf(object) === pathOf(old))),
     ...(onlyNamespaces === undefined ? objectsOf(CHOSEN_RULE) : [CLUSTER_WIDE_BINDING]),
@@ -153,21 +189,47 @@ async function install(target: Target, flags: Flags): Promise<void> {
   ];
   for (const object of unwanted) await removeIfPresent(target, object);
   const deployments = objects.filter(({ kind }) => kind === "Deployment").flatMap(({ metadata }) => metadata?.name ?? []);
-  await progress("waiting until redis-ha answers", untilReady(target, deployments, timeoutS * 1000));
+  if (JSON.stringify(objects).includes(`"${PLACEHOLDER_REGISTRY}`))
+    print("  no registry has these images; unless you have loaded them into the nodes, run: redis-ha images");
+  await progress("waiting until redis-ha answers", untilReady(target, deployments, timeoutS * 1000, network));
+  const likely = [...(onlyNamespaces ?? []), target.namespace ?? "default"];
+  const call = await progress("checking that the API server reaches the webhook", untilCalled(target, likely, timeoutS * 1000));
+  if (call.result === "failed")
+    throw new Problem(
+      `redis-ha runs, but the API server cannot call its webhook, so annotated objects are refused: ${call.why}\nfix: ${helpFor(call.why, network)}`,
+    );
   print([
+    call.result === "reached"
+      ? "  the API server reaches the webhook"
+      : `  not checked whether the API server reaches the webhook: ${call.why}`,
     `${colorsFor().green("installed")}: redis-ha ${VERSION}; all replicas are ready`,
     "  next: kubectl annotate deployment NAME redis-ha.io/cluster=NAME, then redis-ha status",
   ]);
 }
 
-async function untilReady({ kube }: Target, deployments: readonly string[], withinMs: number): Promise<void> {
+async function untilCalled({ kube }: Target, likely: readonly string[], withinMs: number): Promise<WebhookCall> {
+  const start = performance.now();
+  for (;;) {
+    const call = await callWebhook(kube, likely);
+    if (performance.now() - start >= Math.min(withinMs, RETRY_MS[call.result])) return call;
+    await sleep(500);
+  }
+}
+
+async function untilReady(
+  { kube }: Target,
+  deployments: readonly string[],
+  withinMs: number,
+  { port, hostNetwork }: WebhookNetwork,
+): Promise<void> {
+  const ports = hostNetwork ? `. Each replica of the webhook needs its own node, with port ${port} and the next one free` : "";
   const start = performance.now();
   for (;;) {
     const problem = await notReady(kube, deployments);
     if (problem === undefined) return;
     if (performance.now() - start > withinMs)
       throw new Problem(
-        `the manifests are applied, but redis-ha is not ready after ${Math.round(withinMs / 1000)} s: ${problem}. See kubectl -n ${SYSTEM_NAMESPACE} get pods, and redis-ha doctor. If the nodes cannot pull the images, set yours with --image and --boot-image`,
+        `the manifests are applied, but redis-ha is not ready after ${Math.round(withinMs / 1000)} s: ${problem}. See kubectl -n ${SYSTEM_NAMESPACE} get pods, and redis-ha doctor. If the nodes cannot pull the images, build them (redis-ha images), and set them with --image and --boot-image${ports}`,
       );
     await sleep(500);
   }

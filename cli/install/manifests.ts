@@ -5,6 +5,7 @@ import { GROUPS_ROLE } from "../../model/names.ts";
 import { installYaml } from "./install-yaml.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE, refusalOf, withRule } from "./namespace-rules.ts";
 import { withSeparateHandlers } from "./separate-handlers.ts";
+import { DEFAULT_NETWORK, type WebhookNetwork, withNetwork } from "./webhook-network.ts";
 
 export interface InstallOptions {
   /** image of the webhook and the handlers; default: the name in the manifests */
@@ -19,6 +20,8 @@ export interface InstallOptions {
   readonly onlyNamedSecrets?: boolean | undefined;
   /** each of `onlyNamespaces` gets its own Deployment of the handlers */
   readonly separateHandlers?: boolean | undefined;
+  /** how the API server reaches the webhook */
+  readonly network?: WebhookNetwork | undefined;
 }
 
 /** The binding that gives the handlers their rights on groups in all namespaces. */
@@ -49,7 +52,9 @@ export const BOOT_IMAGE_VARIABLE = "REDIS_HA_BOOT_IMAGE";
 
 /** Returns the objects to install, in the order in which they must be applied. */
 export function manifests(options: InstallOptions = {}): KubeObject[] {
-  const objects = parseAllDocuments(installYaml()).map((document) => document.toJS() as KubeObject);
+  const objects = parseAllDocuments(installYaml()).map((document) =>
+    withNetwork(document.toJS() as KubeObject, options.network ?? DEFAULT_NETWORK),
+  );
   for (const object of objects) {
     if (object.kind !== "Deployment") continue;
     const [container] = (object as { spec: { template: { spec: { containers: Container[] } } } }).spec.template.spec.containers;

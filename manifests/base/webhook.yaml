@@ -8,6 +8,9 @@ metadata:
   labels:
     app.kubernetes.io/name: redis-ha
     app.kubernetes.io/component: webhook
+  annotations:
+    # Keeps AKS from changing the selectors below, which would make the next server-side apply fail with a conflict.
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: pods.redis-ha.io
     admissionReviewVersions: [v1]

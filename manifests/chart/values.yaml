@@ -48,6 +48,14 @@ resources:
 
 nodeSelector: {}
 
+# For control planes that cannot reach the webhook otherwise (docs/production.md#managed-clusters).
+webhook:
+  # The port of the webhook's pods. Private GKE clusters allow 10250.
+  port: 8443
+  # true: the pods use this port and the next one on their nodes. For EKS with an overlay network. Each replica needs
+  # its own node, and the namespace must allow the Pod Security level privileged.
+  hostNetwork: false
+
 # Limits who can connect to redis-ha itself (docs/security.md). Without addresses there is no NetworkPolicy.
 networkPolicy:
   # The addresses of the API server, for example [10.0.0.10/32].

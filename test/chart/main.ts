@@ -115,6 +115,23 @@ await check("onlyNamedSecrets renders the objects of redis-ha install --only-nam
   const wanted = manifests({ onlyNamedSecrets: true }).filter(({ kind }) => kind !== "Namespace");
   equal([...comparable(await rendered("--set", "onlyNamedSecrets=true"))], [...comparable(wanted)], "chart and command");
 });
+await check("webhook.port and webhook.hostNetwork render the objects of redis-ha install", async () => {
+  for (const network of [
+    { port: 10_250, hostNetwork: false },
+    { port: 8443, hostNetwork: true },
+    { port: 9443, hostNetwork: true },
+  ]) {
+    const wanted = manifests({ network }).filter(({ kind }) => kind !== "Namespace");
+    const objects = await rendered("--set", `webhook.port=${network.port},webhook.hostNetwork=${network.hostNetwork}`);
+    equal([...comparable(objects)], [...comparable(wanted)], "chart and command");
+  }
+  const policies = await rendered("--set", "webhook.port=10250,networkPolicy.apiServer={10.0.0.10/32}");
+  if (!JSON.stringify(policies).includes('{"port":10250}')) throw new Error("the NetworkPolicy lacks the webhook's port");
+  equal(await rendered("--set", "webhook=null"), await rendered(), "the values of an older chart and the defaults");
+  await refused("webhook.port=443", /port/);
+  await refused("webhook.port=8080", /is the admin port/);
+  await refused("webhook.port=10250,webhook.hostNetwork=true", /each node uses/);
+});
 await check("wrong values are refused, and the message names them", async () => {
   await refused("replicas=0", /replicas/);
   await refused("imagePolicy=x", /imagePolicy/);

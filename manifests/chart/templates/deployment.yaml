@@ -3,6 +3,21 @@
 # Deployment does not stop the other (docs/adr/0075).
 apiVersion: apps/v1
 kind: Deployment
+{{- $port := (.Values.webhook).port | default 8443 | int }}
+{{- $hostNetwork := (.Values.webhook).hostNetwork | default false }}
+{{- $adminPort := ternary (add1 $port | int) 8080 $hostNetwork }}
+{{- if eq $port $adminPort }}
+{{- fail "webhook.port: 8080 is the admin port of the webhook's pods" }}
+{{- end }}
+{{- if $hostNetwork }}
+{{- $taken := list 10248 10249 10250 10255 10256 }}
+{{- if or (has $port $taken) (has $adminPort $taken) }}
+{{- fail (printf "webhook.port: in the host network the webhook needs the ports %d and %d, but each node uses %v" $port $adminPort $taken) }}
+{{- end }}
+{{- if ne "privileged" (dig "metadata" "labels" "pod-security.kubernetes.io/enforce" "privileged" (lookup "v1" "Namespace" "" .Release.Namespace)) }}
+{{- fail (printf "webhook.hostNetwork needs: kubectl label namespace %s pod-security.kubernetes.io/enforce=privileged --overwrite" .Release.Namespace) }}
+{{- end }}
+{{- end }}
 metadata:
   name: redis-ha
   namespace: {{ .Release.Namespace }}
@@ -20,7 +35,7 @@ spec:
     rollingUpdate:
       # The webhook must answer during an update.
       maxSurge: 1
-      maxUnavailable: 0
+      maxUnavailable: {{ ternary 1 0 $hostNetwork }}
   template:
     metadata:
       labels:
@@ -28,7 +43,7 @@ spec:
         app.kubernetes.io/component: server
       annotations:
         prometheus.io/scrape: "true"
-        prometheus.io/port: "8080"
+        prometheus.io/port: "{{ $adminPort }}"
         kubectl.kubernetes.io/default-container: redis-ha
     spec:
       serviceAccountName: redis-ha-webhook
@@ -45,6 +60,9 @@ spec:
       {{- end }}
       # Service links would add an environment variable for each Service, such as REDIS_HA_WEBHOOK_PORT.
       enableServiceLinks: false
+      {{- if $hostNetwork }}
+      hostNetwork: true
+      {{- end }}
       # This period covers 5 s of preStop, 2 s of answering after SIGTERM (--drain-ms), and the requests in progress.
       terminationGracePeriodSeconds: 30
       securityContext:
@@ -58,6 +76,12 @@ spec:
           args:
             - serve
             - --no-handlers
+            {{- if ne $port 8443 }}
+            - --webhook-port={{ $port }}
+            {{- end }}
+            {{- if $hostNetwork }}
+            - --admin-port={{ $adminPort }}
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ . | quote }}
             {{- end }}
@@ -98,9 +122,9 @@ spec:
               value: "131072"
           ports:
             - name: webhook
-              containerPort: 8443
+              containerPort: {{ $port }}
             - name: admin
-              containerPort: 8080
+              containerPort: {{ $adminPort }}
           livenessProbe:
             httpGet:
               path: /healthz

@@ -1,5 +1,8 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
 {{- if .Values.networkPolicy.apiServer }}
+{{- $port := (.Values.webhook).port | default 8443 | int }}
+{{- $hostNetwork := (.Values.webhook).hostNetwork | default false }}
+{{- $adminPort := ternary (add1 $port | int) 8080 $hostNetwork }}
 # The kubelet can always reach the pods of its node, so the probes need no rule.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -25,7 +28,7 @@ spec:
             matchLabels:
               kubernetes.io/metadata.name: kube-system
       ports:
-        - port: 8443
+        - port: {{ $port }}
         - port: 8080
     # Prometheus.
     - from:

@@ -4,11 +4,23 @@
 # joins a group without the boot script.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
+{{- $installed := lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" "redis-ha" }}
+{{- $ofAks := list }}
+{{- range dig "metadata" "managedFields" (list) $installed }}
+{{- if and (eq .manager "admissionsenforcer") (not $ofAks) }}
+{{- range dig "namespaceSelector" "matchExpressions" (list) (first $installed.webhooks) }}
+{{- if not (has .key (list "kubernetes.io/metadata.name" "redis-ha.io/injection" "pod-security.kubernetes.io/enforce")) }}{{ $ofAks = append $ofAks . }}{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
 metadata:
   name: redis-ha
   labels:
     app.kubernetes.io/name: redis-ha
     app.kubernetes.io/component: webhook
+  annotations:
+    # Keeps AKS from changing the selectors below, which would make the next server-side apply fail with a conflict.
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: pods.redis-ha.io
     admissionReviewVersions: [v1]
@@ -51,6 +63,9 @@ webhooks:
           values: [disabled]
         {{- if .Values.requirePodSecurity }}
         - {"key":"pod-security.kubernetes.io/enforce","operator":"In","values":["baseline","restricted"]}
+        {{- end }}
+        {{- range $ofAks }}
+        - {{ toJson . }}
         {{- end }}
     failurePolicy: Fail
     matchPolicy: Equivalent
@@ -125,6 +140,9 @@ webhooks:
         {{- if .Values.requirePodSecurity }}
         - {"key":"pod-security.kubernetes.io/enforce","operator":"In","values":["baseline","restricted"]}
         {{- end }}
+        {{- range $ofAks }}
+        - {{ toJson . }}
+        {{- end }}
     failurePolicy: Fail
     matchPolicy: Equivalent
     reinvocationPolicy: IfNeeded
@@ -178,6 +196,9 @@ webhooks:
           values: [disabled]
         {{- if .Values.requirePodSecurity }}
         - {"key":"pod-security.kubernetes.io/enforce","operator":"In","values":["baseline","restricted"]}
+        {{- end }}
+        {{- range $ofAks }}
+        - {{ toJson . }}
         {{- end }}
     # While redis-ha is down, any program can change the selector. redis-ha restores it later.
     failurePolicy: Ignore

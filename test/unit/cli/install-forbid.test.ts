@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { installCommand } from "../../../cli/install/install-command.ts";
 import type { Deployment } from "../../../kube/types.ts";
 
-const kube = vi.hoisted(() => ({ get: vi.fn(), list: vi.fn(), request: vi.fn(), remove: vi.fn() }));
+const kube = vi.hoisted(() => ({ get: vi.fn(), list: vi.fn(), request: vi.fn(), create: vi.fn(), remove: vi.fn() }));
 vi.mock("../../../cli/target.ts", async (original) => ({
   ...(await original<object>()),
   onCluster: (_: unknown, work: (target: object) => unknown) => work({ kube }),
@@ -18,6 +18,7 @@ const running = (name: string, args: string[], replicas = 2): Deployment => ({
 async function install(installed: Deployment[], ...flags: string[]): Promise<object> {
   const applied: Record<string, unknown> = {};
   kube.get.mockResolvedValue({ spec: { replicas: 0 } });
+  kube.create.mockRejectedValue(new Error('admission webhook "workloads.redis-ha.io" denied the request'));
   kube.list.mockImplementation(async (path, options) => ({ items: path.endsWith("/deployments") && !options ? installed : [] }));
   kube.request.mockImplementation(async ({ body }) => {
     if (body?.kind === "Deployment") applied[body.metadata.name] = /"--forbid=(.*?)"/.exec(JSON.stringify(body))?.[1] ?? "none";
