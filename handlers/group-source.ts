@@ -21,6 +21,7 @@ import { unpackTimelines } from "../model/timeline.ts";
 import { type Logger, logFault } from "../report/log.ts";
 import type { GroupSource } from "./group/source.ts";
 import { budgetFacts } from "./owned/budget-facts.ts";
+import { isSecondName, withTakenService } from "./owned/existing-service.ts";
 import { masterServiceNames } from "./owned/master-service.ts";
 import { networkPolicyFacts } from "./owned/network-policy.ts";
 import { askSlices, EndpointsView } from "./service/endpoints-view.ts";
@@ -106,7 +107,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
   });
   let lastSettings: GroupSettings | undefined;
   let askingEndpoints = false;
-  const settings = memoizeByVersion(podsVersion, (): GroupSettings => {
+  const annotated = memoizeByVersion(podsVersion, (): GroupSettings => {
     const newest = settingsPod(facts());
     // Use the group name from the pod's spec (`groupOf` in watch/pod-spec.ts). Ignore the name in the annotation,
     // because users can change an annotation on a running pod.
@@ -114,6 +115,10 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
     if (lastSettings === undefined) throw new Error(`group ${namespace}/${cluster} has no pod`);
     return lastSettings;
   });
+  const settings = memoizeByVersion(
+    () => podsVersion() + services.changes,
+    (): GroupSettings => withTakenService(annotated(), facts(), () => indexes.servicesOf(`${namespace}/${cluster}`)),
+  );
   const service = (name: string): Service | undefined => {
     const found = services.items().get(`${namespace}/${name}`);
     return found !== undefined && isOwn(found, group) ? found : undefined;
@@ -180,7 +185,11 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
     formerMasterServices: () =>
       indexes
         .servicesOf(`${namespace}/${cluster}`)
-        .filter(({ metadata }) => metadata?.annotations?.[MARK.master] !== undefined && metadata.name !== master()),
+        .filter(({ metadata }) => metadata?.name !== master())
+        .filter(
+          ({ metadata }) =>
+            metadata?.annotations?.[MARK.master] !== undefined || isSecondName(metadata?.name, settings(), facts()),
+        ),
     learnService: (answer) => services.learn(answer),
     askEndpoints: () => {
       if (askingEndpoints) return;

@@ -194,7 +194,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   };
   const secrets = options.watchSecrets === true ? watchObjects(ofSecrets) : undefined;
   const cached = secrets && withSecretCache(kube, secrets, term, (namespace) => namespaceBudgets.secrets.isComplete(namespace));
-  const forGroups = { kube: cached ?? kube, schedule, reporter, metrics, log };
+  const forGroups = { kube: cached ?? kube, schedule, reporter, metrics, log, forbidden: options.forbidden };
   const workloads = new WorkloadRefs(kube);
   const readPod = podReader(options.forbidden);
   const watched = { pods, services, slices, proxies, disruptionBudgets, policies, nodes, secrets };

@@ -77,6 +77,8 @@ export interface GroupOptions {
   readonly handlersNamespace: string;
   /** the namespace that this process manages as separate handlers; undefined for the shared handlers */
   readonly handlersFor?: string | undefined;
+  /** annotations that this installation does not allow */
+  readonly forbidden?: ReadonlySet<string> | undefined;
   /** limits the CPU time that the group's namespace may use; default: the group shares no budget with other groups */
   readonly cpu?: CpuBudget;
   /** limits the background writes and the reports of the group's namespace; default: no limit */

@@ -7,6 +7,7 @@ import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, masterServiceName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { shell } from "../../model/shell.ts";
+import { POD_NAME_LABEL } from "../../model/stateful-set.ts";
 import { MAX_ORIGINAL_LABELS, ownerOf, serviceFact } from "../service/service-fact.ts";
 import type { Rival } from "../watch/rivals.ts";
 
@@ -71,15 +72,17 @@ export function lacksConsent(asked: Asked): string | undefined {
   return `another application may use it, since it does not name the group; to give it to the group, run: ${command}. Else ${otherRemedy(asked)}`;
 }
 
-/** The label by which the Service of a chart selects the first pod of a StatefulSet. */
-const POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name";
-
 /**
  * Whether `master-service` names the Service, and the Service selects the group's own pods and names no other group.
  * The default installation takes such a Service without consent. On a cluster of many tenants, the admission policy of
  * the handlers refuses the patch (manifests/base/handlers-policy.yaml).
  */
-function selectsWorkload({ service, byAnnotation, pods, selectsGroup }: Asked): boolean {
+export function selectsWorkload({
+  service,
+  byAnnotation,
+  pods,
+  selectsGroup,
+}: Omit<Asked, "group" | "endpointsByHand">): boolean {
   const selector = service.spec?.selector ?? {};
   if (!byAnnotation || service.metadata?.annotations?.[ANNOTATION.cluster] !== undefined) return false;
   // A StatefulSet replaces its first pod last, so that pod may not be in the group yet.

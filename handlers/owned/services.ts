@@ -8,6 +8,7 @@ import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
+import { ExistingService, isSecondName } from "./existing-service.ts";
 import { masterServiceNames, unusable, yieldsTo } from "./master-service.ts";
 import { Reconciler } from "./reconcile.ts";
 import { ownershipChanges, serviceRepairs } from "./service-repairs.ts";
@@ -34,6 +35,7 @@ export class GroupServices {
   /** by name of the Service */
   readonly #refused = new Map<string, Refusal>();
   readonly #notBefore = new Map<string, number>();
+  readonly #existing: ExistingService;
   readonly #repairs: Reconciler;
   readonly #ownership: Reconciler;
   #halted: Notice | undefined;
@@ -43,6 +45,7 @@ export class GroupServices {
   constructor(options: GroupOptions, notifier: GroupNotifier) {
     this.#options = options;
     this.#notifier = notifier;
+    this.#existing = new ExistingService(options, notifier);
     this.#repairs = new Reconciler(options, notifier);
     this.#ownership = new Reconciler(options, notifier);
   }
@@ -61,9 +64,10 @@ export class GroupServices {
    */
   async ensure(pods: Pods, settings: GroupSettings): Promise<void> {
     const { source } = this.#options;
-    const { replicas, sentinel } = serviceSpecs(settings.cluster, settings.port);
+    const { master, replicas, sentinel } = serviceSpecs(settings.cluster, settings.port);
     const created = [
-      await this.#master(pods, settings),
+      await this.#master(pods, await this.#existing.addTo(settings, pods)),
+      isSecondName(master.name, settings, pods) ? await this.#other(master, "new clients use this name") : undefined,
       await this.#other(replicas, "clients that read from replicas use this name"),
       await this.#other(sentinel, "the pods find the sentinels by this name"),
     ].filter((name) => name !== undefined);

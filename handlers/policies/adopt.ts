@@ -14,9 +14,11 @@ import {
   sameAddress,
   sentinelMembers,
 } from "../../model/members.ts";
-import { ANNOTATION } from "../../model/names.ts";
+import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
+import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
+import { areOfOneStatefulSet } from "../../model/stateful-set.ts";
 import { CAUGHT_UP_BYTES } from "./marks.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
@@ -39,25 +41,35 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
   const record = facts.masterService?.record;
   if (!facts.leading || facts.masterService === undefined || facts.outsiders.length === 0) return NOTHING;
   if (found.kind === "confirmed" || (record !== undefined && !isClaim(record) && !abandoned(facts, record))) return NOTHING;
-  const source = predecessor(facts);
+  if (facts.settings.adoption === "start-empty" && (record === undefined || isClaim(record))) return NOTHING;
+  const [first, ...rivals] = separateMasters(facts);
+  if (first !== undefined && rivals.length > 0) return waitForOneMaster(facts, first, rivals);
+  const source = first ?? predecessor(facts);
   if (source === undefined) return NOTHING;
   if (source.redis.state === "unknown") return { actions: [], state: "waiting", stop: true };
   if (source.redis.state !== "up") {
     const subject = `${source.pod} (${source.address.ip}), which runs without redis-ha and may have the data,`;
-    if (source.redis.state !== "denied") return wait(`${subject} does not answer`);
+    if (source.redis.state !== "denied")
+      return wait(
+        `${subject} does not answer on port ${source.address.port} without TLS. If it has another port, set ${ANNOTATION.port}. ${toStartEmpty(facts)}`,
+      );
     if (facts.settings.tlsSecret !== undefined)
       return wait(
         `${subject} requires a password. This group uses TLS, so redis-ha sends no password without encryption. Remove the password of ${source.pod} until the group has copied the data: CONFIG SET requirepass ""`,
       );
     return wait(
-      `${subject} refuses the group's password. Set ${ANNOTATION.auth} to secret:NAME/KEY with the password of that pod, or to none`,
+      `${subject} refuses the group's password. Set ${ANNOTATION.auth} to secret:NAME/KEY with the password of that pod, or to none. ${toStartEmpty(facts)}`,
     );
   }
   // Never overwrite data of the group that did not come from the outsider. A group with its own data can reach this
   // point if its master Service, which holds the master record, was deleted.
   const plain = source.redis;
   const own = redisUp(facts).filter(
-    ({ member, redis }) => !member.pod.orphan && hasOwnData(facts, redis) && !hasHistoryOf(redis, plain),
+    ({ member, redis }) =>
+      !member.pod.orphan &&
+      hasOwnData(facts, redis) &&
+      !hasHistoryOf(redis, plain) &&
+      !wasReplica(facts, { member, redis }, source),
   );
   if (own.length > 0 && plain.keys === 0) return NOTHING;
   if (own.length > 0) return waitForChoice(facts, source, own);
@@ -89,6 +101,53 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
     stop: true,
   };
 };
+
+/**
+ * The outsiders in the group's StatefulSet that are masters with data, and did not get it from each other. The first
+ * pod of the StatefulSet comes first.
+ */
+function separateMasters({ outsiders, members }: GroupFacts): OutsiderFact[] {
+  const masters = outsiders
+    .filter(({ pod }) => members.some((member) => areOfOneStatefulSet(member.pod.name, pod)))
+    .sort((a, b) => a.pod.length - b.pod.length || (a.pod < b.pod ? -1 : 1))
+    .flatMap((one) =>
+      one.redis.state === "up" && one.redis.role === "master" && one.redis.keys > 0 ? [{ one, redis: one.redis }] : [],
+    );
+  return masters
+    .filter(({ redis }) => !masters.some((other) => other.redis !== redis && other.redis.replid2 === redis.replid))
+    .map(({ one }) => one);
+}
+
+/**
+ * Whether a pod of the group has only loaded the files that it wrote as a replica of `source`, before the roll-out
+ * replaced it. An append-only file has no replication ID to prove that. But if another pod of the StatefulSet replicates
+ * from `source`, the StatefulSet has one set of data.
+ */
+function wasReplica(facts: GroupFacts, { member, redis }: RedisMember, source: OutsiderFact): boolean {
+  const plain = source.redis;
+  if (facts.masterService?.record !== undefined || redis.role !== "replica" || plain.state !== "up") return false;
+  const others = facts.outsiders.filter((one) => one !== source && areOfOneStatefulSet(one.pod, member.pod.name));
+  return (
+    areOfOneStatefulSet(source.pod, member.pod.name) &&
+    others.some((one) => one.redis.state === "up" && one.redis.role === "replica" && hasHistoryOf(one.redis, plain))
+  );
+}
+
+/** Asks the user which data to keep, because pods of a StatefulSet are masters with different data. */
+function waitForOneMaster(facts: GroupFacts, first: OutsiderFact, rivals: readonly OutsiderFact[]): Step {
+  const { ip, port } = first.address;
+  const commands = rivals.map(
+    ({ pod }) => shell`kubectl -n ${facts.group.namespace} exec ${pod} -- redis-cli replicaof ${ip} ${port}`,
+  );
+  return wait(
+    `${listed([first, ...rivals].map(({ pod }) => pod))} run without redis-ha and have different data, but a group has one master. ` +
+      `To keep the data of ${first.pod} and discard that of all other pods, run: ${commands.join("; ")}. ${toStartEmpty(facts)}`,
+  );
+}
+
+/** Names the pods and not their workload, because a StatefulSet does not replace a pod that is not Ready. */
+const toStartEmpty = ({ group }: GroupFacts): string =>
+  `To give up that data, run: ${shell`kubectl -n ${group.namespace} annotate --overwrite pods -l ${`${LABEL.cluster}=${group.cluster}`} ${`${ANNOTATION.adoption}=start-empty`}`}`;
 
 /**
  * Whether only an outsider can still have the data: the recorded master had no volume, and no server of the group has

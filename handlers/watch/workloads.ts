@@ -1,6 +1,6 @@
 /**
  * Finds the Deployments and StatefulSets of a group's pods, so that redis-ha can write the group's Events on them. Also
- * finds the Deployments' outsiders: pods that run without redis-ha, and may have data that the group must copy.
+ * finds their outsiders: pods that run without redis-ha, and may have data that the group must copy.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube, RequestOptions } from "../../kube/client.ts";
@@ -9,9 +9,11 @@ import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
 import type { Deployment, ObjectRef, Pod, ReplicaSet, Service } from "../../kube/types.ts";
+import { TABLE } from "../../model/annotation-table.ts";
 import { steadyNow } from "../../model/clock.ts";
-import { LABEL, MAX_NAME_LENGTH, REDIS_PORT } from "../../model/names.ts";
+import { ANNOTATION, LABEL, MAX_NAME_LENGTH, REDIS_PORT } from "../../model/names.ts";
 import { sizeOf } from "../../model/size.ts";
+import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import { serviceFact } from "../service/service-fact.ts";
 import { hasNoSandbox } from "./address-state.ts";
@@ -26,6 +28,9 @@ const MAX = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: MAX_NAME_L
 
 /** The maximum number of distinct selectors among a group's Deployments. Each selector needs its own list request. */
 const MAX_SELECTORS = 32;
+
+/** The maximum number of pods of StatefulSets that one search names. */
+const MAX_EARLIER_PODS = 100;
 
 /**
  * Pods are listed in small pages, because one pod can be as large as a megabyte. The pause between pages leaves time
@@ -96,7 +101,7 @@ export class WorkloadRefs {
   }
 
   /**
-   * Returns the running outsiders in the Deployments of `pods`. Also searches with the selector that `service` had
+   * Returns the running outsiders in the workloads of `pods`. Also searches with the selector that `service` had
    * before redis-ha changed it.
    * @param signal aborts the search, even while it is queued behind the searches of other groups
    * @throws if the API server does not answer, or if the selectors exceed a limit. An empty result would wrongly mean
@@ -107,13 +112,15 @@ export class WorkloadRefs {
     if (namespace === undefined) return Promise.resolve({ pods: [], selector: undefined });
     const original = service === undefined ? undefined : serviceFact(service)?.originalSelector;
     // This method is deliberately not async. An async method would keep `pods` and `service` in memory while it waits.
-    return this.#search(namespace, replicaSetsOf(pods), selectorText({ matchLabels: original ?? {} }), signal);
+    const others = [selectorText({ matchLabels: original ?? {} }), earlierPodsOf(pods)];
+    const port = TABLE.port.parse(pods[0]?.metadata?.annotations?.[ANNOTATION.port] ?? "");
+    return this.#search(namespace, replicaSetsOf(pods), { others, port }, signal);
   }
 
   async #search(
     namespace: string,
     replicaSets: readonly { uid: string; name: string }[],
-    original: string,
+    { others, port }: { readonly others: readonly string[]; readonly port: number | undefined },
     signal: AbortSignal,
   ): Promise<OutsiderPods> {
     const selectors = new Set<string>();
@@ -126,14 +133,14 @@ export class WorkloadRefs {
       if (owner?.text !== undefined) selectors.add(owner.text);
       if (selectors.size > MAX_SELECTORS) throw new Error(`the group has more than ${MAX_SELECTORS} Deployments`);
     }
-    selectors.add(original);
+    for (const selector of others) selectors.add(selector);
     // An empty selector would select every pod of the namespace.
     selectors.delete("");
     const found = new Map<string, OutsiderPod>();
     let isOneStarting = false;
     let listedAt: number | undefined;
     const add = (pod: Pod, at: number): void => {
-      const outsider = outsiderOf(pod);
+      const outsider = outsiderOf(pod, port);
       if (outsider !== undefined) listedAt ??= at;
       if (outsider !== undefined) found.set(outsider.uid, outsider);
       isOneStarting ||= isStartingPlain(pod);
@@ -223,14 +230,35 @@ function replicaSetsOf(pods: readonly Pod[]): { uid: string; name: string }[] {
   return [...found.values()];
 }
 
+/**
+ * A selector for the pods of a StatefulSet that come before its pods in the group; "": there are none. A roll-out
+ * replaces the pods from the last to the first, so these may still be plain.
+ */
+function earlierPodsOf(pods: readonly Pod[]): string {
+  const members = new Set(pods.map(({ metadata }) => metadata?.name));
+  const names = new Set<string>();
+  for (const { metadata } of pods) {
+    const place = placeInStatefulSet(metadata?.labels?.[POD_NAME_LABEL] ?? "");
+    if (place === undefined) continue;
+    for (let ordinal = place.ordinal - 1; ordinal >= 0 && names.size < MAX_EARLIER_PODS; ordinal -= 1) {
+      if (members.has(`${place.set}-${ordinal}`)) break;
+      names.add(`${place.set}-${ordinal}`);
+    }
+  }
+  return names.size === 0 ? "" : `${POD_NAME_LABEL} in (${[...names].join(",")})`;
+}
+
 function isStartingPlain({ metadata = {}, status }: Pod): boolean {
   const { labels = {}, deletionTimestamp, creationTimestamp = 0 } = metadata;
   if (labels[LABEL.instance] !== undefined || deletionTimestamp !== undefined || status?.phase !== "Pending") return false;
   return Date.now() - new Date(creationTimestamp).getTime() < STARTS_WITHIN_MS;
 }
 
-/** A running outsider, with the address where its Redis is expected; undefined: the pod is not a running outsider. */
-export function outsiderOf(pod: Pod): OutsiderPod | undefined {
+/**
+ * A running outsider, with the address where its Redis is expected; undefined: the pod is not a running outsider.
+ * @param groupPort the port of the group's Redis
+ */
+export function outsiderOf(pod: Pod, groupPort = REDIS_PORT): OutsiderPod | undefined {
   const { name, uid, labels = {}, deletionTimestamp, creationTimestamp } = pod.metadata ?? {};
   const ip = pod.status?.podIP;
   if (name === undefined || uid === undefined || ip === undefined || labels[LABEL.instance] !== undefined) return undefined;
@@ -238,7 +266,7 @@ export function outsiderOf(pod: Pod): OutsiderPod | undefined {
   return {
     pod: name,
     uid,
-    address: { ip, port: serverPort(pod) },
+    address: { ip, port: serverPort(pod, groupPort) },
     createdAt: creationTimestamp === undefined ? 0 : new Date(creationTimestamp).getTime(),
     terminating: deletionTimestamp !== undefined,
     hasNoSandbox: hasNoSandbox(pod),
@@ -247,15 +275,15 @@ export function outsiderOf(pod: Pod): OutsiderPod | undefined {
 
 /**
  * Guesses the Redis port of an outsider. First finds the Redis container by its name or its ports, because the pod may
- * also run a metrics exporter. Returns 6379, unless that container declares only other ports.
+ * also run a metrics exporter. Returns the group's port, unless that container declares only other ports.
  */
-function serverPort({ spec }: Pod): number {
+function serverPort({ spec }: Pod, groupPort: number): number {
   const containers = spec?.containers ?? [];
   const declared = (container: (typeof containers)[number]): number[] => container.ports?.map((one) => one.containerPort) ?? [];
   const server =
     containers.find(({ name }) => /(^|-)(redis|valkey)$/.test(name)) ??
-    containers.find((container) => declared(container).includes(REDIS_PORT)) ??
+    containers.find((container) => declared(container).some((port) => port === groupPort || port === REDIS_PORT)) ??
     containers.find((container) => declared(container).length > 0);
   const ports = server === undefined ? [] : declared(server);
-  return ports.includes(REDIS_PORT) ? REDIS_PORT : (ports[0] ?? REDIS_PORT);
+  return [groupPort, REDIS_PORT].find((port) => ports.includes(port)) ?? ports[0] ?? groupPort;
 }

@@ -1,0 +1,125 @@
+/**
+ * Finds the Service through which clients reached the plain Redis of an adopted workload. That Service selects all pods
+ * of the workload, so it would send writes to replicas. The group takes it as if `master-service` named it.
+ */
+import { listTrimmed } from "../../kube/pages.ts";
+import { PATH } from "../../kube/paths.ts";
+import { selectorText } from "../../kube/selector.ts";
+import type { Pod, Service } from "../../kube/types.ts";
+import { steadyNow } from "../../model/clock.ts";
+import type { PodFact } from "../../model/facts.ts";
+import { ANNOTATION, LABEL, MARK, masterServiceName } from "../../model/names.ts";
+import { REASON } from "../../model/reasons.ts";
+import type { GroupSettings } from "../../model/settings.ts";
+import { listed } from "../../model/short.ts";
+import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
+import type { GroupNotifier } from "../group/notifier.ts";
+import type { GroupOptions } from "../group/source.ts";
+import { leadsToPort, selectsWorkload } from "./master-service.ts";
+
+/** How long the result of a search is used, while the group still has no master Service. */
+const SEARCH_AGAIN_MS = 10_000;
+/** Services with such a name are meant to lead to replicas too. */
+const FOR_READING = /(^|-)(read|readonly|ro|replicas?|slaves?)$/;
+
+/** Whether the group may look for a Service. `tls` and `expose` concern the Service with the default name. */
+const maySearch = (settings: GroupSettings, pods: readonly PodFact[]): boolean =>
+  settings.masterService === undefined &&
+  settings.tlsSecret === undefined &&
+  settings.expose === undefined &&
+  pods.some((pod) => pod.settings.adoption !== undefined);
+
+/**
+ * Adds the Service that an adopted group has taken to its settings. Pure.
+ * @param services the Services of the group
+ */
+export function withTakenService(
+  settings: GroupSettings,
+  pods: readonly PodFact[],
+  services: () => readonly Service[],
+): GroupSettings {
+  if (!maySearch(settings, pods)) return settings;
+  const taken = services().filter(({ metadata }) => metadata?.annotations?.[MARK.originalSelector] !== undefined);
+  const [name] = taken.flatMap(({ metadata }) => metadata?.name ?? []).sort();
+  return name === undefined ? settings : { ...settings, masterService: name };
+}
+
+/** Whether this is the Service with the default name, in a group that has taken a Service that no annotation names. */
+export const isSecondName = (name: string | undefined, settings: GroupSettings, pods: readonly PodFact[]): boolean =>
+  name === masterServiceName(settings.cluster) &&
+  settings.masterService !== undefined &&
+  pods.length > 0 &&
+  pods.every((pod) => pod.settings.masterService === undefined);
+
+const isHeadless = ({ spec }: Service): boolean => spec?.clusterIP === "None";
+
+/** Returns the Services that send writing clients to the workload's Redis, the most likely one first. Pure. */
+export function rankServices(services: readonly Service[], cluster: string, pods: readonly PodFact[]): Service[] {
+  const rank = (service: Service): number =>
+    (isHeadless(service) ? 4 : 0) +
+    (service.spec?.selector?.[POD_NAME_LABEL] === undefined ? 2 : 0) +
+    (service.metadata?.name === cluster ? 0 : 1);
+  const hasRedisPort = ({ spec: { ports = [] } = {} }: Service): boolean =>
+    ports.length === 0 || leadsToPort({ spec: { ports } }, pods);
+  return services
+    .filter((service) => hasRedisPort(service) && !FOR_READING.test(service.metadata?.name ?? ""))
+    .sort((a, b) => rank(a) - rank(b) || ((a.metadata?.name ?? "") < (b.metadata?.name ?? "") ? -1 : 1));
+}
+
+/** The name of a pod without its ordinal, or without the hash and the random end that a Deployment adds. */
+const workloadOf = (pod: string): string => placeInStatefulSet(pod)?.set ?? pod.replace(/(-[a-z0-9]+)?-?[a-z0-9]{5}$/, "");
+
+export class ExistingService {
+  readonly #options: GroupOptions;
+  readonly #notifier: GroupNotifier;
+  #last: { readonly name: string | undefined; readonly at: number } | undefined;
+
+  constructor(options: GroupOptions, notifier: GroupNotifier) {
+    this.#options = options;
+    this.#notifier = notifier;
+  }
+
+  /** Names the existing Service in the settings of an adopted group that has no master Service yet. */
+  async addTo(settings: GroupSettings, pods: readonly PodFact[]): Promise<GroupSettings> {
+    const { source, forbidden } = this.#options;
+    if (!maySearch(settings, pods) || forbidden?.has(ANNOTATION.masterService) === true) return settings;
+    if (source.service(source.masterServiceName()) !== undefined || pods.every(({ terminating }) => terminating)) return settings;
+    if (this.#last === undefined || steadyNow() - this.#last.at > SEARCH_AGAIN_MS)
+      this.#last = { name: await this.#search(pods), at: steadyNow() };
+    return this.#last.name === undefined ? settings : { ...settings, masterService: this.#last.name };
+  }
+
+  async #search(pods: readonly PodFact[]): Promise<string | undefined> {
+    const { kube, group, source } = this.#options;
+    const byDefault = masterServiceName(group.cluster);
+    const isCandidate = (service: Service): boolean =>
+      service.metadata?.name === byDefault ||
+      selectsWorkload({ service, byAnnotation: true, pods, selectsGroup: source.selectsPod });
+    const services = await listTrimmed(kube, PATH.services(group.namespace), { labelSelector: `!${LABEL.cluster}` }, isCandidate);
+    if (services.some(({ metadata }) => metadata?.name === byDefault)) return undefined;
+    const ranked = rankServices(services, group.cluster, pods);
+    const chosen = ranked[0] !== undefined && !(await this.#selectsOthers(ranked[0], pods)) ? ranked[0] : undefined;
+    const left = ranked.filter((service) => service !== chosen && !isHeadless(service));
+    if (left.length > 0) {
+      const names = listed(left.map(({ metadata }) => metadata?.name ?? ""));
+      this.#notifier.report(
+        REASON.ServiceUnusable,
+        `Service ${names} also leads to replicas of this group, which refuse writes. Clients that write must use Service ${chosen?.metadata?.name ?? byDefault}`,
+      );
+    }
+    return chosen?.metadata?.name;
+  }
+
+  /** Whether the Service also selects pods of another workload, which would lose their clients. */
+  async #selectsOthers({ spec }: Service, pods: readonly PodFact[]): Promise<boolean> {
+    const { kube, group } = this.#options;
+    const own = new Set(pods.map(({ name }) => workloadOf(name)));
+    const query = { labelSelector: selectorText({ matchLabels: spec?.selector ?? {} }) };
+    let found = false;
+    await listTrimmed<Pod>(kube, PATH.pods(group.namespace), query, ({ metadata }) => {
+      found ||= !own.has(workloadOf(metadata?.name ?? ""));
+      return false;
+    });
+    return found;
+  }
+}
