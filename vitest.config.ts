@@ -7,15 +7,12 @@ const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 /** Tests that start the redis-ha server or the guard as a separate process. They take minutes. */
 const PROCESSES = "test/unit/**/*process.test.ts";
 
-/** Tests that reproduce the bugs of docs/simulation-findings.md on the real cluster. */
-const FINDINGS = "test/e2e/findings/*.test.ts";
-
 /** How many clusters run the cluster tests side by side (ADR 0097). */
 const CLUSTERS = Number(process.env.REDIS_HA_E2E_CLUSTERS ?? 2);
 
 /**
- * `npx vitest run --project unit` runs one of these projects. `npm test` runs all except cert-manager, release and
- * findings, in the order of scripts/test.ts.
+ * `npx vitest run --project unit` runs one of these projects. `npm test -- --all` runs all except cert-manager
+ * and release, in the order of scripts/test.ts.
  */
 export default defineConfig({
   test: {
@@ -84,15 +81,13 @@ export default defineConfig({
         },
       },
       {
-        // Run it with `npm run test:findings`. It is not part of `npm test`: each test needs its own group and outage.
         test: {
-          name: "findings",
-          include: [FINDINGS],
-          globalSetup: ["test/e2e/lib/setup.ts"],
-          // Some tests stop the handlers, which all tests share.
-          fileParallelism: false,
-          testTimeout: 300_000,
-          hookTimeout: 120_000,
+          name: "install",
+          include: ["test/install/*.test.ts"],
+          // Each file starts its own cluster.
+          maxWorkers: CLUSTERS,
+          testTimeout: 900_000,
+          hookTimeout: 600_000,
         },
       },
       "test/protocol/vitest.config.ts",
@@ -101,7 +96,6 @@ export default defineConfig({
         test: {
           name: "cluster",
           include: ["test/e2e/**/*.test.ts"],
-          exclude: [FINDINGS],
           globalSetup: ["test/e2e/lib/setup.ts"],
           setupFiles: ["test/e2e/lib/file-lock.ts"],
           // Each worker has its own cluster, because tests stop nodes and the handlers (ADR 0097).
@@ -110,7 +104,7 @@ export default defineConfig({
           isolate: false,
           // Applies only to tests that are marked with `concurrent`.
           maxConcurrency: 2,
-          testTimeout: 180_000,
+          testTimeout: 300_000,
           hookTimeout: 120_000,
         },
       },

@@ -8,6 +8,7 @@ import { dashboardCommand } from "./dashboard-command.ts";
 import { doctorCommand } from "./doctor/doctor-command.ts";
 import { explainCommand } from "./inject/explain-command.ts";
 import { injectCommand, uninjectCommand } from "./inject/inject-command.ts";
+import { imagesCommand } from "./install/images-command.ts";
 import { installCommand } from "./install/install-command.ts";
 import { uninstallCommand } from "./install/uninstall-command.ts";
 import { statusCommand } from "./status/status-command.ts";
@@ -22,6 +23,7 @@ export const userCommands = (): Command[] => [
   injectCommand(),
   uninjectCommand(),
   promoteCommand(),
+  imagesCommand(),
   installCommand(),
   uninstallCommand(),
   completionCommand(),

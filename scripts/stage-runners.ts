@@ -76,8 +76,11 @@ interface Report {
   }[];
 }
 
-/** Returns a stage that runs a project of vitest.config.ts. A background stage prints its output only at its end. */
-export function vitest(project: string, reporter: string, filter: readonly string[]): Run {
+/**
+ * Returns a stage that runs a project of vitest.config.ts. A background stage prints its output only at its end.
+ * @param filter the files to run; default: all
+ */
+export function vitest(project: string, reporter: string, filter: readonly string[] = []): Run {
   return async (limits) => {
     const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-"));
     const file = join(folder, "report.json");

@@ -154,7 +154,11 @@ for (const {
  */
 async function open(cluster: string, before?: string): Promise<Version> {
   await up({ name: cluster, nodes: NODES, images: [image, "docker.io/library/haproxy:2.6"], restartBackoffMaxS: 1 });
-  const site = await Site.open(cluster, image, before === undefined ? undefined : (k8s) => installCommit(k8s, cluster, before));
+  const site = await Site.open(
+    cluster,
+    image,
+    before === undefined ? undefined : async (k8s) => void (await installCommit(k8s, cluster, before)),
+  );
   const version = {
     commit: before ?? about.commit,
     cluster,

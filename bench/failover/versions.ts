@@ -8,16 +8,17 @@ import type { Pod } from "../../kube/types.ts";
 import { DIST, ROOT } from "../../scripts/bundle.ts";
 import { release } from "../../scripts/release.ts";
 import { containerPid, load } from "../../test/cluster/cluster.ts";
-import { build } from "../../test/cluster/images/project.ts";
+import { baseImages, build } from "../../test/cluster/images/project.ts";
 import { type K8s, SYSTEM } from "../../test/e2e/lib/k8s.ts";
 import { say } from "../../test/e2e/lib/wait.ts";
 import { buildCommit } from "../earlier.ts";
 
-/** Installs the images and manifests of a commit into a cluster without redis-ha. */
-export async function installCommit(k8s: K8s, cluster: string, commit: string): Promise<void> {
+/** Installs the images and manifests of a commit into a cluster without redis-ha. Returns the folder of its sources. */
+export async function installCommit(k8s: K8s, cluster: string, commit: string): Promise<string> {
   say(`building and installing ${commit}`);
   const context = buildCommit(commit);
-  // The earlier commit is built with this checkout's Dockerfile. Copy in any missing files that the Dockerfile needs.
+  const dockerfile = dockerfileFor(context);
+  // Copy in any missing files that the Dockerfile needs.
   await release();
   cpSync(DIST, join(context, "dist"), { recursive: true, force: false });
   cpSync(join(ROOT, "docker"), join(context, "docker"), { recursive: true, force: false });
@@ -25,12 +26,20 @@ export async function installCommit(k8s: K8s, cluster: string, commit: string): 
   let input = readFileSync(join(context, "manifests/install.yaml"), "utf8");
   for (const target of ["redis-ha", "redis-ha-boot"]) {
     const [name, file] = [`registry.invalid/${target}:before`, join(context, `${target}.tar`)];
-    await build({ context, dockerfile: join(ROOT, "docker/Dockerfile"), target, name, file, log: `${file}.log` });
+    await build({ context, dockerfile, target, name, file, log: `${file}.log` });
     await load([file], { name: cluster });
     input = input.replaceAll(new RegExp(`\\S+/${target}:\\S+`, "g"), name);
   }
   await k8s.kubectl(["apply", "-f", "-"], { input });
   await k8s.kubectl(["-n", SYSTEM, "rollout", "status", "deployment", "--timeout=120s"], { timeoutMs: 130_000 });
+  return context;
+}
+
+/** The commit's own Dockerfile, unless it needs a base image for which test/cluster has no stand-in. */
+function dockerfileFor(context: string): string {
+  const own = join(context, "docker/Dockerfile");
+  const isBuildable = baseImages(readFileSync(own, "utf8")).every((image) => image.includes("/node:"));
+  return isBuildable ? own : join(ROOT, "docker/Dockerfile");
 }
 
 /** One line with the private memory (RssAnon) of each pod of redis-ha. */

@@ -3,12 +3,10 @@ import { env } from "node:process";
 import type { TestProject } from "vitest/node";
 import { PATH } from "../../../kube/paths.ts";
 import type { Node } from "../../../kube/types.ts";
-import { type Binaries, buildBinaries } from "../../cluster/build/all.ts";
-import { downloadCrun } from "../../cluster/build/crun.ts";
-import { buildProjectImages, down, load, type ProjectImage, up } from "../../cluster/cluster.ts";
+import { buildProjectImages, down, load, type ProjectImage } from "../../cluster/cluster.ts";
 import { step } from "../../cluster/progress.ts";
-import { IMAGES } from "./images.ts";
 import { connectK8s, installFromSources, type K8s } from "./k8s.ts";
+import { NODE_IMAGES, startCluster } from "./start-cluster.ts";
 
 /**
  * REDIS_HA_KEEP=1 keeps the clusters running, so that the next run starts at once. REDIS_HA_KEEP=all also keeps the
@@ -26,16 +24,8 @@ export default async function setup(project: TestProject): Promise<() => Promise
   };
 }
 
-/** Returns the programs of the clusters. The nodes use crun, unless REDIS_HA_E2E_RUNTIME is `runc`. */
-async function binaries(version: string): Promise<Binaries> {
-  const built = await buildBinaries(version);
-  return env.REDIS_HA_E2E_RUNTIME === "runc" ? built : { ...built, crun: await downloadCrun() };
-}
-
 async function start(cluster: string, images: Promise<readonly ProjectImage[]>): Promise<void> {
-  const kubernetes = env.REDIS_HA_E2E_KUBERNETES;
-  // rights.test.ts reads the audit log.
-  await up({ name: cluster, images: IMAGES, auditLog: true, binaries, ...(kubernetes === undefined ? {} : { kubernetes }) });
+  await startCluster(cluster);
   const k8s = connectK8s({ cluster });
   // Delete leftover namespaces from interrupted runs, and from failed tests with REDIS_HA_KEEP=all.
   await k8s.kubectl(["delete", "namespaces", "-l", "redis-ha-test=true", "--wait=false"]);
@@ -48,7 +38,7 @@ async function start(cluster: string, images: Promise<readonly ProjectImage[]>):
 /** Loads the images that a node does not list in its status. */
 async function loadMissing(k8s: K8s, cluster: string): Promise<void> {
   const { items } = await k8s.kube.list<Node>(PATH.nodes());
-  const missing = IMAGES.filter(
+  const missing = NODE_IMAGES.filter(
     (image) => !items.every((node) => node.status?.images?.some(({ names }) => names?.includes(image))),
   );
   if (missing.length > 0) await step(`load ${missing.join(", ")}`, async () => await load(missing, { name: cluster }));

@@ -1,0 +1,22 @@
+/** Starts a cluster as all tests want it. */
+import { env } from "node:process";
+import { type Binaries, buildBinaries } from "../../cluster/build/all.ts";
+import { downloadCrun } from "../../cluster/build/crun.ts";
+import { up } from "../../cluster/cluster.ts";
+import { IMAGES } from "./images.ts";
+
+/** The server images on the nodes. REDIS_HA_E2E_IMAGES names fewer, for a run that does not need all. */
+export const NODE_IMAGES: readonly string[] = env.REDIS_HA_E2E_IMAGES?.split(",") ?? IMAGES;
+
+/** Returns the programs of the clusters. The nodes use crun, unless REDIS_HA_E2E_RUNTIME is `runc`. */
+async function binaries(version: string): Promise<Binaries> {
+  const built = await buildBinaries(version);
+  return env.REDIS_HA_E2E_RUNTIME === "runc" ? built : { ...built, crun: await downloadCrun() };
+}
+
+/** REDIS_HA_E2E_KUBERNETES chooses the version. */
+export async function startCluster(name: string): Promise<void> {
+  const kubernetes = env.REDIS_HA_E2E_KUBERNETES;
+  // rights.test.ts reads the audit log.
+  await up({ name, images: NODE_IMAGES, auditLog: true, binaries, ...(kubernetes === undefined ? {} : { kubernetes }) });
+}

@@ -1,0 +1,26 @@
+/** The tests of this folder install redis-ha themselves, so each file starts a cluster without it. */
+import { env } from "node:process";
+import { down } from "../../cluster/cluster.ts";
+import { connectK8s, type K8s } from "../../e2e/lib/k8s.ts";
+import { startCluster } from "../../e2e/lib/start-cluster.ts";
+
+export interface OwnCluster {
+  readonly name: string;
+  readonly k8s: K8s;
+  remove(): Promise<void>;
+}
+
+export async function emptyCluster(purpose: string): Promise<OwnCluster> {
+  const name = `${env.REDIS_HA_E2E_CLUSTER ?? "e2e"}-${purpose}`;
+  await down({ name });
+  await startCluster(name);
+  const k8s = connectK8s({ cluster: name });
+  return {
+    name,
+    k8s,
+    remove: async () => {
+      k8s.close();
+      if (env.REDIS_HA_KEEP === undefined) await down({ name });
+    },
+  };
+}
