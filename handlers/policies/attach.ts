@@ -1,5 +1,6 @@
 /** Makes replicas follow the confirmed master, and enforces run-time parameters such as min-replicas-to-write. */
 import type { Address, GroupFacts, MemberFact, RedisUp, SentinelFact } from "../../model/facts.ts";
+import { isHeld } from "../../model/hold.ts";
 import {
   addressOf,
   livingMajority,
@@ -147,7 +148,8 @@ export const configure: Policy = ({ facts, found, memory }): Step => {
   const next = nextMinReplicas(facts, found, current, bySize, smallerSince);
   const size = next === bySize ? counted : sizeFor(next);
   const actions: Action[] = [];
-  for (const one of redisUp(facts)) {
+  // Leave a held server alone: one of these parameters shows the hold, and `unfinished` restores it.
+  for (const one of redisUp(facts).filter(({ redis }) => !isHeld(redis))) {
     const wanted = wantedParameters(one, size);
     const wrong = Object.entries(wanted).filter(([name, value]) => one.redis.parameters[name] !== value);
     if (wrong.length > 0) actions.push({ kind: "configure-redis", member: one.member, parameters: Object.fromEntries(wrong) });

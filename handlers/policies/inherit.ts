@@ -19,12 +19,7 @@ import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 export const inherit: Policy = (context): Step => {
   const { facts, found, memory } = context;
   if (found.kind !== "confirmed" || !facts.leading || memory.leadingSince === memory.inheritedFor) return NOTHING;
-  // Do not unpause a master that may have been replaced, because its new writes would be lost. That risk exists during
-  // an election, and while no majority of the sentinels answers.
-  if (!majorityAnswers(facts) || sentinelElecting(facts) || facts.hint !== undefined) return NOTHING;
-  // If the master's pod is being deleted, its preStop hook or the former leader may be promoting another server. So the
-  // master stays paused. If there is no promotion, the pause ends by itself.
-  if (found.member.pod.terminating) return NOTHING;
+  if (!mayUnpauseMaster(context)) return NOTHING;
   // Wait if a server is briefly unreachable. This policy runs only once, and would otherwise skip that server.
   if (facts.members.some((member) => missedAnswer(member.redis) && lastAnswer(member) !== undefined)) return NOTHING;
   // If another server also acts as a master, leave it paused. The policy `fence` demotes that server.
@@ -34,6 +29,14 @@ export const inherit: Policy = (context): Step => {
   if (former !== undefined) actions.push(former);
   return { actions, memory: { inheritedFor: memory.leadingSince } };
 };
+
+/** Whether the confirmed master may take writes again. If it has been replaced, its new writes would be lost. */
+export function mayUnpauseMaster({ facts, found }: Context): boolean {
+  // That risk exists during an election, and while no majority of the sentinels answers.
+  if (found.kind !== "confirmed" || !majorityAnswers(facts) || sentinelElecting(facts) || facts.hint !== undefined) return false;
+  // If the master's pod is being deleted, its preStop hook or the former leader may be promoting another server.
+  return !found.member.pod.terminating;
+}
 
 /**
  * Returns the action that disconnects the former master's clients, if the master changed within LEADERSHIP.inheritMs.

@@ -26,6 +26,7 @@ import { route } from "./route.ts";
 import { forget, identity, sentinels, slots } from "./sentinels.ts";
 import { serverErrors } from "./server-errors.ts";
 import { stalls } from "./stalls.ts";
+import { unfinished } from "./unfinished.ts";
 import { unreachedMaster } from "./unreached-master.ts";
 
 interface Entry {
@@ -57,6 +58,11 @@ export const MASTER_POLICIES: readonly MasterPolicy[] = [
     policy: promoteOnRequest,
     does: "promotes the pod that a user names on the Service (`promote`)",
     why: "a user's choice replaces the choices of the policies below",
+  },
+  {
+    policy: unfinished,
+    does: "after an interrupted planned change: lifts holds, completes an adoption",
+    why: "`adopt` would overwrite a copy that clients may use already",
   },
   {
     policy: adopt,

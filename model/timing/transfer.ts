@@ -17,6 +17,11 @@ export const TRANSFER = {
    * Each retry of the demotion renews the pause.
    */
   pauseMs: 10_000,
+  /**
+   * The pause that begins directly before the promotion: a year. Only this pause keeps the old master from taking
+   * writes, so it must outlast any outage of the handlers. Sentinel does not demote a paused server.
+   */
+  holdMs: 365 * 24 * 3_600_000,
   /** How long a replica may take to reach the offset of the paused master. On a healthy link it takes under 1 ms. */
   catchUpMs: 1500,
   /**
