@@ -1,6 +1,8 @@
 /** Parses YAML files of Kubernetes objects, and finds the pod or the pod template in each document. */
 import { readFileSync } from "node:fs";
 import { type Document, parseAllDocuments } from "yaml";
+import { nearestName } from "../../model/nearest.ts";
+import { listed } from "../../model/short.ts";
 import { asObject, at, type JsonObject } from "../../webhook/json.ts";
 import { Problem } from "../exit.ts";
 
@@ -12,6 +14,8 @@ export interface Source {
 
 export interface Item {
   readonly document: Document.Parsed;
+  /** the path from the document to the object; empty unless the document is a List */
+  readonly path: readonly string[];
   readonly object: JsonObject;
   /** the object's kind and name, such as "Deployment cache", for use in messages */
   readonly what: string;
@@ -31,25 +35,56 @@ const WORKLOADS = ["Deployment", "StatefulSet"];
  * work on their pod templates, as for WORKLOADS.
  */
 const OTHER_WORKLOADS = ["ReplicaSet", "DaemonSet", "Job"];
+/** These kinds have a pod template too, but the commands skip them. */
+const SKIPPED = ["ReplicationController"];
+const POD_KINDS = ["Pod", ...WORKLOADS, ...OTHER_WORKLOADS];
 
 /** Reads a file, or standard input if `file` is "-". */
 export function readSource(file: string): Source {
   try {
-    return { name: file === "-" ? "standard input" : file, text: readFileSync(file === "-" ? 0 : file, "utf8") };
+    return { name: file === "-" ? "standard input" : file, text: decoded(readFileSync(file === "-" ? 0 : file)) };
   } catch (error) {
     throw new Problem(`${file} cannot be read: ${(error as Error).message}`);
   }
 }
 
+/** Like kubectl, accepts UTF-16 with a byte order mark. Windows PowerShell writes that. */
+function decoded(bytes: Buffer): string {
+  const mark = bytes.subarray(0, 2).toString("hex");
+  return new TextDecoder(mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8").decode(bytes);
+}
+
 /** @throws Problem with the line if the text is not valid YAML */
-export function itemsOf({ name, text }: Source): Item[] {
+export function documentsOf({ name, text }: Source): Document.Parsed[] {
   return [...parseAllDocuments(text)].map((document) => {
     const [error] = document.errors;
     if (error !== undefined) throw new Problem(`${name} is not valid YAML: ${error.message}`);
-    const object = asObject(document.toJS()) ?? {};
+    return document as Document.Parsed;
+  });
+}
+
+export const itemsOf = (source: Source): Item[] => documentsOf(source).flatMap((document) => itemsIn(document, source));
+
+/**
+ * The objects of one document: none if it is empty, and several if it is a List, as `kubectl get -o yaml` prints it.
+ * @throws Problem if an object is not a mapping, or has a mistake that would hide its pods
+ */
+export function itemsIn(document: Document.Parsed, { name, text }: Source): Item[] {
+  const value: unknown = document.toJS();
+  if (value === null || value === undefined) return [];
+  const { kind, items } = asObject(value) ?? {};
+  const isList = String(kind).endsWith("List") && Array.isArray(items);
+  return (isList ? items : [value]).map((one, index) => {
+    const object = asObject(one);
+    const mistake = object === undefined ? "this is no Kubernetes object: it needs apiVersion and kind" : mistakeIn(object);
+    if (object === undefined || mistake !== undefined) {
+      const line = text.slice(0, document.contents?.range[0]).split("\n").length;
+      throw new Problem(`${name}, line ${line}${isList ? `, item ${index + 1}` : ""}: ${mistake}`);
+    }
     const kind = String(object.kind ?? "");
     return {
-      document: document as Document.Parsed,
+      document,
+      path: isList ? ["items", String(index)] : [],
       object,
       what: `${kind || "a document"} ${String(at(object, "metadata", "name") ?? "")}`.trim(),
       shape: shapeOf(kind),
@@ -57,9 +92,28 @@ export function itemsOf({ name, text }: Source): Item[] {
   });
 }
 
+/** Finds a kind that is missing or mistyped. The kinds of other API groups, such as a Rollout, are not judged. */
+function mistakeIn(object: JsonObject): string | undefined {
+  const { kind, apiVersion } = object;
+  if (POD_KINDS.includes(String(kind)) || SKIPPED.includes(String(kind)) || /\..*\//.test(String(apiVersion))) return undefined;
+  const hasPods = (at(object, "spec", "template", "spec", "containers") ?? at(object, "spec", "containers")) !== undefined;
+  if (!hasPods) return undefined;
+  if (typeof kind !== "string") return `the object has containers, but no kind. Add one of: ${POD_KINDS.join(", ")}`;
+  const lower = POD_KINDS.map((one) => one.toLowerCase());
+  const near = POD_KINDS[lower.indexOf(nearestName(kind.toLowerCase(), lower) ?? "")];
+  return `there is no kind "${kind}"; ${near === undefined ? `use one of: ${POD_KINDS.join(", ")}` : `did you mean ${near}?`}`;
+}
+
 function shapeOf(kind: string): Shape | undefined {
   if (kind === "Pod") return { kind: "Pod", podPath: [] };
-  return WORKLOADS.includes(kind) || OTHER_WORKLOADS.includes(kind)
-    ? { kind: "Workload", podPath: ["spec", "template"] }
-    : undefined;
+  return POD_KINDS.includes(kind) ? { kind: "Workload", podPath: ["spec", "template"] } : undefined;
+}
+
+/** Says that the commands find nothing to work on in this source. Returns undefined if it has a pod or a workload. */
+export function lacksPods(source: Source): string | undefined {
+  const items = itemsOf(source);
+  if (items.some(({ shape }) => shape !== undefined)) return undefined;
+  if (items.length === 0) return `${source.name} is empty`;
+  const found = listed(items.map(({ what, object }) => (object.kind === undefined ? "a document without a kind" : what)));
+  return `${source.name} has no Deployment, StatefulSet or Pod, only: ${found}`;
 }

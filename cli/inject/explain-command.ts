@@ -10,8 +10,8 @@ import { type InjectFlags, injectOptions } from "../../webhook/config.ts";
 import type { JsonObject } from "../../webhook/json.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { onCluster, type TargetFlags, withTarget } from "../target.ts";
-import { colorsFor, print, progress } from "../terminal.ts";
-import { itemsOf, readSource } from "./documents.ts";
+import { colorsFor, harmless, print, progress } from "../terminal.ts";
+import { itemsOf, lacksPods, readSource, type Source } from "./documents.ts";
 import { type Explanation, explainObject, explainPod, renderExplanation } from "./explain.ts";
 import { offlineContext } from "./inject-command.ts";
 
@@ -29,7 +29,15 @@ export function explainCommand(): Command {
   return command.action((what: string[], flags: Flags) =>
     runCommand(async () => {
       const explanations: Explanation[] = [];
-      for (const one of what) explanations.push(...(isFile(one) ? fromFile(one, flags) : [await fromPod(one, flags)]));
+      const skipped: string[] = [];
+      for (const one of what) {
+        if (one.trim() === "") throw new Problem("an argument is empty: name a file or a pod");
+        const source = isFile(one) ? readSource(one) : undefined;
+        explanations.push(...(source === undefined ? [await fromPod(one, flags)] : fromFile(source, flags)));
+        skipped.push(...[source && lacksPods(source)].flatMap((why) => why ?? []));
+      }
+      if (explanations.length === 0) throw new Problem(`there is nothing to explain: ${skipped.join("; ")}`);
+      for (const why of skipped) process.stderr.write(`! ${harmless(why)}\n`);
       const style = { diff: flags.diff === true, settings: flags.settings === true };
       print(explanations.flatMap((one, at) => [...(at === 0 ? [] : [""]), ...renderExplanation(one, style, colorsFor())]));
       return explanations.some(({ errors }) => errors.length > 0) ? EXIT.refused : EXIT.ok;
@@ -37,11 +45,11 @@ export function explainCommand(): Command {
   );
 }
 
-const isFile = (what: string): boolean => what === "-" || existsSync(what) || /\.ya?ml$/.test(what);
+const isFile = (what: string): boolean => what === "-" || existsSync(what) || /\.(ya?ml|json)$|\//i.test(what);
 
-function fromFile(file: string, flags: Flags): Explanation[] {
+function fromFile(source: Source, flags: Flags): Explanation[] {
   const context = offlineContext(flags.namespace ?? "default", flags);
-  return itemsOf(readSource(file)).flatMap(({ object, what, shape }) =>
+  return itemsOf(source).flatMap(({ object, what, shape }) =>
     shape === undefined ? [] : [explainObject(object, what, shape, context)],
   );
 }

@@ -2,10 +2,10 @@
 import { Command } from "commander";
 import { type InjectFlags, injectConfig, injectOptions } from "../../webhook/config.ts";
 import type { InjectContext } from "../../webhook/inject/pod.ts";
-import { EXIT, runCommand } from "../exit.ts";
+import { EXIT, Problem, runCommand } from "../exit.ts";
 import { harmless } from "../terminal.ts";
 import { VERSION } from "../version.ts";
-import { readSource, type Source } from "./documents.ts";
+import { itemsOf, lacksPods, readSource, type Source } from "./documents.ts";
 import { annotationsOf, injectText, type Rewritten, uninjectText } from "./rewrite.ts";
 
 interface Flags extends InjectFlags {
@@ -35,7 +35,11 @@ export function injectCommand(): Command {
     runCommand(async () => {
       const annotations = annotationsOf(flags.cluster, flags.set);
       const context = offlineContext(flags.namespace, flags);
-      return write(files.map(readSource), (source) => injectText(source, { annotations, full: flags.full === true }, context));
+      const sources = files.map(readSource);
+      const lacking = sources.flatMap((source) => lacksPods(source) ?? []);
+      if (lacking.length === sources.length && Object.keys(annotations).length > 0)
+        throw new Problem(`there is nothing to annotate: ${lacking.join("; ")}`);
+      return write(sources, (source) => injectText(source, { annotations, full: flags.full === true }, context));
     }),
   );
 }
@@ -49,6 +53,8 @@ export function uninjectCommand(): Command {
 
 /** Writes YAML to standard output and messages to standard error. After an error no YAML is written. */
 function write(sources: readonly Source[], change: (source: Source) => Rewritten): number {
+  const lacking = sources.flatMap((source) => lacksPods(source) ?? []);
+  if (sources.every((source) => itemsOf(source).length === 0)) throw new Problem(lacking.join("; "));
   const all = sources.map(change);
   const say = (mark: string, lines: readonly string[]): void => {
     for (const line of lines) process.stderr.write(`${mark} ${harmless(line)}\n`);
@@ -57,10 +63,7 @@ function write(sources: readonly Source[], change: (source: Source) => Rewritten
     " ",
     all.flatMap(({ notes }) => notes),
   );
-  say(
-    "!",
-    all.flatMap(({ warnings }) => warnings),
-  );
+  say("!", [...lacking, ...all.flatMap(({ warnings }) => warnings)]);
   const errors = all.flatMap(({ errors: own }) => own);
   say("error:", errors);
   if (errors.length > 0) return EXIT.refused;

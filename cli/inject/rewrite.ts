@@ -7,8 +7,8 @@ import { nearestName } from "../../model/nearest.ts";
 import type { Operation } from "../../webhook/inject/patch.ts";
 import { type InjectContext, injectPod, optsIn } from "../../webhook/inject/pod.ts";
 import { injectWorkload } from "../../webhook/inject/workload.ts";
-import { asObject, at, type JsonObject, stringMap } from "../../webhook/json.ts";
-import { type Item, itemsOf, type Source } from "./documents.ts";
+import { asObject, at, type JsonObject, objects, stringMap } from "../../webhook/json.ts";
+import { documentsOf, type Item, itemsIn, type Source } from "./documents.ts";
 import { uninject } from "./uninject.ts";
 import { layoutOf, patchDocument } from "./yaml-patch.ts";
 
@@ -51,15 +51,15 @@ export function injectText(source: Source, options: InjectOptions, context: Inje
 
 export function uninjectText(source: Source): Rewritten {
   return rewrite(source, (item) => {
-    const { shape, object, what, document } = item;
+    const { shape, object, what, document, path } = item;
     if (shape === undefined) return NOTHING;
     const pod = asObject(at(object, ...shape.podPath)) ?? {};
     const { operations, warnings } = uninject(pod);
     // Remove the annotations of the workload too, or the webhook copies them into the template again.
     const own = shape.podPath.length === 0 ? [] : uninject({ metadata: asObject(object.metadata) ?? {} }).operations;
     if (operations.length + own.length === 0) return NOTHING;
-    patchDocument(document, operations, shape.podPath);
-    patchDocument(document, own);
+    patchDocument(document, operations, [...path, ...shape.podPath]);
+    patchDocument(document, own, path);
     return {
       changed: true,
       notes: [`${what}: the parts of redis-ha were removed`],
@@ -85,21 +85,25 @@ const prefixedWith =
 function injectItem(item: Item, { annotations, full }: InjectOptions, context: InjectContext): Outcome {
   const { shape, what, document } = item;
   if (shape === undefined) return NOTHING;
+  const current = (): JsonObject => {
+    const whole = asObject(document.toJS()) ?? {};
+    return item.path.length === 0 ? whole : (objects(whole.items)[Number(item.path[1])]?.object ?? {});
+  };
   const requested = Object.entries(annotations);
   for (const [key, value] of requested) {
-    const path = [...shape.podPath, "metadata", "annotations"];
+    const path = [...item.path, ...shape.podPath, "metadata", "annotations"];
     if (document.getIn([...path, key]) !== value) document.setIn([...path, key], value);
   }
-  const object = asObject(document.toJS()) ?? {};
+  const object = current();
   if (!wantsInjection(object, shape.podPath)) {
     return { ...NOTHING, notes: [`${what}: not changed, it has no annotation of redis-ha (--cluster NAME makes it a group)`] };
   }
   const own = shape.kind === "Pod" ? injectPod(object, context) : injectWorkload(object, context);
   if (own.errors.length > 0)
     return { ...NOTHING, warnings: own.warnings.map(prefixedWith(what)), errors: own.errors.map(prefixedWith(what)) };
-  if (shape.kind === "Workload") patchDocument(document, own.operations);
-  const parts = full ? fullOperations(asObject(document.toJS()) ?? {}, shape.podPath, context) : [];
-  patchDocument(document, parts, shape.podPath);
+  if (shape.kind === "Workload") patchDocument(document, own.operations, item.path);
+  const parts = full ? fullOperations(current(), shape.podPath, context) : [];
+  patchDocument(document, parts, [...item.path, ...shape.podPath]);
   const changed = requested.length > 0 || parts.length > 0 || (shape.kind === "Workload" && own.operations.length > 0);
   const note = full ? "injected as the webhook would" : "annotated; the webhook injects the rest when the pods are created";
   return { changed, notes: [prefixedWith(what)(note)], warnings: own.warnings.map(prefixedWith(what)), errors: [] };
@@ -126,12 +130,12 @@ function rewrite(source: Source, change: (item: Item) => Outcome): Rewritten {
   const layout = layoutOf(source.text);
   let from = 0;
   let text = "";
-  const outcomes = itemsOf(source).map((item) => {
-    const outcome = change(item);
-    const end = item.document.range[2];
-    text += outcome.changed ? item.document.toString(layout) : source.text.slice(from, end);
+  const outcomes = documentsOf(source).flatMap((document) => {
+    const own = itemsIn(document, source).map(change);
+    const end = document.range[2];
+    text += own.some(({ changed }) => changed) ? document.toString(layout) : source.text.slice(from, end);
     from = end;
-    return outcome;
+    return own;
   });
   return {
     text: outcomes.some(({ changed }) => changed) ? text : source.text,

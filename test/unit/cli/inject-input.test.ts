@@ -1,0 +1,82 @@
+/** `explain`, `inject` and `uninject` say so if their input has nothing to work on, and read what kubectl reads. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test, vi } from "vitest";
+import { parse, stringify } from "yaml";
+import { EXIT } from "../../../cli/exit.ts";
+import { explainCommand } from "../../../cli/inject/explain-command.ts";
+import { injectCommand, uninjectCommand } from "../../../cli/inject/inject-command.ts";
+
+const GROUP = readFileSync(join(import.meta.dirname, "../../../manifests/examples/quickstart.yaml"), "utf8");
+const SERVICE = "apiVersion: v1\nkind: Service\nmetadata: { name: other }\n";
+const COMMANDS = { explain: explainCommand, inject: injectCommand, uninject: uninjectCommand };
+const folder = mkdtempSync(join(tmpdir(), "redis-ha-input-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function run(command: keyof typeof COMMANDS, files: readonly (string | Buffer)[], ...flags: string[]) {
+  const paths = files.map((_, at) => join(folder, `${at}.yaml`));
+  for (const [at, path] of paths.entries()) writeFileSync(path, files[at] ?? "");
+  const spies = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true));
+  await COMMANDS[command]().parseAsync([...paths, ...flags], { from: "user" });
+  const [out = "", err = ""] = spies.map(({ mock }) => mock.calls.map(([text]) => String(text)).join(""));
+  for (const spy of spies) spy.mockRestore();
+  const code = process.exitCode;
+  process.exitCode = undefined;
+  return { code, out, err };
+}
+
+describe.each(["explain", "inject", "uninject"] as const)("%s", (command) => {
+  test.each([
+    ["an empty file", "", "0.yaml is empty"],
+    ["only comments and separators", "# nothing\n---\n---\n", "0.yaml is empty"],
+    ["plain text", "Error from server (NotFound)", "line 1: this is no Kubernetes object"],
+    ["a mistyped kind", GROUP.replace("kind: Deployment", "kind: Deploymnet"), 'no kind "Deploymnet"; did you mean Deployment?'],
+    ["a kind in lower case", GROUP.replace("kind: Deployment", "kind: statefulset"), "did you mean StatefulSet?"],
+    ["a mistyped key", GROUP.replace("kind: Deployment", "Kind: Deployment"), "has containers, but no kind"],
+    ["a mistake beside a good workload", `${GROUP}---\n${GROUP.replace("kind: Deployment", "kind: Deploy")}`, 'no kind "Deploy"'],
+  ])("%s is an error", async (_, text, message) => {
+    expect(await run(command, [text])).toEqual({ code: EXIT.failed, out: "", err: expect.stringContaining(message) });
+  });
+
+  test("a file without a workload is named, and the other files are read", async () => {
+    const { code, out, err } = await run(command, [SERVICE, GROUP]);
+    expect([code, out.includes("Deployment")]).toEqual([EXIT.ok, true]);
+    expect(err).toContain("0.yaml has no Deployment, StatefulSet or Pod, only: Service other");
+  });
+
+  test("UTF-16 and a byte order mark give the same result", async () => {
+    const wanted = await run(command, [GROUP]);
+    for (const encoding of ["utf8", "utf16le"] as const) {
+      const { code, out } = await run(command, [Buffer.from(`\ufeff${GROUP}`, encoding)]);
+      expect([code, out.split("\n").length, out.slice(0, 40)]).toEqual([
+        EXIT.ok,
+        wanted.out.split("\n").length,
+        wanted.out.slice(0, 40),
+      ]);
+    }
+  });
+});
+
+test("without any workload, explain and inject --cluster fail, and a plain inject passes the text on", async () => {
+  expect(await run("explain", [SERVICE])).toMatchObject({
+    code: EXIT.failed,
+    err: expect.stringContaining("nothing to explain"),
+  });
+  expect(await run("inject", [SERVICE], "--cluster=cache")).toMatchObject({ code: EXIT.failed, out: "" });
+  expect(await run("inject", [SERVICE])).toMatchObject({ code: EXIT.ok, out: SERVICE });
+});
+
+test("a workload of another API group is passed on", async () => {
+  const rollout = GROUP.replace("apps/v1", "argoproj.io/v1alpha1").replace("kind: Deployment", "kind: Rollout");
+  expect(await run("inject", [rollout])).toMatchObject({ code: EXIT.ok, out: rollout });
+});
+
+test("the workloads of a List are explained, annotated and freed", async () => {
+  const plain = parse((await run("uninject", [GROUP])).out);
+  const list = stringify({ apiVersion: "v1", kind: "List", items: [parse(SERVICE), plain] });
+  const annotated = (await run("inject", [list], "--cluster=shop")).out;
+  expect(parse(annotated).items[1].spec.template.metadata.annotations).toEqual({ "redis-ha.io/cluster": "shop" });
+  expect((await run("explain", [annotated])).out).toContain("Deployment cache: what the webhook would add");
+  expect(parse((await run("uninject", [annotated])).out)).toEqual(parse(list));
+});
