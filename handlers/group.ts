@@ -15,6 +15,7 @@ import { withCurrentPodsAndLinks } from "./group/last-facts.ts";
 import { GroupNotifier } from "./group/notifier.ts";
 import { GroupObjects } from "./group/objects.ts";
 import { Outsiders } from "./group/outsiders.ts";
+import { PodEvents } from "./group/pod-events.ts";
 import { Rounds } from "./group/rounds.ts";
 import { Schedule } from "./group/schedule.ts";
 import type { GroupOptions, GroupView } from "./group/source.ts";
@@ -43,6 +44,7 @@ export class Group {
   readonly #notifier: GroupNotifier;
   readonly #objects: GroupObjects;
   readonly #outsiders: Outsiders;
+  readonly #podEvents: PodEvents;
   readonly #carryOut: CarryOut;
   readonly #rounds: Rounds;
   #timelines: readonly Timeline[] = [];
@@ -75,6 +77,7 @@ export class Group {
     this.#notifier = new GroupNotifier(options);
     this.#objects = new GroupObjects(options, this.#notifier);
     this.#outsiders = new Outsiders(options, this.#links, this.#notifier);
+    this.#podEvents = new PodEvents(options);
     this.#carryOut = new CarryOut({
       options,
       links: this.#links,
@@ -253,7 +256,7 @@ export class Group {
   ): GroupFacts {
     const { source, group } = this.#options;
     const at = steadyNow();
-    return {
+    const facts: GroupFacts = {
       group,
       at,
       wallTime: Date.now(),
@@ -267,6 +270,7 @@ export class Group {
       hint: this.#hints.hint(at),
       epochHeard: this.#hints.epochHeard,
     };
+    return { ...facts, ...this.#podEvents.of(facts, this.#memory) };
   }
 
   #record(timeline: Timeline): void {

@@ -263,6 +263,7 @@ rules:
     verbs:
       - create
       - patch
+      - list
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

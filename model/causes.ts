@@ -17,6 +17,17 @@ export interface Kill extends Obstacle {
   readonly at: number;
 }
 
+/** The API server refuses a workload's new pods. The times are by the clocks of Kubernetes. */
+export interface FailedCreate {
+  /** such as `Deployment cache` */
+  readonly workload: string;
+  /** the controller's words */
+  readonly message: string;
+  readonly since: number;
+  /** when it was last known to fail */
+  readonly last: number;
+}
+
 /** What a server uses of its limits, from INFO. A value is 0 if the server does not report it. */
 export interface Usage {
   /** the larger of `used_memory` and `used_memory_rss` */

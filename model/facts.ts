@@ -3,7 +3,7 @@
  * otherwise. `createdAt` is by the API server's clock.
  */
 import type { BootReport } from "./boot-report.ts";
-import type { Kill, Obstacle, Usage } from "./causes.ts";
+import type { FailedCreate, Kill, Obstacle, Usage } from "./causes.ts";
 import type { GroupSettings } from "./settings.ts";
 
 export interface GroupId {
@@ -284,6 +284,7 @@ export interface GroupFacts {
   readonly endpoints: readonly string[];
   /** by pod UID: the kubelet's last Event that names a cause; read only for pods whose status names none */
   readonly podEvents?: ReadonlyMap<string, Obstacle | "reading">;
+  readonly failedCreate?: FailedCreate | undefined;
   readonly hint: PromotionHint | undefined;
   /** estimated ms until the rate limit of kube-proxy (minSyncPeriod) allows the next Service change; 0: no wait */
   readonly proxiesFreeInMs: number;

@@ -59,7 +59,7 @@ function explain(kill: Kill, pod: PodFact, facts: GroupFacts): { said: string; h
     };
   const said = `container ${container} was ${exitCode === 0 ? "stopped" : "killed"} (${reason}, ${code})`;
   const event = facts.podEvents?.get(pod.uid);
-  if (typeof event === "object" && /^(Liveness|Startup) probe/.test(event.message) && kill.reason !== "Unknown")
+  if (typeof event === "object" && event.reason === "Killing")
     return { said: `${said}: ${event.message}`, help: helpFor(event, pod, namespace) };
   const log = shell`kubectl -n ${namespace} logs ${pod.name} -c ${container} --previous`;
   if (exitCode === 0) return { said, help: `find the client that sent SHUTDOWN, or the probe that failed: ${log}` };

@@ -1,5 +1,5 @@
 /** Reports an adoption, a roll-out, a start or a copy that has made no progress for a minute. Plans no actions. */
-import { type Held, type Progress, withHelp } from "../../model/causes.ts";
+import { type FailedCreate, type Held, type Progress, withHelp } from "../../model/causes.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
 import { lastAnswer, ownRedis } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";
@@ -9,7 +9,7 @@ import { CAUSES } from "../../model/timing.ts";
 import { withValue } from "./limits.ts";
 import type { Context, Policy } from "./policy.ts";
 import { copiesBegun, progressOf, type Source, sourceOf } from "./progress.ts";
-import { helpFor, wordsOf } from "./what-helps.ts";
+import { helpFor, knownHelp, wordsOf } from "./what-helps.ts";
 
 /** With these reasons redis-ha says that it waits. Their Events are no Warnings, because the wait is usually short. */
 const WAITS: ReadonlySet<Reason> = new Set([
@@ -42,17 +42,14 @@ export const stalls: Policy = (context) => {
     return facts.at - since >= CAUSES.stallMs + (pod.terminating ? pod.graceMs : 0);
   });
   const lastStep = Math.max(waitingSince ?? facts.at, ...[...progress.values()].map(({ at }) => at));
-  const now =
-    standing.length > 0
-      ? ofPods(context, standing, progress)
-      : wait && facts.at - lastStep >= CAUSES.stallMs
-        ? ofWait(facts, wait)
-        : undefined;
+  const refused = ofFailedCreate(facts);
+  const waited = wait !== undefined && facts.at - lastStep >= CAUSES.stallMs ? ofWait(facts, wait) : undefined;
+  const now = standing.length > 0 ? ofPods(context, standing, progress) : (refused ?? waited);
   const stall = now && hold(memory.stall, now);
   return {
     actions: [],
     notices: stall === undefined ? [] : [{ reason: REASON.Stalled, message: stall.message }],
-    ...(standing.length > 0 ? { state: "degraded" } : {}),
+    ...(standing.length > 0 || refused !== undefined ? { state: "degraded" } : {}),
     memory: { progress: progress.size === 0 ? undefined : progress, waitingSince, stall },
   };
 };
@@ -70,6 +67,21 @@ const ofWait = (facts: GroupFacts, { reason, message }: Notice): Held => ({
   subject: `${reason} ${message}`,
   seenAt: facts.at,
 });
+
+export const failedCreateMessage = ({ workload, message }: FailedCreate): string =>
+  withHelp(
+    `${workload} has made no progress for a minute, because its new pod is refused: FailedCreate: ${message}`,
+    knownHelp(message) ?? "change the pod template, or the rule that refuses it",
+  );
+
+function ofFailedCreate({ failedCreate, members, wallTime, at }: GroupFacts): Held | undefined {
+  if (failedCreate === undefined) return undefined;
+  const { since, last, workload } = failedCreate;
+  // A controller doubles its pause after each try. If the next try is overdue, or a pod has come since, it is over.
+  const isOver = wallTime - last > last - since + CAUSES.stallMs || members.some(({ pod }) => pod.createdAt >= last);
+  if (isOver || wallTime - since < CAUSES.stallMs) return undefined;
+  return { message: failedCreateMessage(failedCreate), subject: workload, seenAt: at };
+}
 
 function ofPods(
   { facts, found, memory, notices = [] }: Context,

@@ -52,10 +52,12 @@ const HELP: readonly (readonly [RegExp, string])[] = [
   [/FailedMount|FailedAttachVolume/, "correct the volume in the pod template, or check its storage driver"],
   [/FailedCreatePodSandBox|NetworkNotReady/, "check the network plugin and the container runtime of the node"],
   [/Create\w*Error|RunContainerError|StartError/, "correct the container's command, environment or securityContext"],
-  [/probe (failed|errored)/i, "correct the probe's port, command or password, or raise its timeoutSeconds"],
+  [/probe (failed|errored)|failed \w+ probe/i, "correct the probe's port, command or password, or raise its timeoutSeconds"],
   [/NodeNotReady|TaintManager|PodGC|node shutdown|^NotReady/, "bring the node back, or delete the node if it is gone for good"],
   [/ReadinessGatesNotReady/, "check the controller that sets this readiness gate"],
 ];
+
+export const knownHelp = (words: string): string | undefined => HELP.find(([pattern]) => pattern.test(words))?.[1];
 
 export function helpFor({ reason, message, container }: Obstacle, pod: PodFact, namespace: string): string {
   const words = `${reason}: ${message}`;
@@ -64,7 +66,7 @@ export function helpFor({ reason, message, container }: Obstacle, pod: PodFact, 
       return `raise its memory limit with the annotation ${ANNOTATION.injectedResources}`;
     return container === pod.kill?.container ? moreMemory(pod) : "raise the memory limit of this container";
   }
-  const found = HELP.find(([pattern]) => pattern.test(words))?.[1];
+  const found = knownHelp(words);
   if (found !== undefined) return found;
   const describe = shell`kubectl -n ${namespace} describe pod ${pod.name}`;
   if (reason === "ContainersNotReady") return `correct the container's startup or readiness probe: ${describe}`;

@@ -30,6 +30,7 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list, watch]
+  # redis-ha writes Events. It reads those that say why a pod of a group is not created or does not start.
   - apiGroups: [""]
     resources: [events]
-    verbs: [create, patch]
+    verbs: [create, patch, list]

@@ -74,6 +74,7 @@ test("handlers read the machine's clock only to compare it with times of objects
   // Only these files may use Date.now.
   expect(readers.sort()).toEqual([
     "handlers/act/keep-timeline.ts",
+    "handlers/failed-creates.ts",
     "handlers/group.ts",
     "handlers/group/tls.ts",
     "handlers/watch/workloads.ts",

@@ -1,0 +1,152 @@
+/**
+ * Finds workloads whose new pods the API server refuses, for example because of a ResourceQuota. No pod shows such a
+ * stall: the controllers report it only with the Event FailedCreate.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Kube } from "../kube/client.ts";
+import { pagesOf } from "../kube/pages.ts";
+import { PATH } from "../kube/paths.ts";
+import type { CoreEvent, ObjectRef, ReplicaSet } from "../kube/types.ts";
+import type { FailedCreate } from "../model/causes.ts";
+import type { GroupId } from "../model/facts.ts";
+import { ANNOTATION, LABEL, MAX_NAME_LENGTH } from "../model/names.ts";
+import { REASON } from "../model/reasons.ts";
+import { short } from "../model/short.ts";
+import { CAUSES } from "../model/timing.ts";
+import type { Logger } from "../report/log.ts";
+import type { Reporter } from "../report/report.ts";
+import { failedCreateMessage } from "./policies/stalls.ts";
+import { quoted } from "./watch/kubelet-words.ts";
+
+export interface FailedCreatesOptions {
+  readonly kube: Kube;
+  readonly log: Logger;
+  readonly reporter: Reporter;
+  /** only this namespace; default all */
+  readonly namespace?: string;
+  readonly leading: () => boolean;
+  /** whether the group has a loop. The loop then reports the stall, so that the status shows it too */
+  readonly isRunning: (group: GroupId) => boolean;
+}
+
+const EVERY_MS = 20_000;
+const FOLLOWER_MS = 2000;
+/** The limits of one check. A tenant can write any number of Events. */
+const MAX = { page: 500, workloads: 50, ofNamespace: 5, others: 5000 } as const;
+
+interface Failing extends FailedCreate {
+  readonly namespace: string;
+  readonly ref: ObjectRef;
+  /** absent for a StatefulSet, which the handlers may not read: its pods tell its group */
+  readonly cluster?: string;
+}
+
+export class FailedCreates {
+  readonly #options: FailedCreatesOptions;
+  readonly #stopping = new AbortController();
+  readonly #running: Promise<void>;
+  /** by the UID of the ReplicaSet or StatefulSet */
+  #failing = new Map<string, Failing>();
+  /** the UIDs of ReplicaSets that belong to no group, and of those whose stall is reported */
+  readonly #others = new Set<string>();
+  #reported = new Set<string>();
+
+  constructor(options: FailedCreatesOptions) {
+    this.#options = options;
+    this.#running = this.#run();
+  }
+
+  /** @param workloads returns the group's workloads */
+  of({ namespace, cluster }: GroupId, workloads: () => readonly ObjectRef[]): FailedCreate | undefined {
+    for (const one of this.#failing.values()) {
+      if (one.namespace !== namespace) continue;
+      if (one.cluster === undefined ? workloads().some(({ uid }) => uid === one.ref.uid) : one.cluster === cluster) return one;
+    }
+    return undefined;
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#running;
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#stopping;
+    const { leading, log } = this.#options;
+    while (!signal.aborted) {
+      const [began, leads] = [performance.now(), leading()];
+      if (!leads) this.#failing.clear();
+      else await this.#check().catch((err: unknown) => log.debug({ err }, "the Events FailedCreate could not be listed"));
+      // Check less often in a very large cluster, so that the checks take at most 5 % of the time.
+      const pause = leads ? Math.max(EVERY_MS, 20 * (performance.now() - began)) : FOLLOWER_MS;
+      await sleep(pause, undefined, { signal, ref: false }).catch(() => undefined);
+    }
+  }
+
+  async #check(): Promise<void> {
+    const failing = new Map<string, Failing>();
+    for (const [uid, one] of await this.#list()) {
+      const found = one.ref.kind === "StatefulSet" ? one : await this.#ofDeployment(uid, one).catch(() => undefined);
+      // Keep the first words: those of a ReplicaSet name another pod at each try.
+      if (found !== undefined) failing.set(uid, { ...found, message: this.#failing.get(uid)?.message ?? found.message });
+    }
+    this.#failing = failing;
+    this.#reported = new Set([...this.#reported].filter((uid) => failing.has(uid)));
+    for (const [uid, one] of failing) {
+      const { namespace, cluster, ref, since } = one;
+      if (cluster === undefined || this.#reported.has(uid) || Date.now() - since < CAUSES.stallMs) continue;
+      if (this.#options.isRunning({ namespace, cluster })) continue;
+      this.#reported.add(uid);
+      this.#options.reporter.report({ reason: REASON.Stalled, message: failedCreateMessage(one), namespace, involved: [ref] });
+    }
+  }
+
+  /** Returns the ReplicaSets and StatefulSets that have the Event, with its first and its last time. */
+  async #list(): Promise<Map<string, Failing>> {
+    const { kube, namespace: scope } = this.#options;
+    const found = new Map<string, Failing>();
+    const visit = ({ metadata, involvedObject, message, firstTimestamp, lastTimestamp }: CoreEvent): void => {
+      const { kind = "", name = "", uid = "" } = involvedObject;
+      const namespace = metadata.namespace ?? "";
+      if ((kind !== "ReplicaSet" && kind !== "StatefulSet") || this.#others.has(uid)) return;
+      if (Math.max(name.length, uid.length) > MAX_NAME_LENGTH) return;
+      const before = found.get(uid);
+      const neighbours = [...found.values()].filter((one) => one.namespace === namespace).length;
+      if (before === undefined && (found.size >= MAX.workloads || neighbours >= MAX.ofNamespace)) return;
+      const last = Date.parse(lastTimestamp ?? "") || 0;
+      if (before !== undefined && before.last > last) return;
+      const ref = { apiVersion: "apps/v1", kind, namespace, name, uid };
+      const since = Date.parse(firstTimestamp ?? "") || last;
+      found.set(uid, { namespace, ref, workload: `${kind} ${name}`, message: quoted(message), since, last });
+    };
+    const options = { query: { fieldSelector: "reason=FailedCreate" }, signal: this.#stopping.signal };
+    for await (const _ of pagesOf(kube, PATH.events(scope), MAX.page, options, visit));
+    return found;
+  }
+
+  /** Asks the ReplicaSet whether it belongs to a group and still fails. Its Event stays for an hour. */
+  async #ofDeployment(uid: string, one: Failing): Promise<Failing | undefined> {
+    const { namespace, ref } = one;
+    const path = PATH.replicaSets(namespace, ref.name);
+    const { metadata, spec, status } = await this.#options.kube.get<ReplicaSet>(path, { signal: this.#stopping.signal });
+    const { annotations, labels } = spec?.template?.metadata ?? {};
+    const cluster = annotations?.[ANNOTATION.cluster] ?? labels?.[LABEL.cluster];
+    if (cluster === undefined) {
+      if (this.#others.size >= MAX.others) this.#others.clear();
+      this.#others.add(uid);
+      return undefined;
+    }
+    const failure = status?.conditions?.find(({ type, status }) => type === "ReplicaFailure" && status === "True");
+    const owner = metadata?.ownerReferences?.find(({ kind }) => kind === "Deployment");
+    if (failure === undefined || owner === undefined) return undefined;
+    const [name, id] = [short(owner.name, MAX_NAME_LENGTH), short(owner.uid, MAX_NAME_LENGTH)];
+    return {
+      ...one,
+      cluster: short(cluster, MAX_NAME_LENGTH),
+      ref: { ...ref, kind: "Deployment", name, uid: id },
+      workload: `Deployment ${name}`,
+      since: Date.parse(failure.lastTransitionTime ?? "") || one.since,
+      last: Date.now(),
+    };
+  }
+}
