@@ -22,12 +22,11 @@ const SEARCH_AGAIN_MS = 10_000;
 /** Services with such a name are meant to lead to replicas too. */
 const FOR_READING = /(^|-)(read|readonly|ro|replicas?|slaves?)$/;
 
+const wasAdopted = (pods: readonly PodFact[]): boolean => pods.some(({ settings }) => settings.adoption !== undefined);
+
 /** Whether the group may look for a Service. `tls` and `expose` concern the Service with the default name. */
 const maySearch = (settings: GroupSettings, pods: readonly PodFact[]): boolean =>
-  settings.masterService === undefined &&
-  settings.tlsSecret === undefined &&
-  settings.expose === undefined &&
-  pods.some((pod) => pod.settings.adoption !== undefined);
+  settings.masterService === undefined && settings.tlsSecret === undefined && settings.expose === undefined && wasAdopted(pods);
 
 /**
  * Adds the Service that an adopted group has taken to its settings. Pure.
@@ -48,7 +47,7 @@ export function withTakenService(
 export const isSecondName = (name: string | undefined, settings: GroupSettings, pods: readonly PodFact[]): boolean =>
   name === masterServiceName(settings.cluster) &&
   settings.masterService !== undefined &&
-  pods.length > 0 &&
+  wasAdopted(pods) &&
   pods.every((pod) => pod.settings.masterService === undefined);
 
 const isHeadless = ({ spec }: Service): boolean => spec?.clusterIP === "None";
