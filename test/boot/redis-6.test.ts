@@ -1,0 +1,71 @@
+/** Redis 6.2 differs from all later servers in CONFIG GET, CONFIG SET and the address from which Sentinel connects. */
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { join } from "node:path";
+import { describe, test } from "vitest";
+import { ENV, REDIS_PORT } from "../../model/names.ts";
+import { condaObstacle, condaPrefix } from "../cluster/build/conda.ts";
+import { packagesOf, STAND_INS } from "../cluster/images/stand-ins.ts";
+import { ask } from "./ask.ts";
+import { Handlers } from "./handlers.ts";
+import { GROUP } from "./pod.ts";
+import { PASSWORD, Sandbox } from "./sandbox.ts";
+import { until } from "./wait.ts";
+
+const REDIS_6 = STAND_INS["docker.io/library/redis:6.2"];
+
+async function makeSandbox(password: string): Promise<Sandbox> {
+  const bin = join(await condaPrefix(packagesOf(REDIS_6)), "bin");
+  const [server, cli] = [join(bin, "redis-server"), join(bin, "redis-cli")];
+  return await Sandbox.make({ name: "redis", version: REDIS_6.version, server, cli, bin }, "dash", password);
+}
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return port;
+}
+
+describe.skipIf(condaObstacle(packagesOf(REDIS_6)) !== undefined).concurrent("Redis 6.2", () => {
+  test("a sentinel that listens on all addresses, as in a pod, reaches the master", async ({ onTestFinished }) => {
+    const sandbox = await makeSandbox("");
+    onTestFinished(() => sandbox.close());
+    const pod = await sandbox.pod("0");
+    const port = await freePort();
+    pod.startRedis([]);
+    pod.startSentinel({ REDIS_HA_BIND: "", [ENV.sentinelPort]: String(port) });
+    await pod.up();
+    await pod.call("replicaof", "no", "one");
+    const sentinel = (...words: string[]): Promise<string[]> =>
+      ask(pod.ip, port, sandbox, ["sentinel", ...words]).catch(() => []);
+    await until("a sentinel", async () => (await sentinel("monitor", GROUP, pod.ip, String(REDIS_PORT), "1"))[0] === "OK");
+    const { run_id: runId = "none" } = await pod.info("server");
+    await until("the sentinel has read the master's INFO", async () => (await sentinel("master", GROUP)).includes(runId));
+  });
+
+  test("the handlers set min-replicas-to-write, and change the password", async ({ expect, onTestFinished }) => {
+    const sandbox = await makeSandbox(PASSWORD);
+    onTestFinished(() => sandbox.close());
+    const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")];
+    await sandbox.publish(pods);
+    for (const pod of pods) {
+      pod.startSentinel();
+      pod.startRedis([]);
+    }
+    const handlers = await Handlers.make(pods, PASSWORD);
+    onTestFinished(() => handlers.close());
+    await until("a whole group", async () => handlers.state === "ok" && handlers.keptPasswords, 60_000);
+    const wanted = { "min-replicas-to-write": "1", "min-replicas-max-lag": "2" };
+    for (const pod of pods) await expect.poll(() => pod.config(...Object.keys(wanted)), { timeout: 30_000 }).toEqual(wanted);
+
+    handlers.setPassword("second");
+    for (const { ip } of pods) {
+      const masterauth = (): Promise<string[]> =>
+        ask(ip, REDIS_PORT, { password: "second", tls: undefined }, ["config", "get", "masterauth"]).catch(() => []);
+      await expect.poll(masterauth, { timeout: 60_000 }).toEqual(["masterauth", "second"]);
+    }
+    expect(handlers.notices.filter((notice) => notice.startsWith("ActFailed"))).toEqual([]);
+  });
+});
