@@ -20,6 +20,7 @@ export type Part =
   | "preStop"
   | "gate"
   | "spread"
+  | "resources"
   | "pull secrets"
   | "other";
 
@@ -35,6 +36,7 @@ export const WHY: Readonly<Record<Part, string>> = {
   preStop: "keeps the process running until its role has moved, so that a deleted master loses no write",
   gate: `readiness gate ${IN_SYNC_GATE}: rollouts, drains and budgets wait until the data is there`,
   spread: "only if you set none: places the group's pods on different nodes and zones, if possible",
+  resources: "only if the pod-level resources are too small: room for the added containers",
   "pull secrets": "to pull the boot image (a setting of the installation)",
   other: "other changes",
 };
@@ -44,6 +46,7 @@ export const isOurVariable = (name: string): boolean => name.startsWith("REDIS_H
 const BY_PATH: readonly (readonly [RegExp, Part])[] = [
   [/^\/metadata\/labels/, "identity"],
   [/^\/metadata\/annotations\/redis-ha\.io~1status/, "identity"],
+  [/^\/metadata\/annotations\/cluster-autoscaler\./, "volumes"],
   [/^\/metadata\/annotations/, "settings"],
   [/^\/spec\/volumes/, "volumes"],
   [/\/volumeMounts/, "volumes"],
@@ -53,6 +56,7 @@ const BY_PATH: readonly (readonly [RegExp, Part])[] = [
   [/\/lifecycle/, "preStop"],
   [/^\/spec\/readinessGates/, "gate"],
   [/^\/spec\/(topologySpreadConstraints|affinity)/, "spread"],
+  [/^\/spec\/resources/, "resources"],
   [/^\/spec\/imagePullSecrets/, "pull secrets"],
 ];
 

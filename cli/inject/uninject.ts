@@ -1,10 +1,12 @@
 /**
  * Computes the JSON Patch that removes the injected parts from a pod or pod template. Finds the parts by name. Pure.
  * Added image pull Secrets stay, because their names depend on the installation. Overwritten values are not restored:
- * `timeoutSeconds` of exec probes, `terminationMessagePolicy`, and the command of a container with the role sentinel.
+ * `timeoutSeconds` of exec probes, `terminationMessagePolicy`, raised pod-level resources, and the command of a
+ * container with the role sentinel.
  */
 import { ENV, IN_SYNC_GATE, INJECTED, LABEL, PREFIX, SENTINEL_PORT } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
+import { EVICTABLE_VOLUMES } from "../../webhook/inject/autoscaler.ts";
 import { type Operation, type Path, pointer } from "../../webhook/inject/patch.ts";
 import { tcpProbes } from "../../webhook/inject/probes.ts";
 import { END_OF_LOG } from "../../webhook/inject/redis-container.ts";
@@ -48,10 +50,12 @@ const USER_LABELS: readonly string[] = [LABEL.role];
 export function uninject(pod: JsonObject, options: UninjectOptions = {}): Uninjected {
   const work = new Work();
   const { settings } = parseSettings(stringMap(at(pod, "metadata", "annotations")), stringMap(at(pod, "metadata", "labels")));
-  work.keys(
-    pod,
-    ["metadata", "annotations"],
-    (key) => key.startsWith(PREFIX) && !(options.keepSettings === true && !isMark(key)),
+  const evictable = asString(at(pod, "metadata", "annotations", EVICTABLE_VOLUMES))?.split(",") ?? [];
+  const ofUser = evictable.filter((name) => !VOLUMES.includes(name));
+  if (ofUser.length > 0 && ofUser.length < evictable.length)
+    work.replace(["metadata", "annotations", EVICTABLE_VOLUMES], ofUser.join(","));
+  work.keys(pod, ["metadata", "annotations"], (key) =>
+    key === EVICTABLE_VOLUMES ? ofUser.length === 0 : key.startsWith(PREFIX) && !(options.keepSettings === true && !isMark(key)),
   );
   work.keys(
     pod,

@@ -1,8 +1,9 @@
 /** Inserts the init containers of redis-ha before those of the user. */
 import { INJECTED } from "../../model/names.ts";
-import { at, covers, field, type JsonObject, named } from "../json.ts";
+import { at, covers, field, type JsonObject, named, objects } from "../json.ts";
 import { bootContainer } from "./boot-container.ts";
 import type { Patch } from "./patch.ts";
+import { makeRoom } from "./pod-resources.ts";
 import { sentinelSidecar } from "./sentinel-container.ts";
 import type { PodView } from "./view.ts";
 
@@ -11,13 +12,14 @@ import type { PodView } from "./view.ts";
  * the sentinel second, so that it monitors the master while the user's init containers run. If the proxy of a service
  * mesh starts later, the sentinel retries its connections until the proxy runs.
  */
-export function injectInitContainers(view: PodView, patch: Patch): void {
+export function injectInitContainers(view: PodView, patch: Patch, warnings: string[]): void {
   const path = ["spec", "initContainers"];
   const list = at(view.pod, "spec", "initContainers");
   let next = 0;
   /** the number of containers inserted so far; each insertion moves the containers after it by one index */
   let inserted = 0;
-  for (const container of [bootContainer(view), ...(view.sidecar ? [sentinelSidecar(view)] : [])]) {
+  const wanted = [bootContainer(view), ...(view.sidecar ? [sentinelSidecar(view)] : [])];
+  for (const container of wanted) {
     const found = named(list, String(field(container, "name")));
     if (found === undefined) {
       patch.insert(path, list, next, container);
@@ -30,6 +32,17 @@ export function injectInitContainers(view: PodView, patch: Patch): void {
     }
   }
   if (!view.sidecar && view.fresh) removeStaleSentinel(view, patch, inserted);
+  if (at(view.pod, "spec", "resources")) fitIntoPod(view, wanted, patch, warnings);
+}
+
+const OURS: readonly unknown[] = [INJECTED.bootContainer, INJECTED.sentinelContainer];
+
+function fitIntoPod({ pod, fresh }: PodView, wanted: readonly JsonObject[], patch: Patch, warnings: string[]): void {
+  const listed = (key: string): JsonObject[] => objects(at(pod, "spec", key)).map(({ object }) => object);
+  const [init, main] = [listed("initContainers"), listed("containers")];
+  const own = init.filter((container) => !OURS.includes(field(container, "name")));
+  // In a reinvocation our containers are in the pod already, and a LimitRange or another webhook may have changed them.
+  makeRoom(pod, { init: own, main }, { init: fresh ? [...wanted, ...own] : init, main }, patch, warnings);
 }
 
 /**

@@ -5,6 +5,7 @@
 import { LABEL, PREFIX } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
 import { asObject, asString, at, field, stringMap } from "../json.ts";
+import { injectEvictableVolumes } from "./autoscaler.ts";
 import { checkPod } from "./check.ts";
 import { injectInitContainers } from "./init-containers.ts";
 import { passwordWarnings } from "./known-password.ts";
@@ -66,7 +67,7 @@ function inject(view: PodView, warnings: string[]): readonly Operation[] {
   injectLabels(view, patch);
   injectVolumes(view, patch);
   injectPullSecrets(view, patch);
-  injectInitContainers(view, patch);
+  injectInitContainers(view, patch, warnings);
   injectSpread(view, patch, warnings);
   if (view.redis) {
     injectRedis(view, patch, warnings);
@@ -77,6 +78,7 @@ function inject(view: PodView, warnings: string[]): readonly Operation[] {
     injectSentinelRole(view, patch, warnings);
   }
   removeStaleSecrets(view, patch);
+  injectEvictableVolumes(view, patch);
   return patch.operations;
 }
 

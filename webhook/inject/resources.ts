@@ -15,7 +15,7 @@ const MIN_CPU_LIMIT = 100;
  * limit their ratio
  */
 export function injectedResources(pod: JsonObject, configured: JsonObject, wanted: JsonObject = {}): JsonObject {
-  const adapted = adaptedTo(pod, configured);
+  const adapted = withinPodLimits(pod, adaptedTo(pod, configured));
   if (Object.keys(wanted).length === 0) return adapted;
   const [requests, limits] = [asObject(field(adapted, "requests")), asObject(field(adapted, "limits"))];
   return { ...adapted, requests: { ...requests, ...wanted }, limits: { ...limits, ...wanted } };
@@ -37,6 +37,19 @@ function adaptedTo(pod: JsonObject, configured: JsonObject): JsonObject {
   }
   const limited = containersOf(pod).every((container) => at(container, "resources", "limits", "cpu") !== undefined);
   return limited ? { ...configured, limits: { ...enough, ...limits } } : configured;
+}
+
+/** Lowers a limit that exceeds the pod-level limit, but not below its request. The API server would refuse the pod. */
+function withinPodLimits(pod: JsonObject, resources: JsonObject): JsonObject {
+  const limits = { ...asObject(field(resources, "limits")) };
+  const tooHigh = Object.keys(limits).filter(
+    (name) => thousandths(limits[name]) > thousandths(at(pod, "spec", "resources", "limits", name)),
+  );
+  for (const name of tooHigh) {
+    const [request, ofPod] = [at(resources, "requests", name), at(pod, "spec", "resources", "limits", name)];
+    limits[name] = (thousandths(request) > thousandths(ofPod) ? request : ofPod) ?? null;
+  }
+  return tooHigh.length === 0 ? resources : { ...resources, limits };
 }
 
 const containersOf = (pod: JsonObject): JsonObject[] =>
