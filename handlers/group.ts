@@ -269,6 +269,7 @@ export class Group {
       proxiesFreeInMs: source.proxiesFreeInMs(),
       hint: this.#hints.hint(at),
       epochHeard: this.#hints.epochHeard,
+      failedCreate: this.#options.failedCreate?.(),
     };
     return { ...facts, ...this.#podEvents.of(facts, this.#memory) };
   }

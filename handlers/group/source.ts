@@ -2,6 +2,7 @@
 
 import type { Kube } from "../../kube/client.ts";
 import type { ObjectRef, Service } from "../../kube/types.ts";
+import type { FailedCreate } from "../../model/causes.ts";
 import type { GroupFacts, GroupId, PodFact, ServiceFact } from "../../model/facts.ts";
 import type { Notice, Plan } from "../../model/plan.ts";
 import type { GroupSettings } from "../../model/settings.ts";
@@ -79,6 +80,8 @@ export interface GroupOptions {
   readonly handlersFor?: string | undefined;
   /** annotations that this installation does not allow */
   readonly forbidden?: ReadonlySet<string> | undefined;
+  /** says whether the API server refuses the new pods of one of the group's workloads */
+  readonly failedCreate?: () => FailedCreate | undefined;
   /** limits the CPU time that the group's namespace may use; default: the group shares no budget with other groups */
   readonly cpu?: CpuBudget;
   /** limits the background writes and the reports of the group's namespace; default: no limit */
