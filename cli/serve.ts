@@ -90,7 +90,11 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
     const isEarlierProcess = isEarlierProcessOf(process.env.POD_NAME);
     const { forbidden } = injectConfig(VERSION, flags);
     const options = { kube, reporter, log, metrics, namespace, identity, isEarlierProcess, forbidden, watchSecrets, ...scope };
-    parts.handlers = await startHandlers({ ...options, kube: withSecretRights(kube, namespace, handlersAccount(handlersFor)) });
+    parts.handlers = await startHandlers({
+      ...options,
+      checkFailedCreates: true,
+      kube: withSecretRights(kube, namespace, handlersAccount(handlersFor)),
+    });
   };
   // In parallel: the handlers must not wait for the webhook's first certificate.
   await Promise.all([flags.webhook ? startWebhook() : undefined, flags.handlers ? startGroups() : undefined]);

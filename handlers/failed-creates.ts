@@ -47,8 +47,9 @@ export class FailedCreates {
   readonly #running: Promise<void>;
   /** by the UID of the ReplicaSet or StatefulSet */
   #failing = new Map<string, Failing>();
-  /** the UIDs of ReplicaSets that belong to no group, and of those whose stall is reported */
+  /** the UIDs of ReplicaSets that belong to no group */
   readonly #others = new Set<string>();
+  /** the UIDs of ReplicaSets whose stall this class has reported */
   #reported = new Set<string>();
 
   constructor(options: FailedCreatesOptions) {

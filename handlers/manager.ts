@@ -9,12 +9,14 @@ import { PATH } from "../kube/paths.ts";
 import type { EndpointSlice, NetworkPolicy, Node, Pod, PodDisruptionBudget, Service } from "../kube/types.ts";
 import { watchObjects } from "../kube/watch.ts";
 import { steadyNow } from "../model/clock.ts";
+import type { GroupId } from "../model/facts.ts";
 import { handlersName, LABEL } from "../model/names.ts";
 import { REASON } from "../model/reasons.ts";
 import { LEADERSHIP } from "../model/timing.ts";
 import type { Logger } from "../report/log.ts";
 import { forgetGroup, type Metrics } from "../report/metrics.ts";
 import type { Reporter } from "../report/report.ts";
+import { FailedCreates } from "./failed-creates.ts";
 import { Schedule } from "./group/schedule.ts";
 import { Group, type GroupView } from "./group.ts";
 import { groupSource, podReader } from "./group-source.ts";
@@ -54,6 +56,8 @@ export interface HandlersOptions {
   readonly watchSecrets?: boolean;
   /** annotations that users may not set; on a running pod they are ignored */
   readonly forbidden?: ReadonlySet<string>;
+  /** look for workloads whose new pods the API server refuses (failed-creates.ts) */
+  readonly checkFailedCreates?: boolean;
   readonly onReady?: () => void;
 }
 
@@ -83,6 +87,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const entries = new Map<string, Entry>();
   const schedule = new Schedule();
   const inNamespace = handlersFor ?? options.watchNamespace;
+  let failedCreates: FailedCreates | undefined;
   let leadership: Leadership | undefined;
   const leading = (): boolean => leadership?.held ?? false;
   const term = (): number => leadership?.term ?? 0;
@@ -215,8 +220,17 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     const group = { namespace, cluster };
     const source = groupSource(watches, group);
     const shared = namespaceBudgets.forGroupIn(namespace);
+    const failedCreate = () => failedCreates?.of(group, source.involved);
     entries.set(key, {
-      group: new Group({ ...forGroups, group, source, ...shared, handlersNamespace: options.namespace, handlersFor }),
+      group: new Group({
+        ...forGroups,
+        group,
+        source,
+        failedCreate,
+        ...shared,
+        handlersNamespace: options.namespace,
+        handlersFor,
+      }),
       endpoints: source.endpoints,
     });
   }
@@ -251,6 +265,9 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   leadership = electing;
   const scope = inNamespace === undefined ? {} : { namespace: inNamespace };
   const uninjected = watchUninjected({ kube, reporter, metrics, log, workloads, leading, ...scope });
+  const isRunning = ({ namespace, cluster }: GroupId): boolean => entries.has(`${namespace}/${cluster}`);
+  if (options.checkFailedCreates === true)
+    failedCreates = new FailedCreates({ kube, log, reporter, leading, isRunning, ...scope });
   const abandoned = watchAbandoned({
     kube,
     reporter,
@@ -293,7 +310,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
       clearInterval(housekeeping);
       for (const { group } of entries.values()) group.stop();
       for (const watch of Object.values(watched)) watch?.stop();
-      await Promise.all([uninjected.stop(), abandoned.stop()]);
+      await Promise.all([uninjected.stop(), abandoned.stop(), failedCreates?.stop()]);
       await electing.stop();
     },
   };
