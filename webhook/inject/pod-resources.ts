@@ -2,9 +2,10 @@
  * Makes room for the injected containers in the pod-level resources (`spec.resources`). The API server refuses a pod
  * whose containers together request more than the pod does.
  */
+
+import { thousandths } from "../../model/quantity.ts";
 import { at, field, type JsonObject } from "../json.ts";
 import type { Patch } from "./patch.ts";
-import { thousandths } from "./quantity.ts";
 
 type Resource = "cpu" | "memory";
 

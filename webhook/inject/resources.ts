@@ -2,8 +2,9 @@
  * Adapts the resources of the injected containers (`--boot-resources` and `--sentinel-resources`, webhook/config.ts) to
  * the pod. These containers always get resources, because a ResourceQuota may refuse a pod if a container has none.
  */
+
+import { thousandths } from "../../model/quantity.ts";
 import { asObject, at, field, type JsonObject, objects } from "../json.ts";
-import { thousandths } from "./quantity.ts";
 
 /** The minimum CPU limit with which the boot container and a sentinel work well, in millicores. */
 const MIN_CPU_LIMIT = 100;

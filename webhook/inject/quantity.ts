@@ -1,1 +1,0 @@
-export { thousandths } from "../../model/quantity.ts";
