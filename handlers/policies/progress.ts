@@ -1,5 +1,5 @@
 /** Measures whether the pods that are not ready or not in sync still get on. Pure. */
-import type { Progress } from "../../model/causes.ts";
+import type { Obstacle, Progress } from "../../model/causes.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
 import { memberAt, ownRedis, sameAddress } from "../../model/members.ts";
 import { CAUGHT_UP_BYTES } from "./marks.ts";
@@ -18,11 +18,18 @@ export function sourceOf(facts: GroupFacts, { master }: RedisUp): Source | undef
   return pod !== undefined && redis?.state === "up" ? { pod, redis } : undefined;
 }
 
+/** The pod's obstacle, unless it is only an effect: a probe such as PING fails on a replica that has no data yet. */
+export function obstacleOf(member: MemberFact): Obstacle | undefined {
+  const redis = ownRedis(member);
+  const lacksData = redis !== undefined && (redis.loading || (redis.role === "replica" && !redis.linkUp));
+  return lacksData && member.pod.obstacle?.reason === "ContainersNotReady" ? undefined : member.pod.obstacle;
+}
+
 /** Whether the pod has nothing left to do. Without a master, a replica that answers can only wait. */
 function isSettled(facts: GroupFacts, member: MemberFact, hasMaster: boolean): boolean {
   const { pod, sentinel } = member;
   if (pod.ended || pod.orphan) return true;
-  if (pod.terminating || pod.obstacle !== undefined || (pod.hasSentinel && sentinel?.state !== "up")) return false;
+  if (pod.terminating || obstacleOf(member) !== undefined || (pod.hasSentinel && sentinel?.state !== "up")) return false;
   if (!pod.hasRedis) return true;
   const redis = ownRedis(member);
   if (redis === undefined || redis.loading) return false;

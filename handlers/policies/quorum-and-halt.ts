@@ -20,9 +20,7 @@ export const quorumAndHalt: Policy = ({ facts, found, memory }): Step => {
   const quorumShortSince = isShort ? (memory.quorumShortSince ?? facts.at) : undefined;
   // While a group is scaled or rolled out, sentinels start and end. That is no loss, unless it lasts.
   const isChanging =
-    found.kind === "confirmed" &&
-    answering + startingOrEnding(facts) >= needed &&
-    facts.at - (quorumShortSince ?? facts.at) < ROLL_OUT.replacedMs;
+    answering + startingOrEnding(facts) >= needed && facts.at - (quorumShortSince ?? facts.at) < ROLL_OUT.replacedMs;
   const quorumLost = isShort && (memory.quorumLost || !isChanging);
   const restored = memory.quorumLost && recorded && answering >= needed && sentinelCount > 0;
   const complete = redisUp(facts).length === redisMembers(facts).length;

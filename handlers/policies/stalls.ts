@@ -8,7 +8,7 @@ import { shell } from "../../model/shell.ts";
 import { CAUSES } from "../../model/timing.ts";
 import { withValue } from "./limits.ts";
 import type { Context, Policy } from "./policy.ts";
-import { copiesBegun, progressOf, type Source, sourceOf } from "./progress.ts";
+import { copiesBegun, obstacleOf, progressOf, type Source, sourceOf } from "./progress.ts";
 import { helpFor, knownHelp, wordsOf } from "./what-helps.ts";
 
 /** With these reasons redis-ha says that it waits. Their Events are no Warnings, because the wait is usually short. */
@@ -93,7 +93,7 @@ function ofPods(
     (pod.obstacle === undefined && found.kind !== "confirmed" && notices.some(({ reason }) => OF_OUTAGE.has(reason))) ||
     notices.some(({ reason, message }) => EXPLAINS.has(reason) && message.includes(`pod ${pod.name} `));
   // The kubelet's words come first: a pod that cannot start is often the reason why others wait.
-  const member = standing.find(isHeld) ?? standing.find(({ pod }) => pod.obstacle !== undefined) ?? standing[0];
+  const member = standing.find(isHeld) ?? standing.find(obstacleOf) ?? standing[0];
   if (member === undefined || (!isHeld(member) && isExplained(member))) return undefined;
   const { pod } = member;
   if (!isHeld(member) && facts.podEvents?.get(pod.uid) === "reading") return undefined;
@@ -127,21 +127,18 @@ function causeOf(facts: GroupFacts, member: MemberFact, progress: Progress | und
     };
   }
   const redis = ownRedis(member);
-  const source = redis && !redis.linkUp ? sourceOf(facts, redis) : undefined;
-  // A probe such as PING fails on a replica that has no data yet. The copy is then the cause, and not the probe.
-  if (pod.obstacle !== undefined && (source === undefined || pod.obstacle.reason !== "ContainersNotReady")) {
-    const event = VAGUE.has(pod.obstacle.reason) ? facts.podEvents?.get(pod.uid) : undefined;
-    const all =
-      typeof event === "object" ? { ...pod.obstacle, message: `${pod.obstacle.message} ${wordsOf(event)}`.trim() } : pod.obstacle;
+  const obstacle = obstacleOf(member);
+  if (obstacle !== undefined) {
+    const event = VAGUE.has(obstacle.reason) ? facts.podEvents?.get(pod.uid) : undefined;
+    const all = typeof event === "object" ? { ...obstacle, message: `${obstacle.message} ${wordsOf(event)}`.trim() } : obstacle;
     return {
       kind: all.reason.replace("ErrImagePull", "ImagePullBackOff"),
       words: wordsOf(all),
       help: helpFor(all, pod, namespace),
     };
   }
-  if (redis === undefined ? pod.hasRedis : member.sentinel !== undefined && member.sentinel.state !== "up")
-    return silent(facts, member);
-  return redis === undefined ? silent(facts, member) : ofCopy(facts, member, redis, progress);
+  const isSilent = redis === undefined || (pod.hasSentinel && member.sentinel?.state !== "up");
+  return isSilent ? silent(facts, member) : ofCopy(facts, member, redis, progress);
 }
 
 function silent({ group }: GroupFacts, member: MemberFact): Cause {

@@ -1,0 +1,230 @@
+/** From a pod's status, its Events and a server's INFO to the Warning, and to the lines of status, doctor and the page. */
+import { describe, expect, test } from "vitest";
+import type { Facts } from "../../../cli/doctor/findings.ts";
+import { causes } from "../../../cli/doctor/group-checks.ts";
+import { printedGroup } from "../../../cli/status/read.ts";
+import { renderGroup, renderList } from "../../../cli/status/render.ts";
+import { PLAIN } from "../../../cli/terminal.ts";
+import { causeIn } from "../../../handlers/group/pod-events.ts";
+import { redisFact } from "../../../handlers/observe/replies.ts";
+import { decide } from "../../../handlers/policies/decide.ts";
+import { groupStatus } from "../../../handlers/status/group-status.ts";
+import { kubeletWords } from "../../../handlers/watch/kubelet-words.ts";
+import { usedOfPod } from "../../../handlers/watch/used-fields.ts";
+import type { Pod } from "../../../kube/types.ts";
+import type { GroupFacts } from "../../../model/facts.ts";
+import { freshMemory, type Memory } from "../../../model/memory.ts";
+import type { Plan } from "../../../model/plan.ts";
+import { WARNING } from "../../../model/reasons.ts";
+import { verdictOf } from "../../../page/model/verdict.ts";
+import { change, expand, type Situation } from "../../scenarios/expand.ts";
+import { START } from "../../scenarios/words.ts";
+
+const MIB = 1024 * 1024;
+const HEALTHY: Situation = {
+  redis: { a: "master 1000", b: "replica a 1000", c: "replica a 1000" },
+  sentinels: { a: "a 7", b: "a 7", c: "a 7" },
+  service: { selects: "a", record: "a epoch 7" },
+};
+const UNSTARTED: Situation = { redis: { c: "refused" } };
+const COPYING: Situation = { redis: { c: "replica a 0 down=always syncing linked=a" } };
+
+interface Round extends Situation {
+  /** the status of pod c */
+  readonly status?: Pod["status"];
+  /** fields of INFO, by pod */
+  readonly info?: Readonly<Record<string, Readonly<Record<string, string | number>>>>;
+  readonly more?: Partial<GroupFacts>;
+}
+
+/** Plays rounds. Each round differs from HEALTHY only as it says itself. Each container has a limit of 64 MiB. */
+function play(...rounds: readonly Round[]): { plan: Plan; facts: GroupFacts; warnings: string[] }[] {
+  let memory: Memory = { ...freshMemory(START - 600_000), leadingSince: START - 600_000 };
+  return rounds.map((round) => {
+    const plain = expand(change(HEALTHY, round));
+    const members = plain.members.map(({ pod, redis, sentinel }) => {
+      const containers = [{ name: "redis", resources: { limits: { memory: "64Mi" } } }];
+      const whole = { spec: { containers }, status: pod.name === "c" ? (round.status ?? {}) : {} };
+      const lines = Object.entries({ role: "master", used_memory: MIB, ...round.info?.[pod.name] }).map((pair) => pair.join(":"));
+      const usage = redisFact(lines.join("\r\n"), [])?.usage;
+      const used = redis?.state === "up" && usage !== undefined ? { ...redis, usage } : redis;
+      return { pod: { ...pod, ...kubeletWords(usedOfPod(whole), "redis") }, redis: used, sentinel };
+    });
+    const facts = { ...plain, members, ...round.more };
+    const plan = decide(facts, memory);
+    memory = plan.memory;
+    const warnings = plan.notices
+      .filter(({ reason }) => WARNING.has(reason))
+      .map(({ reason, message }) => `${reason}: ${message}`);
+    return { plan, facts, warnings };
+  });
+}
+
+const warningsOf = (...rounds: readonly Round[]): string[][] => play(...rounds).map(({ warnings }) => warnings);
+const one = (words: RegExp): unknown[] => [expect.stringMatching(words)];
+const container = (fields: object): Pod["status"] => ({
+  containerStatuses: [{ name: "redis", image: "", imageID: "", ready: false, restartCount: 0, ...fields }],
+});
+const waiting = (reason: string, message = ""): Pod["status"] => container({ state: { waiting: { reason, message } } });
+const unscheduled = (message: string): Pod["status"] => ({
+  conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message }],
+});
+const NOW = new Date(START).toISOString();
+const killed = (reason: string, exitCode: number): Pod["status"] =>
+  container({ ready: true, state: { running: {} }, lastState: { terminated: { reason, exitCode, finishedAt: NOW } } });
+const evicted = (message: string): Pod["status"] => ({
+  phase: "Failed",
+  reason: "Evicted",
+  message,
+  conditions: [{ type: "DisruptionTarget", status: "True", reason: "TerminationByKubelet", lastTransitionTime: NOW }],
+});
+
+describe("a stall", () => {
+  test.each([
+    [unscheduled("0/3 nodes are available: 3 Insufficient memory."), /Insufficient memory.*add a node/],
+    [unscheduled("pod has unbound immediate PersistentVolumeClaims"), /unbound.*storage class/],
+    [unscheduled("3 node(s) didn't match pod anti-affinity rules"), /anti-affinity.*relax/],
+    [waiting("ImagePullBackOff", 'Back-off pulling image "redis:77"'), /redis:77.*imagePullSecrets/],
+    [waiting("CreateContainerConfigError", 'secret "pw" not found'), /"pw" not found.*create the Secret/],
+    [container({ state: { running: {} } }), /runs, but is not ready.*probe/],
+    [container({ name: "exporter", state: { terminated: { exitCode: 2 } } }), /exporter: CrashLoopBackOff.*code 2.*-c exporter/],
+    [{}, /port 6379 refuses connections/],
+  ])("is reported after a minute, until it ends: %#", (status, words) => {
+    const at = (time: string): Round => ({ ...UNSTARTED, status, at: time });
+    expect(warningsOf(at("0s"), at("59s"), at("60s"), { at: "61s" })).toEqual([[], [], one(words), []]);
+  });
+
+  test("keeps its text while the kubelet's words alternate", () => {
+    const rounds = ["0s", "60s", "70s", "200s"].map((at, round) => ({
+      ...UNSTARTED,
+      at,
+      status: waiting(round % 2 === 0 ? "ErrImagePull" : "ImagePullBackOff", `try ${round}`),
+    }));
+    expect(new Set(warningsOf(...rounds).flat()).size).toBe(1);
+  });
+
+  test("a copy may take any time while it gets on, and is reported a minute after it has stopped", () => {
+    const at = (time: string, info: NonNullable<Round["info"]>): Round => ({ ...COPYING, at: time, info });
+    const received = (time: string, bytes: number): Round => at(time, { c: { master_sync_read_bytes: bytes } });
+    const saved = at("100s", { a: { current_save_keys_processed: 5 } });
+    const rounds = play(at("0s", {}), saved, received("200s", 10), received("300s", 20), received("360s", 20));
+    expect(rounds.map(({ warnings }) => warnings)).toEqual([[], [], [], [], one(/Stalled.*copy from a has stopped/)]);
+    expect(rounds.map(({ plan }) => plan.state)).toEqual(["ok", "ok", "ok", "ok", "degraded"]);
+  });
+
+  test.each([
+    [{ rdb_last_bgsave_status: "err" }, /cannot make a snapshot/],
+    [{ maxclients: 10, connected_clients: 10 }, /copy from a gets "ERR max number/],
+  ])("a copy that a limit of the master stops: %o", (a, words) => {
+    const [, late] = warningsOf({ ...COPYING, info: { a } }, { ...COPYING, info: { a }, at: "60s" });
+    expect(late).toContainEqual(expect.stringMatching(words));
+  });
+
+  test("an adoption that waits for a minute is a Warning", () => {
+    const gone = { b: null, c: null };
+    const round = { redis: { a: "replica none 0", ...gone }, sentinels: { a: "idle", ...gone }, outside: { x: "denied" } };
+    const more = { masterService: expand({ service: {} }).masterService };
+    const late = one(/Stalled: the adoption.*refuses the group's password/);
+    expect(warningsOf({ ...round, more }, { ...round, more, at: "60s" })).toEqual([[], late]);
+  });
+
+  test("a probe that fails only because the replica has no data is not blamed", () => {
+    const round = { ...COPYING, status: container({ state: { running: {} } }) };
+    expect(warningsOf(round, { ...round, at: "60s" })).toEqual([[], one(/copy from a has stopped/)]);
+  });
+
+  test("a refused pod is reported until the controller stops trying", () => {
+    const failedCreate = { workload: "StatefulSet cache", message: "exceeded quota: small", since: START, last: START + 40_000 };
+    const rounds = ["50s", "60s", "150s"].map((at) => ({ at, more: { failedCreate } }));
+    expect(warningsOf(...rounds)).toEqual([[], one(/exceeded quota.*raise the ResourceQuota/), []]);
+  });
+});
+
+describe("a kill", () => {
+  test.each([
+    [killed("OOMKilled", 137), /lack of memory \(OOMKilled.*limit of 64 MiB.*--maxmemory 32mb/],
+    [killed("Error", 137), /SIGKILL.*memory limit of 64 MiB/],
+    [killed("Error", 139), /SIGSEGV.*--previous/],
+    [evicted("Pod ephemeral local storage usage exceeds the total limit of containers 1Mi."), /Evicted.*ephemeral-storage/],
+    [evicted("The node was low on resource: memory."), /low on resource: memory.*requests.memory/],
+    [evicted("The node was low on resource: pids."), /podPidsLimit/],
+  ])("is shown for 15 minutes, even if its pod is replaced: %#", (status, words) => {
+    expect(warningsOf({ status }, { at: "14m" }, { at: "16m", status })).toEqual([one(words), one(words), []]);
+  });
+
+  test("a drain is no kill", () => {
+    const conditions = [{ type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI", lastTransitionTime: NOW }];
+    expect(warningsOf({ status: { conditions } })).toEqual([[]]);
+  });
+
+  test("a probe is named only if the kubelet says that it stopped the container for it", () => {
+    const status = killed("Completed", 0);
+    const pod = play({ status })[0]?.facts.members[2]?.pod;
+    if (pod === undefined) throw new Error("no pod c");
+    const unhealthy = { reason: "Unhealthy", message: "Liveness probe failed: NOAUTH", at: START };
+    const killing = { reason: "Killing", message: "Container redis failed liveness probe, will be restarted", at: START };
+    expect(causeIn([unhealthy], pod, true)).toBeUndefined();
+    const rounds = (["reading", causeIn([unhealthy, killing], pod, true) ?? "reading"] as const).map((event) => ({
+      status,
+      more: { podEvents: new Map([[pod.uid, event]]) },
+    }));
+    expect(warningsOf(...rounds)).toEqual([[], one(/failed liveness probe.*NOAUTH.*correct the probe/)]);
+  });
+});
+
+describe("a limit", () => {
+  test.each([
+    [{ used_memory_rss: 52 * MIB }, /MemoryLow: pod a has reached 52 MiB of its memory limit of 64 MiB/],
+    [{ used_memory: 19 * MIB, maxmemory: 20 * MIB, maxmemory_policy: "noeviction" }, /MaxmemoryReached.*19 MiB.*20 MiB/],
+    [{ maxmemory: MIB, maxmemory_policy: "volatile-lru", errorstat_OOM: "count=1" }, /MaxmemoryReached.*volatile-lru/],
+    [{ maxclients: 100, connected_clients: 90 }, /MaxclientsReached.*90 connections/],
+    [{ maxclients: 100, rejected_connections: 1 }, /MaxclientsReached.*rejected/],
+    [{ client_output_buffer_limit_disconnections: 1 }, /BufferLimitReached.*client-output-buffer-limit/],
+    [{ client_query_buffer_limit_disconnections: 1 }, /BufferLimitReached.*client-query-buffer-limit/],
+    [{ rdb_last_bgsave_status: "err" }, /CannotSave.*free some space/],
+  ])("is reported, and the report ends: %o", (a, words) => {
+    expect(warningsOf({}, { at: "1s", info: { a } }, { at: "20m" })).toEqual([[], one(words), []]);
+  });
+
+  test("a full cache, and old counters, are no Warning", () => {
+    const a = { maxmemory: MIB, maxmemory_policy: "allkeys-lru", rejected_connections: 7 };
+    expect(warningsOf({ info: { a } }, { at: "1s", info: { a } })).toEqual([[], []]);
+  });
+
+  test("memory that moves around the threshold gives one text", () => {
+    const rounds = [52, 50, 53, 50].map((used, at) => ({ at: `${at}m`, info: { a: { used_memory: used * MIB } } }));
+    const all = warningsOf(...rounds).flat();
+    expect([all.length, new Set(all).size]).toEqual([4, 1]);
+  });
+});
+
+describe("the sentinels", () => {
+  test("a group whose sentinels call its running master down is never ok", () => {
+    const sentinels = { a: "a 7 s_down", b: "a 7 s_down", c: "a 7 s_down" };
+    const rounds = play({ sentinels }, { sentinels, at: "15s" }, { at: "16s" });
+    expect(rounds.map(({ plan }) => plan.state)).toEqual(["degraded", "degraded", "ok"]);
+    expect(rounds.map(({ warnings }) => warnings)).toEqual([[], one(/MasterUnreachable: the master a runs/), []]);
+  });
+
+  test.each(["created=3600s", "terminating"])("two pods that are %s lose no quorum, unless it lasts", (words) => {
+    const round = { pods: { b: words, c: words }, sentinels: { b: "refused", c: "refused" } };
+    const [early, late] = warningsOf(round, { ...round, at: "60s" });
+    expect(early).toEqual([]);
+    expect(late).toContainEqual(expect.stringContaining("QuorumLost"));
+  });
+});
+
+test("status, doctor and the page show the Warning and the memory", () => {
+  const [{ facts, plan } = {}] = play({ status: killed("OOMKilled", 137), info: { a: { used_memory: 12 * MIB } } });
+  const status = groupStatus({ group: { namespace: "shop", cluster: "cache" }, facts, plan, timelines: [] });
+  const printed = printedGroup(status, { pods: [], services: [] }, START);
+  const cause = "pod c: container redis was killed for lack of memory (OOMKilled, exit code 137, SIGKILL)";
+  const text = renderGroup(printed, PLAIN, START).join("\n");
+  for (const words of [cause, "12 MiB of 64 MiB", "last end: OOMKilled"]) expect(text).toContain(words);
+  expect(renderList([printed], PLAIN, START).join("\n")).toContain(cause);
+  expect(causes({ groups: [printed] } as unknown as Facts)).toEqual([
+    { level: "warning", check: "group", message: `shop/cache: ServerKilled: ${cause}`, mend: expect.stringMatching(/^raise/) },
+  ]);
+  const { headline, notes } = verdictOf(status, []);
+  expect([headline, notes[0]?.message]).toEqual([expect.stringContaining("warning"), expect.stringContaining(cause)]);
+});
