@@ -1,7 +1,8 @@
 /*
  * The guard runs beside each Redis server, and tells a lost server from a busy server (docs/guard.md, ADR 0093).
  * Usage: guard SERVER_PID POD_IP PORT SCRIPT. SCRIPT is boot/guard-task. Its subcommands are called tasks. The guard
- * sends all commands to Redis and Sentinel through these tasks.
+ * sends all commands to Redis and Sentinel through these tasks. The program also has two tools for the boot scripts:
+ * `guard timeout` and `guard await`.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -17,13 +18,20 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "guard-tasks.h"
-#include "guard-timeout.h"
-
 enum { TICK_MS = 100 };
 /* Time limits, all in ticks. Most mirror model/timing/guard.ts, which has their reasons. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
 enum { REFRESH_MIN = 10, REFRESH_MAX = 300, REFRESH_DELAY = 5 };
+/* How long one CLIENT PAUSE lasts, and how often the connection to Redis is checked if the guard can arm, or cannot. */
+enum { PAUSE = 10, CHECK = 10, RARE_CHECK = 50 };
+
+/* Each part uses the parts before it. */
+#include "guard-tasks.h"
+#include "guard-client.h"
+#include "guard-server.h"
+#include "guard-await.h"
+#include "guard-timeout.h"
+
 /*
  * After this many consecutive failures of the task `peers`, the guard disarms: it no longer pauses a cut-off master. A
  * busy Redis must not disarm the guard. Three tries take 2 s, so check_server can detect a busy Redis first.
@@ -48,6 +56,7 @@ struct peer {
   int bits;          /* the last heartbeat from the peer */
   int queued;        /* how many heartbeats the peer has not acknowledged */
   int waited;        /* 1 + the ticks since the last acknowledgement. Stays low on a slow but working network */
+  long waits_since;  /* the time in ms at which `waited` was 1 */
   int port_hash;     /* the result of port_bits */
   long heard_at;     /* the tick of the last heartbeat, or of the last attempt to connect */
 };
@@ -56,6 +65,8 @@ static struct peer peers[MAX_PEERS];
 static int peer_count;
 /* How many peers a master must reach to take writes. 0: the guard never pauses. */
 static int needed;
+/* Why `needed` is 0: one of the words of GUARD_STATES in model/guard.ts. */
+static char obstacle[32] = "starting";
 static long changed_at, closed_at;
 static char *own_ip, *port;
 
@@ -66,6 +77,12 @@ static int open_socket(const char *ip, bool listens) {
   int fd = socket(to->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), on = 1;
   setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  /* A peer accepts only the pod's own address, and the kernel could choose another one. */
+  struct addrinfo *from;
+  if (!listens && getaddrinfo(own_ip, "0", &hints, &from) == 0) {
+    bind(fd, from->ai_addr, from->ai_addrlen);
+    freeaddrinfo(from);
+  }
   bool is_open = listens ? bind(fd, to->ai_addr, to->ai_addrlen) == 0 && listen(fd, MAX_PEERS) == 0
                          : connect(fd, to->ai_addr, to->ai_addrlen) == 0 || errno == EINPROGRESS;
   freeaddrinfo(to);
@@ -98,13 +115,13 @@ static struct peer *find_peer(const char *ip) {
 }
 
 /*
- * Updates `needed` and `peers` from the output `NEEDED IP…` of the task `peers`. Runs the task often after the peers or
- * their connections have changed, and seldom once the guard is armed.
+ * Updates `needed` and `peers` from the output `NEEDED IP…` or `OBSTACLE IP…` of the task `peers`. Runs the task often
+ * after the peers or their connections have changed, and seldom once the guard is armed.
  */
 static void refresh_peers(int own_state, bool is_armed) {
   struct task *task = &tasks[PEERS];
   /*
-   * Disarm after TRIES failures in a row: if the task `peers` cannot work, the task `pause` cannot either (ADR 0098).
+   * Disarm after TRIES failures in a row: if the task `peers` cannot work, a pause may fail too (ADR 0098).
    * Ignore failures while Redis is stopped or busy. Redis then acknowledges no writes, even without a pause.
    */
   static int failures;
@@ -113,6 +130,7 @@ static void refresh_peers(int own_state, bool is_armed) {
     if (failures >= TRIES) needed = 0;
     changed_at = tick;
   }
+  if (failures >= TRIES) strcpy(obstacle, "no-answer");
   char *text = finish(task);
   long interval = is_armed && tick - changed_at > CLOSE ? REFRESH_MAX : REFRESH_MIN + (tick - changed_at) / 8;
   /* Delay the task after a connection has closed. The master may have died, and the failover needs the CPU. */
@@ -120,8 +138,10 @@ static void refresh_peers(int own_state, bool is_armed) {
   if (text == NULL) return;
   struct peer listed[MAX_PEERS];
   int count = 0;
-  needed = (int)strtol(text, &text, 10);
-  char *ip = strtok(text, " \n");
+  char *first = strtok(text, " \n");
+  snprintf(obstacle, sizeof obstacle, "%s", first == NULL ? "no-master" : first);
+  needed = atoi(obstacle);
+  char *ip = strtok(NULL, " \n");
   for (; ip != NULL && count < MAX_PEERS; ip = strtok(NULL, " \n")) {
     struct peer *known = find_peer(ip);
     listed[count] = known != NULL ? *known : (struct peer){.socket = -1};
@@ -129,7 +149,10 @@ static void refresh_peers(int own_state, bool is_armed) {
     if (known != NULL) *known = (struct peer){.socket = -1};
     else changed_at = tick;
   }
-  if (ip != NULL) needed = 0;
+  if (ip != NULL) {
+    needed = 0;
+    strcpy(obstacle, "many-peers");
+  }
   for (int i = 0; i < peer_count; i++) replace_socket(&peers[i], -1);
   memcpy(peers, listed, count * sizeof *peers);
   peer_count = count;
@@ -177,6 +200,7 @@ static void exchange(struct peer *peer, int bits) {
   int queued = 0;
   ioctl(peer->socket, TIOCOUTQ, &queued);
   peer->waited = queued > 0 && queued >= peer->queued ? peer->waited + 1 : 1;
+  if (peer->waited == 1) peer->waits_since = now_ms();
   peer->queued = queued + (send(peer->socket, &heartbeat, 1, MSG_NOSIGNAL) == 1);
 }
 
@@ -195,9 +219,16 @@ static int check_server(int stat_file) {
   return stopped >= STOPPED ? IS_STOPPED : tick < busy_until ? IS_BUSY : 0;
 }
 
-/* Starts the task `pause` while too few peers are reachable, or the server is stopped. Returns IS_ARMED or 0. */
-static int pause_if_isolated(int own_state) {
-  struct task *task = &tasks[PAUSE];
+/* Whether a peer has been silent for ISOLATED ticks. Ticks are longer on a loaded node, so the clock counts too. */
+static bool is_silent(const struct peer *peer) {
+  return peer->waited >= ISOLATED || (peer->waited >= LATE && now_ms() - peer->waits_since >= (ISOLATED - 1) * TICK_MS);
+}
+
+/*
+ * Pauses writes while too few peers are reachable, or the server is stopped. Returns IS_ARMED or 0. Stores in
+ * `is_pausing` whether a pause is about to begin.
+ */
+static int pause_if_isolated(int own_state, bool *is_pausing) {
   /*
    * After disarming, the guard can still pause writes for CLOSE ticks. If the network has failed, the peers last saw
    * IS_ARMED and rely on that pause. `promised` is the last value of `needed` while the guard was armed.
@@ -205,22 +236,27 @@ static int pause_if_isolated(int own_state) {
   static int promised;
   static long promised_until;
   static bool was_armed;
-  int connected = 0, direct = 0, reachable = 0;
+  int connected = 0, direct = 0, reachable = 0, punctual = 0;
   for (int i = 0; i < peer_count; i++) {
     connected += peers[i].is_connected;
     /* Count only direct connections: a proxy in this pod would acknowledge heartbeats even if the pod is cut off. */
     direct += peers[i].is_connected && (peers[i].bits & PORT_BITS) == peers[i].port_hash;
-    reachable += peers[i].is_connected && peers[i].waited < ISOLATED;
+    reachable += peers[i].is_connected && !is_silent(&peers[i]);
+    punctual += peers[i].is_connected && peers[i].waited < LATE;
   }
   bool is_armed = needed > 0 && direct == peer_count;
   if (is_armed) {
     promised = needed;
     promised_until = tick + CLOSE;
   }
-  finish(task);
   /* The pod is isolated only if a connected peer is silent. A closed connection means that the peer has ended. */
   bool is_isolated = reachable < promised && reachable < connected;
-  if (tick < promised_until && (is_isolated || own_state == IS_STOPPED)) start(task, REPEAT, NULL);
+  bool is_urgent = tick < promised_until && punctual < promised && punctual < connected;
+  if (tick < promised_until && is_isolated) want_pause("reaches too few pods of its group");
+  if (tick < promised_until && own_state == IS_STOPPED) want_pause("was stopped");
+  show_state(is_armed ? "armed" : needed == 0 ? obstacle : direct < connected ? "proxied" : "unconnected", direct, peer_count);
+  talk_to_server(is_urgent, needed > 0 || tick < promised_until);
+  *is_pausing = is_urgent && is_master && tick >= hold.until;
   if (is_armed != was_armed)
     fprintf(stderr, "redis-ha: the guard is %s, and is connected to %d of %d peers\n", is_armed ? "armed" : "not armed",
             direct, peer_count);
@@ -273,8 +309,13 @@ static void report_states(int own_state) {
 
 int main(int count, char **words) {
   if (count > 3 && strcmp(words[1], "timeout") == 0) return run_with_timeout(atoi(words[2]), words + 3);
+  if (count > 5 && strcmp(words[1], "await") == 0) {
+    script = words[4];
+    return await_change(atoi(words[2]), words[3], words + 5, count - 5);
+  }
   if (count != 5) {
-    fputs("usage: guard SERVER_PID POD_IP PORT SCRIPT | timeout SECONDS COMMAND...\n", stderr);
+    fputs("usage: guard SERVER_PID POD_IP PORT SCRIPT | timeout SECONDS COMMAND... | await SECONDS DIGEST SCRIPT SOURCE...\n",
+          stderr);
     return 2;
   }
   own_ip = words[2];
@@ -296,9 +337,13 @@ int main(int count, char **words) {
     int own_state = check_server(stat_file);
     accept_peers(listener, armed);
     for (int i = 0; i < peer_count; i++) exchange(&peers[i], own_state | armed);
-    armed = pause_if_isolated(own_state);
-    report_states(own_state);
-    refresh_peers(own_state, armed);
+    bool is_pausing;
+    armed = pause_if_isolated(own_state, &is_pausing);
+    /* Start no task just before a pause. Under a CPU limit, the task would use up the time that the pause needs. */
+    if (!is_pausing || own_state != 0) {
+      report_states(own_state);
+      refresh_peers(own_state, armed);
+    }
     usleep(TICK_MS * 1000);
   }
 }

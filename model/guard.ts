@@ -1,4 +1,4 @@
-/** Decides which pods run the guard (docs/guard.md). */
+/** Decides which pods run the guard, and reads the state that a guard reports (docs/guard.md). */
 import { DOWN_AFTER_DEFAULT_MS } from "./annotation-table.ts";
 import { GUARD_PORT } from "./names.ts";
 import type { GroupSettings } from "./settings.ts";
@@ -10,4 +10,36 @@ import type { GroupSettings } from "./settings.ts";
 export function hasGuard({ guard, sentinel, port, downAfterMs }: GroupSettings): boolean {
   if (sentinel !== "sidecar" || port === GUARD_PORT) return false;
   return guard === undefined ? downAfterMs === DOWN_AFTER_DEFAULT_MS : guard === "enabled";
+}
+
+/** The guard appends its state to this Redis parameter (docker/guard-server.h). */
+export const GUARD_REPORT_PARAMETER = "proc-title-template";
+
+/** The states that a guard reports. Each but `armed` is a reason why it is not armed. */
+export const GUARD_STATES = [
+  "armed",
+  "starting",
+  "no-master",
+  "no-answer",
+  "few-peers",
+  "many-peers",
+  "settings",
+  "unconnected",
+  "proxied",
+] as const;
+
+export interface GuardReport {
+  readonly state: (typeof GUARD_STATES)[number];
+  /** how many of the other pods' guards it has a direct connection to */
+  readonly connected: number;
+  readonly peers: number;
+  /** how often it has paused writes since its server started */
+  readonly pauses: number;
+}
+
+/** Reads `… guard=armed peers=2/2 pauses=0`. Returns undefined if no guard has reported. */
+export function parseGuardReport(title: string): GuardReport | undefined {
+  const [, word, connected, peers, pauses] = / guard=([a-z-]+) peers=(\d{1,3})\/(\d{1,3}) pauses=(\d{1,9})\b/.exec(title) ?? [];
+  const state = GUARD_STATES.find((known) => known === word);
+  return state && { state, connected: Number(connected), peers: Number(peers), pauses: Number(pauses) };
 }

@@ -132,11 +132,14 @@ END
 # running handlers repair the group much sooner.
 ask_failover() {
   time_observation "own"
-  [ $((held * 1000)) -ge "${REDIS_HA_DOWN_AFTER_MS:-5000}" ] || return 0
-  [ $(($(now) - failover_asked)) -ge $((${REDIS_HA_DOWN_AFTER_MS:-5000} / 500 + 1)) ] || return 0
+  due=$(((${REDIS_HA_DOWN_AFTER_MS:-5000} + 999) / 1000 - held))
+  [ "$due" -le 0 ] || return 0
+  retry=$((${REDIS_HA_DOWN_AFTER_MS:-5000} / 500 + 1))
+  due=$((failover_asked + retry - $(now)))
+  [ "$due" -le 0 ] || return 0
   ask
   [ "$named" = "$HA_POD_IP $HA_PORT" ] && majority || return 0
-  failover_asked=$(now)
+  failover_asked=$(now) due=$retry
   # Of the sentinels with the highest epoch, prefer one in another pod.
   sentinel=$(printf '%s\n' "$answers" | awk -v epoch="$epoch" -v own="$HA_LOCAL" '$1 == epoch { if ($5 != own) { print $5; found = 1; exit } else last = $5 } END { if (!found) print last }')
   if ! failover_is_safe "$sentinel"; then
@@ -159,9 +162,33 @@ ask_failover() {
   log "asked the sentinel $sentinel for a failover of $HA_NAME, as this restarted pod was still named its master after $held s: ${reply:-no answer}"
 }
 
+# Waits between two rounds of a server that has no master. A round starts about 40 programs. So after five rounds
+# without news, the guard asks the servers instead, over connections that stay open, and returns when a reply or a file
+# changes. `due` is the number of seconds until a step of the watcher is due, if it is above 0.
+wait_for_news() {
+  [ "$named $observation" = "$news" ] || news="$named $observation" rounds=0
+  rounds=$((rounds + 1))
+  if [ $rounds -le 5 ] || [ "$aof_ends" = yes ] || [ "$pending" = yes ] || [ -n "${problem:-}" ] || [ ! -x "$HA_BIN/guard" ]; then
+    digest='' patience=1
+    sleep 1
+    return 0
+  fi
+  set -- "$HA_LOCAL $HA_PORT role" ${named:+"$named role"}
+  for address in $HA_LOCAL $(sentinel_addresses); do set -- "$@" "$address $HA_SENTINEL_PORT info sentinel"; done
+  [ -z "$HA_USERS" ] || set -- "$@" "$HA_USERS/users.acl"
+  [ -z "$HA_TLS" ] || set -- "$@" "$HA_TLS/tls.crt" "$HA_TLS/tls.key" "$HA_TLS/ca.crt"
+  # The guard does not see a new address in DNS. So a round follows in any case, after a time that grows to a minute.
+  seconds=$patience before=$digest
+  patience=$((patience < 8 ? patience * 8 : 60))
+  # A step that has failed several times is also repeated only once a minute.
+  [ "$due" -le 0 ] || [ "$due" -ge $seconds ] || [ $rounds -gt 12 ] || seconds=$due
+  digest=$(limited $((seconds + 10)) "$HA_BIN/guard" await $seconds "$before" "$HA_BIN/guard-task" "$@")
+  [ -n "$digest" ] && [ "$digest" = "${before:-$digest}" ] || rounds=0
+}
+
 watch_server() {
   main=$1
-  placeholder='' said='' said_at=0 settled=no restored=no observation='' observation_since=0 failover_asked=0 rounds=0 early=0
+  placeholder='' said='' said_at=0 settled=no restored=no observation='' observation_since=0 failover_asked=0 rounds=0 early=0 news='' named=''
   [ "$master_ip $master_port" != "$HA_PLACEHOLDER_HOST $HA_PLACEHOLDER_PORT" ] || start_placeholder
   # server.sh waits for this file, for up to 1 s, before it starts the server.
   : >"$HA_HOME/redis/watched"
@@ -171,6 +198,7 @@ watch_server() {
     while kill -0 "$main" 2>/dev/null; do sleep 10; done
   fi
   while kill -0 "$main" 2>/dev/null; do
+    due=0
     apply_users
     act_on_role
     reload_certificate
@@ -183,8 +211,7 @@ watch_server() {
       rounds=0
       sleep 10
     else
-      rounds=$((rounds + 1))
-      if [ $rounds -lt 120 ]; then sleep 1; else sleep 3; fi
+      wait_for_news
     fi
   done
   stop_placeholder

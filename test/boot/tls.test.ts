@@ -2,21 +2,19 @@
  * Tests groups with TLS. The boot scripts, Redis and Sentinel must use only TLS. They must switch to a renewed
  * certificate, even if another CA has signed it.
  */
-import { mkdir, mkdtemp, rename, symlink, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
 import { beforeAll, expect, test } from "vitest";
-import { issueLeaf, makeAuthority } from "../../certs/authority.ts";
 import { SENTINEL_PORT, TLS_FILES } from "../../model/names.ts";
 import { type ServerBinary, serverBinaries } from "../servers/install.ts";
 import { serverBinary } from "../servers/supported.ts";
+import { NAME, renew } from "./certificates.ts";
 import { GROUP, type Pod } from "./pod.ts";
 import { PASSWORD, Sandbox } from "./sandbox.ts";
 import { until } from "./wait.ts";
 
-const NAME = "cache-master.default.svc";
-const HOUR_MS = 3_600_000;
 /** After a certificate renewal the sentinels restart one by one. To save time, they restart 5 s apart, not 10 s. */
 const TURN = { REDIS_HA_TURN_S: "5" };
 
@@ -24,24 +22,6 @@ let servers: readonly ServerBinary[] = [];
 beforeAll(async () => {
   servers = await serverBinaries();
 });
-
-/**
- * Creates a new CA and certificate in a folder that all pods see. All files change at once through a symbolic link, as
- * the kubelet does it.
- */
-async function renew(sandbox: Sandbox, link: string, lifeMs = HOUR_MS): Promise<void> {
-  const authority = await makeAuthority(HOUR_MS, Date.now());
-  // The certificate allows only server authentication, like a certificate from a public CA. So the test also checks
-  // that replicas and sentinels need no client certificate.
-  const leaf = await issueLeaf(authority, [NAME], lifeMs, Date.now());
-  const folder = await mkdtemp(`${link}-`);
-  await writeFile(join(folder, TLS_FILES.certificate), leaf.cert);
-  await writeFile(join(folder, TLS_FILES.key), leaf.key);
-  await writeFile(join(folder, TLS_FILES.authority), authority.cert);
-  await symlink(folder, `${link}.new`);
-  await rename(`${link}.new`, link);
-  sandbox.tls = { folder: link, name: NAME, authority: authority.cert };
-}
 
 /** Whether the server's certificate is valid for a client that trusts only the newest CA. */
 function isTrusted(pod: Pod, port: number): Promise<boolean> {

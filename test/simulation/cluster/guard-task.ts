@@ -1,4 +1,4 @@
-/** Simulates docker/boot/guard-task, the script that the guard (guard.ts) runs. Each exported function is one task. */
+/** Simulates docker/boot/guard-task, the script that the guard (guard.ts) runs. It also has the guard's pause. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { infoFields } from "../../../handlers/observe/replies.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
@@ -22,19 +22,22 @@ export function peers(server: RedisServer, sentinel: SentinelServer | undefined)
   const ips = sentinel.master?.sentinels.map(({ ip }) => ip) ?? [];
   const quorum = sentinel.master?.settings.quorum ?? 0;
   const needed = minReplicasOf(server);
-  return { needed: ips.length >= 2 && quorum >= 2 && ips.length - quorum < needed ? needed : 0, ips };
+  const knowsEnough = ips.length >= Math.max(2, quorum, needed);
+  return { needed: knowsEnough && quorum >= 2 && ips.length - quorum < needed ? needed : 0, ips };
 }
 
 export async function isSilent(pod: Pod): Promise<boolean> {
   return (await call(pod, pod.ip, REDIS_PORT, [["PING"]])) === undefined;
 }
 
+/** Models docker/guard-server.h. The guard knows the role in advance, so the pause is its first command to a master. */
 export async function pause(pod: Pod, server: RedisServer): Promise<void> {
   for (let rounds = 0; ; await sleep(GUARD.repeatMs)) {
-    const [info] = (await call(pod, pod.ip, REDIS_PORT, [["INFO", "replication"]])) ?? [];
+    const pauses = server.isMaster ? [["CLIENT", "PAUSE", String(GUARD.pauseMs), "WRITE"]] : [];
+    const info = (await call(pod, pod.ip, REDIS_PORT, [...pauses, ["INFO", "replication"]]))?.at(-1);
     if (info === undefined) continue;
     if (infoFields(info).get("role") !== "master") return;
-    await call(pod, pod.ip, REDIS_PORT, [["CLIENT", "PAUSE", String(GUARD.pauseMs), "WRITE"]]);
+    if (pauses.length === 0) continue;
     if (rounds === 0) pod.log("the guard pauses writes");
     const lags = [...String(info).matchAll(/state=online.*lag=(\d+)/g)].map(([, lag]) => Number(lag));
     const fresh = lags.filter((lag) => lag <= 1 && rounds >= 3 + 5 * lag);

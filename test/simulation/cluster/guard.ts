@@ -27,8 +27,8 @@ interface Connection {
 const REFRESH_MS = { least: 1000, most: 30_000 };
 /** After this many failed calls of `peers()` in a row, the guard disarms: it no longer pauses an isolated master. */
 const TRIES = 3;
-/** The simulated start-up time of a task, in ms. The real guard runs each task (guard-task.ts) as a shell script. */
-const START_MS = 10;
+/** The simulated start-up time of a task, in ms. The real guard runs a shell script for each, except for the pause. */
+const START_MS = { pause: 0, report: 10, isSilent: 10 };
 
 const guards = new WeakMap<Site, Guard>();
 
@@ -80,7 +80,7 @@ export class Guard {
     const finish = (): void => {
       this.#startedAt[task] = now;
     };
-    this.#pod.proc.after(START_MS, () => void run().then(finish));
+    this.#pod.proc.after(START_MS[task], () => void run().then(finish));
   }
 
   #refreshPeers(): void {

@@ -220,7 +220,7 @@ describe("the boot scripts", () => {
     });
   });
 
-  test.each(["late", "isolated", "lost", "close", "stopped", "working", "busy", "repeat", "refreshDelay"] as const)(
+  test.each(["late", "isolated", "lost", "close", "stopped", "working", "busy", "repeat", "refreshDelay", "pause"] as const)(
     "guard.c has the limit %s",
     (name) => {
       const ticks = read("../guard.c", new RegExp(` ${name.replace(/[A-Z]/g, "_$&").toUpperCase()} = (\\d+)`));
@@ -233,7 +233,6 @@ describe("the boot scripts", () => {
   });
 
   test("the scripts have the limits of the guard", () => {
-    expect(read("guard-task", /^PAUSE_MS=(\d+)/)).toBe(GUARD.pauseMs);
     expect(read("guard-task", /^CLOSE_MS=(\d+)/)).toBe(GUARD.closeMs);
     expect(read("guard-task", /^STILL_LOST_MS=(\d+)/)).toBe(GUARD.stillLostMs);
     expect(read("lib.sh", /^HA_LOST_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.lost);

@@ -1,0 +1,67 @@
+/*
+ * Part of guard.c: `guard await SECONDS DIGEST SCRIPT SOURCE…` lets the watcher of a waiting server sleep until
+ * something changes. A source is `HOST PORT COMMAND`, or the absolute path of a file. Each is read once a second, the
+ * servers over connections that stay open. Prints a digest of all sources when it differs from DIGEST, or after SECONDS.
+ */
+#include <poll.h>
+
+/* A server that does not answer within this time counts as silent. */
+enum { ANSWER_MS = 500 };
+
+/* FNV-1a */
+static unsigned add_to_digest(unsigned digest, const char *bytes, size_t length) {
+  while (length-- > 0) digest = (digest ^ (unsigned char)*bytes++) * 16777619;
+  return digest;
+}
+
+static unsigned add_file(unsigned digest, const char *path) {
+  char bytes[TEXT];
+  int file = open(path, O_RDONLY | O_CLOEXEC);
+  for (ssize_t length; (length = read(file, bytes, sizeof bytes)) > 0;) digest = add_to_digest(digest, bytes, length);
+  close(file);
+  return digest;
+}
+
+/* Returns how much of a reply matters. The offsets in ROLE change all the time, and so does a link that is not up. */
+static size_t steady_length(const char *reply) {
+  if (strncmp(reply, "master\n", 7) == 0) return 7;
+  static const char *const NOT_UP[] = {"\nconnect\n", "\nconnecting\n", "\nhandshake\n"};
+  for (size_t i = 0; i < sizeof NOT_UP / sizeof *NOT_UP; i++)
+    if (strstr(reply, NOT_UP[i]) != NULL) return strstr(reply, NOT_UP[i]) - reply;
+  return strlen(reply);
+}
+
+static unsigned add_reply(unsigned digest, struct client *client, long deadline_ms) {
+  char kind, *reply;
+  while ((reply = next_reply(client, &kind)) == NULL) {
+    long left_ms = deadline_ms - now_ms();
+    if (client->pid == 0 || left_ms <= 0) return digest;
+    poll(&(struct pollfd){.fd = client->socket, .events = POLLIN}, 1, left_ms);
+  }
+  return add_to_digest(digest, reply, steady_length(reply));
+}
+
+static int await_change(int seconds, const char *before, char **sources, int count) {
+  struct client *clients = calloc(count, sizeof *clients);
+  if (clients == NULL) return 1;
+  for (int i = 0; i < count; i++)
+    if (sources[i][0] != '/') open_client(&clients[i], sources[i]);
+  char text[16];
+  long asked_ms = now_ms(), end_ms = asked_ms + seconds * 1000L;
+  do {
+    long left_ms = asked_ms + 1000 - now_ms();
+    if (left_ms > 0) poll(NULL, 0, left_ms);
+    asked_ms = now_ms();
+    for (int i = 0, command = 0; i < count; i++) {
+      sscanf(sources[i], "%*s %*s %n", &command);
+      if (sources[i][0] != '/') ask(&clients[i], '?', sources[i] + command);
+    }
+    unsigned digest = 2166136261;
+    for (int i = 0; i < count; i++)
+      digest = sources[i][0] == '/' ? add_file(digest, sources[i]) : add_reply(digest, &clients[i], asked_ms + ANSWER_MS);
+    sprintf(text, "%08x", digest);
+  } while (strcmp(text, before) == 0 && asked_ms < end_ms);
+  for (int i = 0; i < count; i++) close_client(&clients[i]);
+  puts(text);
+  return 0;
+}

@@ -1,0 +1,80 @@
+/*
+ * Part of guard.c: a connection to a server that stays open. The image's own redis-cli holds it, and so handles TLS and
+ * the login. The task `client` starts that program, which then reads commands from standard input.
+ */
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+
+/*
+ * redis-cli does not mark the end of a reply. So each request ends with `clear`, which redis-cli does not send to the
+ * server, but answers with this text.
+ */
+static const char END_OF_REPLY[] = "\033[H\033[2J";
+
+struct client {
+  pid_t pid; /* 0: closed */
+  int socket;
+  long opened_at;
+  char pending[8]; /* the kinds of the unanswered requests, the oldest first */
+  size_t length, taken;
+  char text[8 * TEXT];
+};
+
+/* `address` is `HOST PORT`, or NULL for the Redis of this pod. */
+static void open_client(struct client *client, char *address) {
+  int ends[2];
+  client->opened_at = tick;
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return;
+  client->pid = spawn("client", address, ends[1], true);
+  client->socket = ends[0];
+  close(ends[1]);
+  if (client->pid == 0) close(ends[0]);
+}
+
+static void close_client(struct client *client) {
+  if (client->pid == 0) return;
+  kill(client->pid, SIGKILL);
+  close(client->socket);
+  client->pid = 0;
+  client->length = client->taken = 0;
+  client->pending[0] = '\0';
+}
+
+/* Sends lines of commands, unless a request of this kind is still unanswered. Returns whether it sent them. */
+static bool ask(struct client *client, char kind, const char *commands) {
+  if (client->pid == 0 || strchr(client->pending, kind) != NULL) return false;
+  char request[2 * TEXT];
+  int length = snprintf(request, sizeof request, "%s\nclear\n", commands);
+  if (length >= (int)sizeof request || send(client->socket, request, length, MSG_NOSIGNAL | MSG_DONTWAIT) != length) {
+    close_client(client);
+    return false;
+  }
+  strcat(client->pending, (char[]){kind, '\0'});
+  return true;
+}
+
+/*
+ * Returns what redis-cli printed for the oldest request, errors included, and stores its kind. Returns NULL if that is
+ * not complete yet. Never waits. The next call overwrites the text.
+ */
+static char *next_reply(struct client *client, char *kind) {
+  if (client->pending[0] == '\0') return NULL;
+  client->length -= client->taken;
+  memmove(client->text, client->text + client->taken, client->length);
+  client->taken = 0;
+  ssize_t count = recv(client->socket, client->text + client->length, sizeof client->text - client->length, MSG_DONTWAIT);
+  if (count > 0) client->length += count;
+  char *end = memmem(client->text, client->length, END_OF_REPLY, strlen(END_OF_REPLY));
+  if (end == NULL) {
+    if (count == 0 || (count < 0 && errno != EAGAIN)) close_client(client);
+    return NULL;
+  }
+  *end = '\0';
+  client->taken = end - client->text + strlen(END_OF_REPLY);
+  *kind = client->pending[0];
+  memmove(client->pending, client->pending + 1, sizeof client->pending - 1);
+  return client->text;
+}
