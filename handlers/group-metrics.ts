@@ -2,7 +2,8 @@
  * The Prometheus metrics of each group. Each scrape computes them from the same status that the page and the command
  * line show.
  */
-import { Gauge, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "prom-client";
+import { ownRedis } from "../model/members.ts";
 import type { GroupState, GroupSummary } from "../model/status.ts";
 import type { GroupView } from "./group.ts";
 import { groupSummary } from "./status/group-summary.ts";
@@ -62,6 +63,15 @@ const GAUGES: readonly GroupGauge[] = [
     help: "When the certificate in the Secret of a group with TLS expires, as Unix time.",
     value: (_, { certificateUntil }) => (certificateUntil === undefined ? undefined : certificateUntil / 1000),
   },
+  {
+    name: "redis_ha_group_guard_armed",
+    help: "1 if the guard of the master is armed, 0 if it is not. Absent if no guard of a master reports.",
+    value: ({ master }, { facts }) => {
+      const member = facts?.members.find(({ pod }) => pod.name === master && !pod.orphan);
+      const guard = member && ownRedis(member)?.guard;
+      return guard && Number(guard.state === "armed");
+    },
+  },
 ];
 
 /** Registers the gauges. Each scrape calls `views` once. */
@@ -75,19 +85,26 @@ export function registerGroupMetrics(registry: Registry, views: () => readonly G
     // A scrape collects the gauges in the order of their registration. This gauge is the first, so it sets the values
     // of all gauges. The status of each group is then computed only once.
     collect: () => {
-      for (const gauge of [states, ...numbers.map((one) => one.gauge)]) gauge.reset();
+      for (const gauge of [states, pauses, ...numbers.map((one) => one.gauge)]) gauge.reset();
       for (const view of views()) {
         const status = groupSummary(view);
         const labels = { namespace: status.namespace, group: status.cluster };
         if (status.state !== "unknown")
           for (const state of STATES) states.set({ ...labels, state }, state === status.state ? 1 : 0);
         if (status.readAt === undefined) continue;
+        pauses.inc(labels, view.plan?.memory.guardPauses?.total ?? 0);
         for (const { gauge, value } of numbers) {
           const found = value(status, view);
           if (found !== undefined) gauge.set(labels, found);
         }
       }
     },
+  });
+  const pauses = new Counter({
+    name: "redis_ha_guard_pauses_total",
+    help: "How often a guard has paused the writes of a master that was cut off or stopped.",
+    labelNames: ["namespace", "group"],
+    registers,
   });
   const numbers = GAUGES.map(({ name, help, value }) => ({
     value,

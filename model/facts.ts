@@ -4,6 +4,7 @@
  */
 import type { BootReport } from "./boot-report.ts";
 import type { FailedCreate, Kill, Obstacle, Usage } from "./causes.ts";
+import type { GuardReport } from "./guard.ts";
 import type { GroupSettings } from "./settings.ts";
 
 export interface GroupId {
@@ -117,6 +118,8 @@ export interface RedisUp {
   readonly replicas: readonly ReplicaSeen[];
   /** undefined: the boot script did not start this server */
   readonly report: BootReport | undefined;
+  /** absent: the pod has no guard, or one that has not reported */
+  readonly guard?: GuardReport;
   /**
    * The time since the link to the master went down. It is 0 while the link is up. It is MAX_SAFE_INTEGER if the link
    * has never been up since Redis started.

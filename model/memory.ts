@@ -77,6 +77,11 @@ export interface Memory extends CausesMemory {
    * replica's link goes down, `baseline` stores the master's `fullSyncs` counter under the replica's pod UID.
    */
   readonly fullSyncCounts: { readonly master: string; readonly baseline: ReadonlyMap<string, number> } | undefined;
+  /** how many pauses of the guards this process has noticed, and the last count of each server, by pod UID */
+  readonly guardPauses?: {
+    readonly total: number;
+    readonly seen: ReadonlyMap<string, { readonly runId: string; readonly pauses: number }>;
+  };
   /** detects stuck replicas: since when each connecting replica (by pod UID) has been missing from the master's INFO */
   readonly unlistedSince?: ReadonlyMap<string, number> | undefined;
 }

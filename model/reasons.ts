@@ -71,6 +71,7 @@ export const REASON = {
   HandoverImpossible: "HandoverImpossible",
   // fence
   MasterPaused: "MasterPaused",
+  GuardPaused: "GuardPaused",
   StaleMasterFenced: "StaleMasterFenced",
   WritesLost: "WritesLost",
   // attach
@@ -159,6 +160,7 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   REASON.FailoverImpossible,
   REASON.HandoverAborted,
   REASON.HandoverImpossible,
+  REASON.GuardPaused,
   REASON.StaleMasterFenced,
   REASON.WritesLost,
   REASON.QuorumLost,

@@ -4,6 +4,7 @@
  * otherwise, times are in ms since 1970, by the clock of the handlers pod that read the facts.
  */
 import type { GroupId } from "./facts.ts";
+import type { GuardReport } from "./guard.ts";
 import type { Plan } from "./plan.ts";
 import type { Level } from "./reasons.ts";
 import type { Timeline } from "./timeline.ts";
@@ -128,7 +129,11 @@ export interface MemberStatus {
   readonly redis?: RedisStatus | Down;
   /** absent: this pod runs no sentinel */
   readonly sentinel?: SentinelStatus | Down;
+  /** absent: the pod's Redis does not answer, or its guard has not reported, as those of older versions never do */
+  readonly guard?: GuardStatus;
 }
+
+export type GuardStatus = Omit<GuardReport, "state"> & { readonly state: GuardReport["state"] | "disabled" };
 
 /**
  * A server that gives no usable answer. `state` has one of these values:

@@ -5,6 +5,7 @@ import { certificates, clocks, dns, permissions, versions } from "./checks.ts";
 import { exposure } from "./exposure-check.ts";
 import { bySeverity, type Check, type Facts, type Finding } from "./findings.ts";
 import { annotations, causes, injection, passwords, selectors, states } from "./group-checks.ts";
+import { guards } from "./guard-check.ts";
 import { installed } from "./install-check.ts";
 import { networks } from "./network-check.ts";
 import { dedicatedNamespaces, podSecurity } from "./pod-security.ts";
@@ -29,6 +30,7 @@ const CHECKS: readonly Check[] = [
   passwords,
   injection,
   networks,
+  guards,
   proxies,
   selectors,
   exposure,

@@ -45,6 +45,7 @@ function printedPod(member: MemberStatus, master: string | undefined, readAt: nu
     lagBytes: up?.lagBytes,
     keys: up?.keys,
     memory: up?.memory,
+    guard: member.guard,
     sentinel: sentinelOf(member, master),
     ready: member.inSync,
     note: notes(member, master).join(", "),

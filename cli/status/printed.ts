@@ -2,7 +2,7 @@
  * Defines the data that `redis-ha status` prints for one group, as text or as JSON. The data comes from the handlers,
  * or from Kubernetes objects alone.
  */
-import type { GroupState, MemoryStatus, Note } from "../../model/status.ts";
+import type { GroupState, GuardStatus, MemoryStatus, Note } from "../../model/status.ts";
 import type { Timeline } from "../../model/timeline.ts";
 
 /** Source of the status: the handlers, which ask every Redis and Sentinel, or the Kubernetes objects alone. */
@@ -23,6 +23,8 @@ export interface PrintedPod {
   readonly keys: number | undefined;
   /** absent: not known */
   readonly memory?: MemoryStatus | undefined;
+  /** absent: not known */
+  readonly guard?: GuardStatus | undefined;
   /** the sentinel's state, such as "ok", "tilt", "names POD", "idle" or "refused"; "" if the pod has no sentinel */
   readonly sentinel: string;
   /**

@@ -5,6 +5,7 @@ import { memoryText } from "../../model/pod-remarks.ts";
 import { listed } from "../../model/short.ts";
 import type { Timeline } from "../../model/timeline.ts";
 import { bytes, type Colors, duration, milliseconds, table } from "../terminal.ts";
+import { guardLines } from "./guard-words.ts";
 import { nextStep } from "./next-step.ts";
 import type { PrintedGroup, PrintedPod } from "./printed.ts";
 
@@ -43,7 +44,7 @@ export function renderGroup(group: PrintedGroup, colors: Colors, now: number): s
     ...sourceLines(group, colors),
     "",
     ...podLines(group.pods, colors),
-    ...(group.sentinels === undefined ? [] : ["", sentinelLine(group, colors)]),
+    ...(group.sentinels === undefined ? [] : ["", sentinelLine(group, colors), ...guardLines(group.pods)]),
     ...(group.last === undefined ? [] : ["", ...renderTimeline(group.last, colors, now)]),
     ...problemLines(group, colors),
   ];

@@ -23,6 +23,7 @@ const server = object(
   { state: name },
   { since: number, role: name, linkDownMs: number, offset: number, keys: number, lagBytes: number, names: text, memory },
 );
+const guard = object({ state: name, connected: number, peers: number, pauses: number });
 const steps = list(object({ step: text, ms: number }));
 const GROUP = Compile(
   object(
@@ -39,7 +40,7 @@ const GROUP = Compile(
       members: list(
         object(
           { pod: name, restarts: number },
-          { node: name, otherGroup: text, obstacle: name, killed: name, redis: server, sentinel: server },
+          { node: name, otherGroup: text, obstacle: name, killed: name, redis: server, sentinel: server, guard },
         ),
       ),
       changes: list(object({ kind: name, cause: text, startedAt: text, from: text, to: text, outcome: text, steps })),

@@ -2,6 +2,7 @@
 
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact, RedisFact, RedisUp, SentinelFact, ServerDown } from "../../model/facts.ts";
+import { GUARD_REPORT_PARAMETER } from "../../model/guard.ts";
 import { missedAnswer } from "../../model/members.ts";
 import { BOOT_REPORT_PARAMETER, TLS_REPLICATION } from "../../model/names.ts";
 import { sizeOf } from "../../model/size.ts";
@@ -27,7 +28,7 @@ export interface Member {
   endedSince?: number;
 }
 
-const CONFIG_NAMES = [BOOT_REPORT_PARAMETER, "min-replicas-to-write", "min-replicas-max-lag", ...SAVING];
+const CONFIG_NAMES = [BOOT_REPORT_PARAMETER, "min-replicas-to-write", "min-replicas-max-lag", ...SAVING, GUARD_REPORT_PARAMETER];
 
 /** Reads the state of the member's Redis. Returns undefined if the pod has no Redis. Never rejects. */
 export async function readRedis(member: Member, withSettings: boolean): Promise<RedisFact | undefined> {

@@ -5,6 +5,7 @@
 
 import { parseBootReport } from "../../model/boot-report.ts";
 import type { Address, Monitored, PeerSeen, RedisUp, ReplicaSeen, SentinelUp } from "../../model/facts.ts";
+import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../model/guard.ts";
 import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
 import { copyOf } from "../../model/short.ts";
 import { knownFlags } from "./sentinel-flags.ts";
@@ -175,9 +176,10 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
   if (role === undefined) return undefined;
   const parameters = flatFields(config);
   const report = bootReport(parameters.get(BOOT_REPORT_PARAMETER) ?? "");
+  const guard = parseGuardReport(parameters.get(GUARD_REPORT_PARAMETER) ?? "");
   const unsaved = cannotSave(fields, parameters);
   const saves = (parameters.get("save") ?? "") !== "" || fields.get("aof_enabled") === "1";
-  for (const name of [BOOT_REPORT_PARAMETER, ...SAVING]) parameters.delete(name);
+  for (const name of [BOOT_REPORT_PARAMETER, GUARD_REPORT_PARAMETER, ...SAVING]) parameters.delete(name);
   const isMaster = role === "master";
   const host = fields.get("master_host");
   const secondOffset = number(fields.get("second_repl_offset"));
@@ -204,6 +206,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     runId: keptId(fields.get("run_id")),
     replicas: replicasOf(fields),
     report,
+    ...(guard === undefined ? {} : { guard }),
     linkDownMs: isMaster || linkUp ? 0 : downFor(fields.get("master_link_down_since_seconds")),
   };
 }

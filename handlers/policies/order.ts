@@ -11,6 +11,7 @@ import { endpoints } from "./endpoints.ts";
 import { failedCopies } from "./failed-copies.ts";
 import { failover } from "./failover.ts";
 import { fence } from "./fence.ts";
+import { guardPauses } from "./guard-pauses.ts";
 import { handover } from "./handover.ts";
 import { inherit } from "./inherit.ts";
 import { invalidReplies } from "./invalid-replies.ts";
@@ -172,6 +173,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
     everyRound: true,
   },
   { policy: unreachedMaster, does: "reports sentinels that do not reach the running master", everyRound: true },
+  { policy: guardPauses, does: "reports each pause of writes by a guard", everyRound: true },
   { policy: kills, does: "reports servers that were killed, and evicted pods", everyRound: true },
   { policy: limits, does: "warns of a limit of memory, connections or buffers", everyRound: true },
   { policy: stalls, does: "reports what has made no progress for a minute, unless a policy above says why", everyRound: true },

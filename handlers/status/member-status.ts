@@ -1,6 +1,7 @@
 /** Computes the status of one pod of a group. The functions have no side effects. */
 import type { Usage } from "../../model/causes.ts";
 import type { Address, GroupFacts, MemberFact, RedisDown, ServerDown } from "../../model/facts.ts";
+import { hasGuard } from "../../model/guard.ts";
 import { addressOf, memberAt, ownRedis, sameAddress } from "../../model/members.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
 import { kubeletStatus } from "../../model/pod-remarks.ts";
@@ -42,7 +43,15 @@ export function memberStatus(member: MemberFact, facts: GroupFacts, found: Found
     ...kubeletStatus(pod),
     ...(pod.hasRedis ? { redis: redisStatus(member, facts, found) } : {}),
     ...(pod.hasSentinel ? { sentinel: sentinelStatus(member, facts) } : {}),
+    ...guardOf(member),
   };
+}
+
+function guardOf(member: MemberFact): Pick<MemberStatus, "guard"> {
+  const guard = ownRedis(member)?.guard;
+  if (guard !== undefined) return { guard };
+  const isDisabled = member.pod.hasRedis && !hasGuard(member.pod.settings);
+  return isDisabled ? { guard: { state: "disabled", connected: 0, peers: 0, pauses: 0 } } : {};
 }
 
 function redisStatus(member: MemberFact, facts: GroupFacts, found: FoundMaster): RedisStatus | Down {
