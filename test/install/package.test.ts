@@ -1,5 +1,5 @@
 /** Installs the npm package outside the checkout, and follows what its program prints up to a survived failover. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { env } from "node:process";
@@ -46,7 +46,7 @@ function expectBuildContext(folder) {
   const copies = [...readFileSync(join(folder, "docker/Dockerfile"), "utf8").matchAll(/^COPY (?!--from)(.+) \S+$/gm)];
   const sources = copies.flatMap(([, list]) => list.split(" "));
   expect(sources).toContain("dist/redis-ha.cjs");
-  expect(readdirSync(folder, { recursive: true })).toEqual(expect.arrayContaining([...sources, ".dockerignore"]));
+  expect([...sources, ".dockerignore"].filter((source) => globSync(source, { cwd: folder }).length === 0)).toEqual([]);
   const scriptsIn = (context) => readdirSync(join(context, "docker/boot"), { recursive: true }).sort();
   expect(scriptsIn(folder)).toEqual(scriptsIn(PROJECT));
 }
