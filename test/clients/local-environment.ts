@@ -13,7 +13,7 @@ import { messageOf, waitUntil } from "../e2e/lib/wait.ts";
 import { serverBinaries } from "../servers/install.ts";
 import { type Environment, writersIn } from "./environment.ts";
 
-const PASSWORD = "local";
+export const PASSWORD = "local";
 const DETECT_MS = 100;
 const PROMOTED_AFTER_MS = 5000;
 const SILENT_MS = 12_000;
@@ -21,7 +21,7 @@ const PAUSE_MS = 60;
 const LOCAL = "127.0.0.1";
 
 /** A TCP relay. As with a Service, a change of the target affects only new connections. */
-class Relay {
+export class Relay {
   readonly #pairs = new Set<{ client: Socket; server: Socket; port: number }>();
   readonly #server: Server;
   target: number;
@@ -83,7 +83,7 @@ class Relay {
   }
 }
 
-class LocalServer {
+export class LocalServer {
   readonly port: number;
   readonly #folder = mkdtempSync(join(tmpdir(), "redis-ha-clients-"));
   readonly #binary: string;
@@ -229,7 +229,7 @@ export async function openLocal(): Promise<Environment> {
   };
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, LOCAL, resolve));
   const address = server.address();
