@@ -7,6 +7,7 @@ import type { Address, GroupFacts, MemberFact, Monitored, PeerSeen, PodFact, Sen
 import {
   livingMajority,
   monitoring,
+  nameOf,
   redisUp,
   sameAddress,
   sentinelElecting,
@@ -147,7 +148,9 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
         actions.push({ kind: "set-sentinel", member, settings, periods, ...(remove.length === 0 ? {} : { remove }) });
     }
   }
-  return { actions };
+  if (heldBack.length === 0) return { actions };
+  const message = `some sentinels cannot reach the master ${nameOf(found.member)}. The sentinel of ${listed(heldBack.map(nameOf))} gets no vote until its pod replicates from that master. Check the network between the pods`;
+  return { actions, notices: [{ reason: REASON.WaitingForPods, message }] };
 };
 
 /** Makes new and outdated sentinels watch the lost master, so that they can vote in its failover. */

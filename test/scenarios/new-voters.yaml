@@ -45,6 +45,8 @@ a new sentinel does not watch a master that it could outvote until its pod has r
       sentinels: { a: a 7, c: a 7 unanswered=8s, d: idle }
       service: { selects: a, record: a epoch 7 }
       plan: []
+      says: [WaitingForPods]
+      because: ["The sentinel of d (10.0.0.4) gets no vote"]
     - at: 1s
       redis: { d: replica a 1000 }
       plan: ["monitor at d: a quorum 2"]
