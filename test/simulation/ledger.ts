@@ -187,23 +187,29 @@ export class Ledger {
     return isKnown && !this.troubles.affects(server, at);
   }
 
-  /** Returns the number of all lost writes (`lost`), and a description of each avoidable loss (`wrong`). */
-  judge(acknowledged: ReadonlyMap<string, number>, final: Entry): { lost: number; wrong: string[] } {
+  /**
+   * Returns the number of all lost writes (`lost`), and a description of each avoidable loss (`wrong`). `passedOver`
+   * counts the lost writes that another running server than their master had at the promotion.
+   */
+  judge(acknowledged: ReadonlyMap<string, number>, final: Entry): { lost: number; passedOver: number; wrong: string[] } {
     const present = writesOf(final);
     const line = new Set<Entry>();
     for (let at: Entry | undefined = final; at !== undefined; at = at.before) line.add(at);
     const wrong: string[] = [];
-    let lost = 0;
+    let [lost, passedOver] = [0, 0];
     for (const [write, at] of acknowledged) {
       if (present.has(write)) continue;
       lost += 1;
       const accepted = this.#accepted.get(write);
       if (accepted === undefined) throw new Error(`no server has acknowledged ${write}`);
-      const why = this.#whyWrong(accepted, line);
+      const promotion = this.#discardedBy(accepted.entry, line);
+      if (promotion?.others.some(({ server, head }) => server.disk !== accepted.server.disk && has(head, accepted.entry)))
+        passedOver += 1;
+      const why = this.#whyWrong(accepted, promotion);
       if (why !== undefined)
         wrong.push(`${write}, acknowledged by ${accepted.server.name} at ${(at / 1000).toFixed(3)} s, is gone: ${why}`);
     }
-    return { lost, wrong };
+    return { lost, passedOver, wrong };
   }
 
   /**
@@ -223,15 +229,18 @@ export class Ledger {
     return [...this.#accepted.values()].find((write) => write.server === server && write.at >= at);
   }
 
-  #whyWrong(accepted: AcceptedWrite, line: ReadonlySet<Entry>): string | undefined {
-    const { server, entry, at } = accepted;
+  #discardedBy(entry: Entry, line: ReadonlySet<Entry>): RecordedPromotion | undefined {
     // Find the promotion that discarded this write. The history of the write (`own`) and the history of the final data
     // (`line`) diverge after the entry `common`. Take the first promotion in `line` after that entry.
     let common: Entry | undefined = entry;
     const own = new Set<Entry>();
     for (let one: Entry | undefined = entry; one !== undefined; one = one.before) own.add(one);
     while (common !== undefined && !line.has(common)) common = common.before;
-    const promotion = this.#promotions.find((one) => line.has(one.entry) && !own.has(one.entry) && has(one.entry, common));
+    return this.#promotions.find((one) => line.has(one.entry) && !own.has(one.entry) && has(one.entry, common));
+  }
+
+  #whyWrong(accepted: AcceptedWrite, promotion: RecordedPromotion | undefined): string | undefined {
+    const { server, entry, at } = accepted;
     if (promotion !== undefined && this.#isFalselyElected(promotion)) return undefined;
     const until = promotion === undefined ? Number.POSITIVE_INFINITY : this.#replacedAt(server, promotion);
     const trouble = this.troubles.of(server).find((one) => this.#excuses(one, accepted, until));

@@ -24,6 +24,8 @@ export interface Verdict {
   readonly convergedMs: number;
   readonly acknowledged: number;
   readonly lost: number;
+  /** the lost writes that a replica had when another server was promoted */
+  readonly passedOver: number;
   readonly halted: string;
 }
 
@@ -113,7 +115,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   let convergedMs = 0;
   const bug = (): string | undefined => world.crashes[0] ?? group.handlers.find(({ bugs }) => bugs.length > 0)?.bugs[0];
   const bad = (): boolean => watch.broken !== undefined || laws.breach !== undefined || bug() !== undefined;
-  const verdict = (broken: string, why: string, lost = 0): Verdict => {
+  const verdict = (broken: string, why: string, lost = 0, passedOver = 0): Verdict => {
     if (broken !== "") world.log("VERDICT", `${broken}: ${why}`);
     const acknowledged = group.writers.reduce((sum, writer) => sum + writer.acknowledged.size, 0);
     const halted = group.halted ?? "";
@@ -128,6 +130,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
       convergedMs,
       acknowledged,
       lost,
+      passedOver,
       halted,
     };
   };
@@ -177,9 +180,9 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   const master = group.running.find(({ isMaster }) => isMaster);
   if (master === undefined) return verdict("INV3", "no master");
   const all = new Map(group.writers.flatMap(({ acknowledged }) => [...acknowledged]));
-  const { lost, wrong } = group.ledger.judge(all, master.head);
+  const { lost, passedOver, wrong } = group.ledger.judge(all, master.head);
   world.log("GROUP", `is well again; ${all.size} writes acknowledged, ${lost} lost`);
   return wrong.length > 0
-    ? verdict("INV2", `${wrong.length} of ${lost} lost writes need not have been: ${wrong[0]}`, lost)
-    : verdict("", "", lost);
+    ? verdict("INV2", `${wrong.length} of ${lost} lost writes need not have been: ${wrong[0]}`, lost, passedOver)
+    : verdict("", "", lost, passedOver);
 }
