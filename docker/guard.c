@@ -26,6 +26,7 @@ enum { REFRESH_MIN = 10, REFRESH_MAX = 300, REFRESH_DELAY = 5 };
 enum { PAUSE = 10, CHECK = 10, RARE_CHECK = 50 };
 
 /* Each part uses the parts before it. */
+#include "guard-remove.h"
 #include "guard-tasks.h"
 #include "guard-client.h"
 #include "guard-server.h"
@@ -313,8 +314,10 @@ int main(int count, char **words) {
     script = words[4];
     return await_change(atoi(words[2]), words[3], words + 5, count - 5);
   }
+  if (count > 2 && strcmp(words[1], "remove-abandoned") == 0) return remove_abandoned(words + 2);
   if (count != 5) {
-    fputs("usage: guard SERVER_PID POD_IP PORT SCRIPT | timeout SECONDS COMMAND... | await SECONDS DIGEST SCRIPT SOURCE...\n",
+    fputs("usage: guard SERVER_PID POD_IP PORT SCRIPT | timeout SECONDS COMMAND... | await SECONDS DIGEST SCRIPT SOURCE..."
+          " | remove-abandoned FILE...\n",
           stderr);
     return 2;
   }

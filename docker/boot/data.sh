@@ -205,10 +205,29 @@ snapshot_to_aof() {
   } || die "refused: cannot make an append-only file from $rdb in $aof_dir as user $(id -u): is the disk full?"
 }
 
+# remove_temporary_files: removes what an interrupted save, copy or rewrite has left. The server never loads or removes
+# these files, and each is as large as the data. Another server may use the same folder, so the guard checks each file.
+remove_temporary_files() {
+  set --
+  for name in "$dir"/temp-* "$aof_dir/temp-$aof.incr" "$aof_dir/temp-$aof.manifest"; do
+    [ -f "$name" ] && [ "$name" != "$rdb" ] && [ "$name" != "$dir/$aof" ] || continue
+    case $name in
+    "$aof_dir"/temp-"$aof".* | "$dir/temp-redis-ha.aof") ;;
+    # The numbers are a process ID, and before it the time at which a copy began.
+    *) line "${name##*/}" | grep -Eqx 'temp-([0-9]+[.])?[0-9]{1,7}[.]rdb|temp-rewriteaof-(bg-)?[0-9]+[.]aof' || continue ;;
+    esac
+    set -- "$@" "$name"
+  done
+  [ $# -gt 0 ] || return 0
+  "$HA_BIN/guard" remove-abandoned "$@" | while IFS= read -r name; do log "removed $name, which an interrupted save or copy had left"; done
+}
+
 # check_data_folder: checks that the server can read its files and write to the data folder. Without write access the
 # server cannot save. With `repl-diskless-load disabled`, the default, it also cannot copy the data of a master. The
 # server itself would report the problem only at its first write.
 check_data_folder() {
+  # First, because these files can fill the disk.
+  remove_temporary_files
   for name in "$rdb" "$dir/$aof" "$aof_dir" "$aof_dir/$aof.manifest"; do
     [ ! -e "$name" ] || [ -r "$name" ] ||
       die "refused: user $(id -u) cannot read $name. Change the owner of the files, or set fsGroup in the pod's securityContext to a group of that user"
@@ -267,4 +286,5 @@ use_spare_folder() {
   line "dir $(quote "$spare")" >>"$draft"
   user_settings=$(settings "$draft")
   data_files
+  remove_temporary_files
 }
