@@ -119,6 +119,9 @@ export const handover: Policy = (context): Step => {
   if (typeof candidates === "string") return impossible(context, candidates, asked !== undefined);
   const fit = masterMayStay ? candidates.filter(({ member, redis }) => !member.pod.nodeGoing && !redis.cannotSave) : candidates;
   if (fit.length === 0) {
+    // A group that is scaled to zero or deleted needs no successor.
+    const isEnding = facts.outsiders.length === 0 && redisMembers(facts).every(({ pod }) => pod.terminating);
+    if (isEnding && asked === undefined) return { actions: [], state: "handover" };
     return masterMayStay
       ? NOTHING
       : impossible(context, `${why}, but no replica that may take over is in sync with the master`, asked !== undefined);

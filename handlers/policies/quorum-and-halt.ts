@@ -3,7 +3,7 @@
  * the group has a confirmed master again.
  */
 import type { GroupFacts } from "../../model/facts.ts";
-import { majority, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
+import { majority, missedAnswer, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { ROLL_OUT, SENTINELS } from "../../model/timing.ts";
 import type { Policy, Step } from "./policy.ts";
@@ -19,8 +19,7 @@ export const quorumAndHalt: Policy = ({ facts, found, memory }): Step => {
   const isShort = sentinelCount > 0 && answering < needed && recorded && facts.at - memory.firstSeenAt > SENTINELS.startMs;
   const quorumShortSince = isShort ? (memory.quorumShortSince ?? facts.at) : undefined;
   // While a group is scaled or rolled out, sentinels start and end. That is no loss, unless it lasts.
-  const isChanging =
-    answering + startingOrEnding(facts) >= needed && facts.at - (quorumShortSince ?? facts.at) < ROLL_OUT.replacedMs;
+  const isChanging = answering + excused(facts) >= needed && facts.at - (quorumShortSince ?? facts.at) < ROLL_OUT.replacedMs;
   const quorumLost = isShort && (memory.quorumLost || !isChanging);
   const restored = memory.quorumLost && recorded && answering >= needed && sentinelCount > 0;
   const complete = redisUp(facts).length === redisMembers(facts).length;
@@ -47,12 +46,12 @@ export const quorumAndHalt: Policy = ({ facts, found, memory }): Step => {
   };
 };
 
-/** Counts the sentinels that do not answer, and whose pod is new or is being deleted. */
-function startingOrEnding(facts: GroupFacts): number {
+/** Counts the sentinels that do not answer, and whose pod is new or is being deleted, or that have missed one answer. */
+function excused(facts: GroupFacts): number {
   const answering = new Set(sentinelsUp(facts).map(({ member }) => member));
   return sentinelMembers(facts).filter((member) => {
     const { terminating, createdAt, kill } = member.pod;
     const isNew = facts.wallTime - createdAt < ROLL_OUT.settledMs && kill === undefined;
-    return !answering.has(member) && (terminating || isNew);
+    return !answering.has(member) && (terminating || isNew || missedAnswer(member.sentinel));
   }).length;
 }

@@ -130,9 +130,12 @@ function causeOf(facts: GroupFacts, member: MemberFact, progress: Progress | und
   const obstacle = obstacleOf(member);
   if (obstacle !== undefined) {
     const event = VAGUE.has(obstacle.reason) ? facts.podEvents?.get(pod.uid) : undefined;
-    const all = typeof event === "object" ? { ...obstacle, message: `${obstacle.message} ${wordsOf(event)}`.trim() } : obstacle;
+    // Before any container is created, the Event concerns the whole pod.
+    const { container, reason } = obstacle;
+    const hasRun = container !== undefined && (reason === "ContainersNotReady" || reason === "CrashLoopBackOff");
+    const all = typeof event === "object" ? { ...event, ...(hasRun ? { container } : {}) } : obstacle;
     return {
-      kind: all.reason.replace("ErrImagePull", "ImagePullBackOff"),
+      kind: reason.replace("ErrImagePull", "ImagePullBackOff"),
       words: wordsOf(all),
       help: helpFor(all, pod, namespace),
     };

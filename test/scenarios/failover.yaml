@@ -192,7 +192,7 @@ the wait for a silent replica begins when a majority of the sentinels answers:
       redis: { a: refused, b: unknown followed=a for=8s, c: replica a 990 down=8s }
       sentinels: { b: a 7, c: a 7 }
       plan: []
-      says: [WaitingForReplica, QuorumRestored]
+      says: [WaitingForReplica]
     - at: 8100ms
       redis: { b: replica a 1000 down=8s }
       plan: ["promote b c for failover after a: votes 2 epoch 8 others c told b c"]

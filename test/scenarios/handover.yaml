@@ -210,7 +210,7 @@ too few sentinels for a majority:
   rounds:
     - redis: { a: master 1000, b: replica a 1000, c: replica a 990 }
       pods: { a: terminating }
-      sentinels: { a: a 7, b: timeout, c: timeout }
+      sentinels: { a: a 7, b: timeout for=5s, c: timeout for=5s }
       service: { selects: a, record: a epoch 7 }
       plan: []
       says: [HandoverImpossible, QuorumLost]

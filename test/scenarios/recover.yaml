@@ -379,7 +379,7 @@ with a minority of the sentinels the group waits:
   rounds:
     - redis: { a: replica none 5000, b: "-", c: "-" }
       pods: { b: no-ip, c: no-ip }
-      sentinels: { a: idle, b: timeout, c: timeout }
+      sentinels: { a: idle, b: timeout for=5s, c: timeout for=5s }
       service: { selects: a, record: a epoch 7 }
       plan: []
       says: [WaitingForPods, QuorumLost]

@@ -197,7 +197,7 @@ a lost majority of the sentinels is reported:
   about: no master could be elected
   rounds:
     - redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }
-      sentinels: { a: a 7, b: refused, c: timeout }
+      sentinels: { a: a 7, b: refused, c: timeout for=5s }
       service: { selects: a, record: a epoch 7 }
       plan: []
       says: [QuorumLost]

@@ -214,6 +214,13 @@ describe("the sentinels", () => {
   });
 });
 
+test("one missed answer of the sentinels, and a group that is scaled to zero, raise no Warning", () => {
+  expect(warningsOf({ sentinels: { b: "timeout", c: "timeout" } })).toEqual([[]]);
+  expect(
+    warningsOf({ pods: { a: "terminating", b: "terminating", c: "terminating" }, redis: { b: "refused", c: "refused" } }),
+  ).toEqual([[]]);
+});
+
 test("status, doctor and the page show the Warning and the memory", () => {
   const [{ facts, plan } = {}] = play({ status: killed("OOMKilled", 137), info: { a: { used_memory: 12 * MIB } } });
   const status = groupStatus({ group: { namespace: "shop", cluster: "cache" }, facts, plan, timelines: [] });
