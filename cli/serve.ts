@@ -11,6 +11,7 @@ import { type Handlers, startHandlers } from "../handlers/manager.ts";
 import { withSecretRights } from "../handlers/owned/secret-rights.ts";
 import { connectKube, type Kube } from "../kube/client.ts";
 import { createEventRecorder } from "../kube/events.ts";
+import { PATH } from "../kube/paths.ts";
 import { handlersAccount } from "../model/names.ts";
 import { createNews } from "../page/server/news.ts";
 import type { ServingPod } from "../page/wire.ts";
@@ -120,6 +121,9 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
   };
 }
 
+/** Shorter than the `timeoutSeconds` of the webhook for scaling, so that the user gets its warning. */
+const READ_WORKLOAD_MS = 2500;
+
 interface RunningWebhook {
   keeper: CertificateKeeper;
   webhook: Webhook;
@@ -154,6 +158,10 @@ async function serveWebhook({ flags, kube, reporter, log, metrics }: WebhookPart
     ...clientCa,
     ...(flags.clientNames === undefined ? {} : { clientNames: flags.clientNames }),
     config: injectConfig(VERSION, flags),
+    readWorkload: (resource, inNamespace, name) =>
+      kube.get(resource === "deployments" ? PATH.deployments(inNamespace, name) : PATH.statefulSets(inNamespace, name), {
+        timeoutMs: READ_WORKLOAD_MS,
+      }),
     logger: log,
     metrics: registerWebhookMetrics(metrics.registry),
   });

@@ -405,6 +405,36 @@ subjects:
     name: redis-ha-webhook
     namespace: redis-ha-system
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: redis-ha-scale
+  labels:
+    app.kubernetes.io/name: redis-ha
+rules:
+  - apiGroups:
+      - apps
+    resources:
+      - deployments
+      - statefulsets
+    verbs:
+      - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: redis-ha-scale
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: redis-ha-scale
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha-webhook
+    namespace: redis-ha-system
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -877,6 +907,46 @@ webhooks:
     reinvocationPolicy: IfNeeded
     sideEffects: None
     timeoutSeconds: 2
+  - name: scale.redis-ha.io
+    admissionReviewVersions:
+      - v1
+    clientConfig:
+      service:
+        name: redis-ha-webhook
+        namespace: redis-ha-system
+        port: 443
+        path: /mutate/scale
+    rules:
+      - apiGroups:
+          - apps
+        apiVersions:
+          - v1
+        resources:
+          - deployments/scale
+          - statefulsets/scale
+        operations:
+          - UPDATE
+        scope: Namespaced
+    matchConditions:
+      - name: changes-the-number
+        expression: object.?spec.?replicas.orValue(0) != oldObject.?spec.?replicas.orValue(0)
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values:
+            - kube-system
+            - kube-node-lease
+            - redis-ha-system
+        - key: redis-ha.io/injection
+          operator: NotIn
+          values:
+            - disabled
+    failurePolicy: Ignore
+    matchPolicy: Equivalent
+    reinvocationPolicy: Never
+    sideEffects: None
+    timeoutSeconds: 3
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -1199,7 +1269,7 @@ spec:
     - expression: request.resource.resource != 'secrets' || object.metadata.name.matches('-redis-ha(-key|-system)?$')
       reason: Forbidden
       message: The handlers of redis-ha can write only the Secrets of groups.
-    - expression: request.resource.resource != 'services' || oldObject == null || [oldObject.metadata.?labels.orValue({}), oldObject.metadata.?annotations.orValue({}), oldObject.spec.?selector.orValue({})] .exists(keys, 'redis-ha.io/cluster' in keys || 'redis-ha.io/master' in keys) || oldObject.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' || object.spec == oldObject.spec && object.metadata == oldObject.metadata
+    - expression: request.resource.resource != 'services' || oldObject == null || [oldObject.metadata.?labels.orValue({}), oldObject.metadata.?annotations.orValue({}), oldObject.spec.?selector.orValue({})] .exists(keys, 'redis-ha.io/cluster' in keys || 'redis-ha.io/master' in keys) || oldObject.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' || object.spec == oldObject.spec && object.metadata == oldObject.metadata || object.spec == oldObject.spec && (variables.original != '' || variables.changedAnnotations + variables.changedLabels == []) && authorizer.group('').resource('services').check('patch').allowed()
       reason: Forbidden
       message: The handlers of redis-ha can change only Services that name a group.
     - expression: "request.resource.resource in ['services', 'secrets', 'pods'] || (oldObject == null ? object : oldObject).metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha'"

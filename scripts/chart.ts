@@ -9,7 +9,7 @@ import { asYaml } from "../cli/install/manifests.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "../cli/install/namespace-rules.ts";
 import { separateAccount } from "../cli/install/separate-account.ts";
 import { WEBHOOK_PORT } from "../cli/serve-command.ts";
-import { HANDLERS_FOR, handlersAccount, SYSTEM_NAMESPACE } from "../model/names.ts";
+import { GROUPS_ROLE, HANDLERS_FOR, handlersAccount, SCALE_ROLE, SYSTEM_NAMESPACE } from "../model/names.ts";
 import { AKS_TERMS, FIND_AKS_TERMS, NETWORK_CHANGES, NETWORK_VARIABLES } from "./chart-managed.ts";
 import { refusalYaml } from "./components.ts";
 import { baseFiles } from "./manifests.ts";
@@ -82,25 +82,37 @@ function changesOfDeployment(flag: string): Change[] {
   ];
 }
 
-const CHOSEN_BINDINGS = `{{- range .Values.onlyNamespaces }}
+const chosenBindings = (name: string, role: string, account: string): string => `{{- range .Values.onlyNamespaces }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: redis-ha
+  name: ${name}
   namespace: {{ . | quote }}
   labels:
     app.kubernetes.io/name: redis-ha
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
-  name: redis-ha-groups
+  name: ${role}
 subjects:
   - kind: ServiceAccount
-    name: redis-ha
+    name: ${account}
     namespace: {{ $.Release.Namespace }}
 {{- end }}
 `;
+
+/** With `onlyNamespaces`, replaces the ClusterRoleBinding at the end of a file with a RoleBinding in each namespace. */
+const boundInChosen = (name: string, role: string, account: string): Change[] => [
+  [
+    "---\napiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\n",
+    '{{- if and (ne (toString .Values.allNamespaces) "false") (not .Values.onlyNamespaces) }}\n---\napiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\n',
+  ],
+  [
+    "    namespace: {{ .Release.Namespace }}\n",
+    `    namespace: {{ .Release.Namespace }}\n{{- end }}\n${chosenBindings(name, role, account)}`,
+  ],
+];
 
 /** The Helm conditions that switch on CHOSEN_RULE and POD_SECURITY_RULE. */
 const IF_CHOSEN = '{{- if or .Values.onlyNamespaces (eq (toString .Values.allNamespaces) "false") }}';
@@ -115,13 +127,8 @@ const CHANGES: Readonly<Record<string, readonly Change[]>> = {
   "secret-rights.yaml": [
     [SECRET_RULES, `{{- if .Values.onlyNamedSecrets }}\nrules: []\n{{- else }}\n${SECRET_RULES}{{- end }}\n`],
   ],
-  "group-rights.yaml": [
-    [
-      "---\napiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\n",
-      '{{- if and (ne (toString .Values.allNamespaces) "false") (not .Values.onlyNamespaces) }}\n---\napiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\n',
-    ],
-    ["    namespace: {{ .Release.Namespace }}\n", `    namespace: {{ .Release.Namespace }}\n{{- end }}\n${CHOSEN_BINDINGS}`],
-  ],
+  "group-rights.yaml": boundInChosen("redis-ha", GROUPS_ROLE, "redis-ha"),
+  "scale-rights.yaml": boundInChosen(SCALE_ROLE, SCALE_ROLE, "redis-ha-webhook"),
   "webhook.yaml": [
     [
       "    namespaceSelector:\n",

@@ -3,9 +3,10 @@ import { MAX_NAME_LENGTH } from "../model/names.ts";
 import { type InjectResult, injectPod } from "./inject/pod.ts";
 import type { InjectContext } from "./inject/view.ts";
 import { injectWorkload } from "./inject/workload.ts";
-import { asObject, asString, at } from "./json.ts";
+import { asObject, asString, at, type JsonObject } from "./json.ts";
 import { keepSelector } from "./keep-selector.ts";
 import type { ReviewRequest, Verdict } from "./review.ts";
+import { checkScale, scaledResource } from "./scale.ts";
 import { sizeProblem } from "./size-limits.ts";
 
 export type Outcome = "injected" | "selector-kept" | "unchanged" | "skipped" | "denied";
@@ -16,9 +17,12 @@ export interface Admission extends Verdict {
   readonly subject: string;
 }
 
-export function admit(request: ReviewRequest, context: Omit<InjectContext, "namespace">): Admission {
+/** @param scaled for a request to the subresource `scale`: the stored workload, if it could be read */
+export function admit(request: ReviewRequest, context: Omit<InjectContext, "namespace">, scaled?: JsonObject): Admission {
   const subject = subjectOf(request);
-  const result = decide(request, { ...context, namespace: request.namespace ?? "" });
+  const inNamespace = { ...context, namespace: request.namespace ?? "" };
+  const result =
+    scaledResource(request) === undefined ? decide(request, inNamespace) : checkScale(request.object, scaled, inNamespace);
   if (result === undefined) return { ...nothing("other-request"), subject };
   if ("problem" in result) {
     return {

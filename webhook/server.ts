@@ -1,4 +1,4 @@
-/** The HTTPS server for the admission requests of the API server. It answers without calling any other server. */
+/** The HTTPS server for the admission requests of the API server. Only a scaling makes it call another server. */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { IncomingMessage } from "node:http";
@@ -15,8 +15,10 @@ import type { InjectConfig } from "./config.ts";
 import { limitConnections } from "./connections.ts";
 import { gateRequests } from "./gate.ts";
 import { handshakesInTurns } from "./handshakes.ts";
+import { asObject, type JsonObject } from "./json.ts";
 import type { WebhookMetrics } from "./metrics.ts";
 import { answer, parseReview, shortWarnings } from "./review.ts";
+import { type ScaledResource, scaledResource } from "./scale.ts";
 
 export interface CertificatePair {
   /** PEM, the server's certificate first */
@@ -35,6 +37,8 @@ export interface WebhookOptions {
   readonly config: InjectConfig;
   readonly logger: pino.Logger;
   readonly metrics: WebhookMetrics;
+  /** reads the workload of a request to the subresource `scale`; without it, such a request is not checked */
+  readonly readWorkload?: (resource: ScaledResource, namespace: string, name: string) => Promise<unknown>;
   /** for tests; default Math.random */
   readonly random?: () => number;
   /** for tests; default Date.now */
@@ -112,6 +116,7 @@ export function createWebhook(options: WebhookOptions): Webhook {
   app.post("/mutate/pods", review);
   app.post("/mutate/workloads", review);
   app.post("/mutate/services", review);
+  app.post("/mutate/scale", async (request, reply) => handle(options, request, reply, await scaledWorkload(options, request)));
 
   // During shutdown, close each connection after its response. Otherwise app.close() would wait for the connection.
   // Fastify sets this header itself, but only for requests that begin after app.close().
@@ -156,7 +161,30 @@ function limitTime(request: IncomingMessage): void {
   request.once("close", () => clearTimeout(timer));
 }
 
-function handle({ config, logger, metrics, random, now }: WebhookOptions, request: FastifyRequest, reply: FastifyReply): unknown {
+/** Reads the workload that a request scales. Returns undefined if that fails, or if the request scales nothing. */
+async function scaledWorkload(
+  { readWorkload, logger }: WebhookOptions,
+  { body }: FastifyRequest,
+): Promise<JsonObject | undefined> {
+  const review = parseReview(body);
+  if ("problem" in review) return undefined;
+  const { namespace, name } = review;
+  const resource = scaledResource(review);
+  if (resource === undefined || !namespace || !name) return undefined;
+  try {
+    return asObject(await readWorkload?.(resource, namespace, name));
+  } catch (error) {
+    logger.warn({ err: error, namespace, name }, "a workload could not be read, so its scaling is not checked");
+    return undefined;
+  }
+}
+
+function handle(
+  { config, logger, metrics, random, now }: WebhookOptions,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  scaled?: JsonObject,
+): unknown {
   const started = process.hrtime.bigint();
   const review = parseReview(request.body);
   if ("problem" in review) {
@@ -164,7 +192,7 @@ function handle({ config, logger, metrics, random, now }: WebhookOptions, reques
     logger.info({ problem: review.problem }, "request refused");
     return reply.code(400).send({ error: review.problem });
   }
-  const admission = admit(review, { config, random: random ?? Math.random, now: now ?? Date.now });
+  const admission = admit(review, { config, random: random ?? Math.random, now: now ?? Date.now }, scaled);
   const { outcome, subject, denied, operations } = admission;
   const warnings = shortWarnings(admission.warnings);
   const kind = KINDS.includes(review.kind.kind) ? review.kind.kind : "other";
@@ -180,7 +208,7 @@ function handle({ config, logger, metrics, random, now }: WebhookOptions, reques
 }
 
 /** The values of the metrics' label `kind`. Other kinds count as `other`, so that a caller cannot create new series. */
-const KINDS = ["Pod", "Deployment", "StatefulSet", "Service"];
+const KINDS = ["Pod", "Deployment", "StatefulSet", "Service", "Scale"];
 
 /**
  * Throws if certificate and key do not match. Node itself accepts an empty pair without an error, and then fails every

@@ -98,7 +98,7 @@ function shape({ name, redis, sentinels }: GroupPods): Finding[] {
 }
 
 /**
- * Finds pods that share a PersistentVolumeClaim. The webhook refuses such workloads, but `kubectl scale` bypasses it.
+ * Finds pods that share a PersistentVolumeClaim. The webhook refuses such workloads, but not while it is down.
  */
 function sharedClaim({ name, redis }: GroupPods): Finding[] {
   const hasOwnFolder = ({ spec }: Pod): boolean =>

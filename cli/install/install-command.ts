@@ -12,7 +12,7 @@ import { colorsFor, print, progress } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { keepForbidden } from "./keep-forbidden.ts";
-import { asYaml, CLUSTER_WIDE_BINDING, type InstallOptions, manifests, objectsOf, pathOf } from "./manifests.ts";
+import { asYaml, CLUSTER_WIDE_BINDING, type InstallOptions, manifests, objectsOf, pathOf, SCALE_BINDING } from "./manifests.ts";
 import { hasOnlyNamedSecrets } from "./named-secrets.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "./namespace-rules.ts";
 import { listChosenNamespaces, listSeparateHandlers, objectsOfSeparate } from "./separate-handlers.ts";
@@ -184,7 +184,7 @@ async function install(target: Target, flags: Flags): Promise<void> {
     print(`  the webhook uses the network of its nodes, so ${SYSTEM_NAMESPACE} has the Pod Security level privileged`);
   const unwanted = [
     ...separate.flatMap(objectsOfSeparate).filter((old) => !objects.some((object) => pathOf(object) === pathOf(old))),
-    ...(onlyNamespaces === undefined ? objectsOf(CHOSEN_RULE) : [CLUSTER_WIDE_BINDING]),
+    ...(onlyNamespaces === undefined ? objectsOf(CHOSEN_RULE) : [CLUSTER_WIDE_BINDING, SCALE_BINDING]),
     ...(requirePodSecurity ? [] : objectsOf(POD_SECURITY_RULE)),
   ];
   for (const object of unwanted) await removeIfPresent(target, object);

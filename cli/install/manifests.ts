@@ -1,7 +1,7 @@
 /** Builds the objects of an installation from manifests/install.yaml, which is bundled with the CLI. */
 import { parseAllDocuments, stringify } from "yaml";
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
-import { GROUPS_ROLE } from "../../model/names.ts";
+import { GROUPS_ROLE, SCALE_ROLE } from "../../model/names.ts";
 import { installYaml } from "./install-yaml.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE, refusalOf, withRule } from "./namespace-rules.ts";
 import { withSeparateHandlers } from "./separate-handlers.ts";
@@ -30,6 +30,15 @@ export const CLUSTER_WIDE_BINDING = {
   kind: "ClusterRoleBinding",
   metadata: { name: GROUPS_ROLE },
 } as const;
+
+/** The binding that lets the webhook read the workloads of all namespaces. */
+export const SCALE_BINDING = { ...CLUSTER_WIDE_BINDING, metadata: { name: SCALE_ROLE } } as const;
+
+/** With `onlyNamespaces`, each of these bindings becomes a RoleBinding of this name in each namespace. */
+const IN_EACH_NAMESPACE = new Map([
+  [GROUPS_ROLE, "redis-ha"],
+  [SCALE_ROLE, SCALE_ROLE],
+]);
 
 /**
  * The role that lets the handlers read Secrets. The handlers bind it to their own ServiceAccount.
@@ -71,12 +80,13 @@ export function manifests(options: InstallOptions = {}): KubeObject[] {
       return [...rules.flatMap((rule) => refusalOf(configuration, rule)), rules.reduce(withRule, configuration)];
     if (options.onlyNamedSecrets === true && pathOf(object) === pathOf(SECRETS_ROLE)) return [{ ...object, rules: [] }];
     if (options.onlyNamespaces === undefined) return [object];
-    if (pathOf(object) !== pathOf(CLUSTER_WIDE_BINDING))
+    const name = object.kind === "ClusterRoleBinding" ? IN_EACH_NAMESPACE.get(object.metadata?.name ?? "") : undefined;
+    if (name === undefined)
       return options.separateHandlers === true ? withSeparateHandlers(object, options.onlyNamespaces) : [object];
     return options.onlyNamespaces.map((namespace) => ({
       ...object,
       kind: "RoleBinding",
-      metadata: { ...object.metadata, name: "redis-ha", namespace },
+      metadata: { ...object.metadata, name, namespace },
     }));
   });
 }

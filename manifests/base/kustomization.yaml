@@ -10,6 +10,7 @@ resources:
   - role.yaml
   - bindings.yaml
   - webhook-rights.yaml
+  - scale-rights.yaml
   - service.yaml
   - handlers.yaml
   - deployment.yaml

@@ -169,3 +169,37 @@ webhooks:
     reinvocationPolicy: IfNeeded
     sideEffects: None
     timeoutSeconds: 2
+
+  # Applies the rules for workloads to `kubectl scale` and to autoscalers. The request does not show whether the
+  # workload has an annotation of redis-ha, so the webhook gets the scalings of all workloads.
+  - name: scale.redis-ha.io
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        name: redis-ha-webhook
+        namespace: redis-ha-system
+        port: 443
+        path: /mutate/scale
+    rules:
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        resources: [deployments/scale, statefulsets/scale]
+        operations: [UPDATE]
+        scope: Namespaced
+    matchConditions:
+      - name: changes-the-number
+        expression: "object.?spec.?replicas.orValue(0) != oldObject.?spec.?replicas.orValue(0)"
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values: [kube-system, kube-node-lease, redis-ha-system]
+        - key: redis-ha.io/injection
+          operator: NotIn
+          values: [disabled]
+    # Every workload can be scaled while redis-ha is down.
+    failurePolicy: Ignore
+    matchPolicy: Equivalent
+    reinvocationPolicy: Never
+    sideEffects: None
+    timeoutSeconds: 3

@@ -30,10 +30,12 @@ async function check(what: string, work: () => Promise<void>): Promise<void> {
   }
 }
 
-const helm = async (...args: string[]): Promise<string> =>
-  (await run(await buildHelm(), args, { env, timeoutMs: 60_000 })).stdout;
-const rendered = async (...args: string[]): Promise<KubeObject[]> =>
-  parseAllDocuments(await helm("template", "redis-ha", CHART, "-n", NAMESPACE, "--kube-version", "1.37.0", ...args))
+const helmOf = async (major: 3 | 4, ...args: string[]): Promise<string> =>
+  (await run(await buildHelm(major), args, { env, timeoutMs: 60_000 })).stdout;
+const helm = (...args: string[]): Promise<string> => helmOf(4, ...args);
+const rendered = (...args: string[]): Promise<KubeObject[]> => renderedBy(4, ...args);
+const renderedBy = async (major: 3 | 4, ...args: string[]): Promise<KubeObject[]> =>
+  parseAllDocuments(await helmOf(major, "template", "redis-ha", CHART, "-n", NAMESPACE, "--kube-version", "1.37.0", ...args))
     .map((document) => document.toJS() as KubeObject | null)
     .filter((object) => object !== null);
 
@@ -61,6 +63,9 @@ await check("helm lint --strict", async () => void (await helm("lint", "--strict
 await check("it renders the objects that kustomize makes", async () => {
   const wanted = installObjects().filter(({ kind }) => kind !== "Namespace");
   equal([...comparable(await rendered())], [...comparable(wanted)], "chart and kustomize");
+});
+await check("Helm 3 renders the same objects as Helm 4", async () => {
+  equal([...comparable(await renderedBy(3))], [...comparable(await rendered())], "Helm 3 and Helm 4");
 });
 await check("images, replicas, flags and the namespace are rendered where they belong", async () => {
   const set =

@@ -3,7 +3,7 @@
  * with `npm run test:charts` (REDIS_HA_CHARTS=all). REDIS_HA_CHARTS_FROM is the folder with the real charts. Name each
  * chart's folder like its values file, and run `helm dependency build` in it.
  */
-import { cp, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { env } from "node:process";
@@ -11,12 +11,13 @@ import { afterAll, beforeAll, describe } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { PROJECT } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { CHART_MS, tryChart } from "./lib/try-chart.ts";
+import { CHART_MS, chartOf, tryChart } from "./lib/try-chart.ts";
 
 const SHAPES = [
-  { name: "one-pod", container: "shop-redis", hasVolumes: false },
-  { name: "pinned-service", container: "redis", password: "pass word", hasVolumes: true },
-  { name: "two-workloads", container: "redis", hasVolumes: true },
+  { name: "one-pod", helm: 4, container: "shop-redis", hasVolumes: false },
+  { name: "one-pod", helm: 3, container: "shop-redis", hasVolumes: false },
+  { name: "pinned-service", helm: 4, container: "redis", password: "pass word", hasVolumes: true },
+  { name: "two-workloads", helm: 4, container: "redis", hasVolumes: true },
 ] as const;
 
 const OFFICIAL_REDIS = { registry: "docker.io", repository: "library/redis", tag: "8", pullPolicy: "IfNotPresent" };
@@ -101,7 +102,6 @@ const WELL_KNOWN = [
   {
     name: "harbor",
     service: "shop-harbor-redis",
-    needsConsent: true,
     container: "redis",
     hasVolumes: false,
     podAnnotations: ["redis.podAnnotations.step"],
@@ -142,18 +142,9 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** Makes a chart of one template, and returns its folder. */
-async function chartOf(shape: string): Promise<string> {
-  const chart = join(folder, shape);
-  await mkdir(join(chart, "templates"), { recursive: true });
-  await writeFile(join(chart, "Chart.yaml"), `apiVersion: v2\nname: ${shape}\nversion: 1.0.0\n`);
-  await cp(join(import.meta.dirname, "charts", `${shape}.yaml`), join(chart, "templates", "all.yaml"));
-  return chart;
-}
-
 describe.skipIf(env.REDIS_HA_CHARTS !== "all")("a chart with the shape", () => {
-  test.for(SHAPES)("$name", { timeout: CHART_MS }, async (shape, { k8s, space }) => {
-    const chart = { ...shape, folder: await chartOf(shape.name), podAnnotations: ["checksum"], service: "shop-redis" };
+  test.for(SHAPES)("$name, with Helm $helm", { timeout: CHART_MS }, async (shape, { k8s, space }) => {
+    const chart = { ...shape, folder: await chartOf(shape.name, folder), podAnnotations: ["checksum"], service: "shop-redis" };
     await tryChart(chart, k8s, space);
   });
 });

@@ -10,7 +10,7 @@ import { manifests } from "../../cli/install/manifests.ts";
 import { secretsBinding } from "../../handlers/owned/secret-rights.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { CoreEvent, KubeObject } from "../../kube/types.ts";
-import { ANNOTATION, LABEL, POD_SECURITY } from "../../model/names.ts";
+import { ANNOTATION, LABEL, MARK, POD_SECURITY } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { comparable } from "../../scripts/comparable.ts";
 import { type CommandLine, commandLine } from "./lib/cli.ts";
@@ -75,6 +75,13 @@ test("with --only-namespaces a group without all rights gets no master, until th
     expect(await doctor()).toContain(`security: namespace ${space.namespace} has a group, but no label`);
     await k8s.kubectl(["label", "namespace", space.namespace, `${POD_SECURITY.label}=baseline`]);
     expect(await doctor()).not.toMatch(/rights:|security:/);
+    const inSpace = (...words: string[]) => k8s.kubectl(["-n", space.namespace, ...words]);
+    expect((await inSpace("scale", "deployment", "cache", "--replicas=2", "--dry-run=server")).stderr, "it is checked").toBe("");
+    // Only the default installation takes over a Service that does not name the group.
+    await inSpace("create", "service", "clusterip", "cache", "--tcp=6379");
+    const metadata = { labels: { [LABEL.cluster]: "cache" }, annotations: { [MARK.originalSelector]: '{"app":"cache"}' } };
+    const takeOver = ["patch", "service", "cache", "-p", JSON.stringify({ metadata })];
+    await expect(inSpace(`--as=system:serviceaccount:${SYSTEM}:redis-ha`, ...takeOver)).rejects.toThrow("that name a group");
     await inOtherNamespace(k8s, async (namespace) => {
       await grantInPart(k8s, namespace);
       await k8s.kubectl(["-n", namespace, "apply", "-f", join(EXAMPLES, "quickstart.yaml")]);

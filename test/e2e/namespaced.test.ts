@@ -46,7 +46,7 @@ async function publishCa(k8s: K8s, namespace: string): Promise<void> {
     if (data?.["ca.crt"] === undefined) throw new Error("the Secret has no ca.crt");
     return data["ca.crt"];
   });
-  const operations = [0, 1, 2].map((index) => ({ op: "add", path: `/webhooks/${index}/clientConfig/caBundle`, value: ca }));
+  const operations = [0, 1, 2, 3].map((index) => ({ op: "add", path: `/webhooks/${index}/clientConfig/caBundle`, value: ca }));
   const target = ["mutatingwebhookconfiguration", `redis-ha-${namespace}`];
   await k8s.kubectl(["patch", ...target, "--type=json", "-p", JSON.stringify(operations)]);
 }

@@ -18,9 +18,14 @@ test.for([
     name: "redis-ha",
     roles: ["base/cluster-role.yaml", "base/group-rights.yaml", "base/secret-rights.yaml", "base/role.yaml"],
     unbound: ["base/group-rights.yaml", "base/secret-rights.yaml"],
-    former: ["base/webhook-rights.yaml"],
+    former: ["base/webhook-rights.yaml", "base/scale-rights.yaml"],
   },
-  { name: "redis-ha-webhook", roles: ["base/webhook-rights.yaml"], unbound: [], former: [] },
+  {
+    name: "redis-ha-webhook",
+    roles: ["base/webhook-rights.yaml", "base/scale-rights.yaml"],
+    unbound: ["base/scale-rights.yaml"],
+    former: [],
+  },
 ])("the account $name was denied nothing, and uses every right of its roles", async ({ name, roles, unbound, former }) => {
   const rightsIn = (files: readonly string[]): Set<string> => new Set(grantedBy(...files).map(({ right }) => right));
   const [unboundRights, formerRights] = [rightsIn(unbound), rightsIn(former)];

@@ -22,7 +22,7 @@ spec:
           operator: NotIn
           values: [disabled]
     resourceRules:
-      # The subresource `scale` is not listed, so `kubectl scale` and a HorizontalPodAutoscaler always work.
+      # The subresource `scale` is not listed, because it cannot change the pod template.
       - apiGroups: [apps]
         apiVersions: [v1]
         resources: [deployments, statefulsets]

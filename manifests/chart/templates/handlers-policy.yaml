@@ -175,14 +175,17 @@ spec:
     - expression: request.resource.resource != 'secrets' || object.metadata.name.matches('-redis-ha(-key|-system)?$')
       reason: Forbidden
       message: The handlers of redis-ha can write only the Secrets of groups.
-    # The last line of the expression allows a patch that changes nothing. The handlers may repeat the patch that
-    # removes a user's Service from its group.
+    # A patch that changes nothing is allowed: the handlers may repeat the patch that removes a user's Service from its
+    # group. The last two lines apply only to the default installation, in which the handlers have their rights in all
+    # namespaces. There they may take over a Service that names no group, and change managedFields after giving it back.
     - expression: >-
         request.resource.resource != 'services' || oldObject == null ||
         [oldObject.metadata.?labels.orValue({}), oldObject.metadata.?annotations.orValue({}), oldObject.spec.?selector.orValue({})]
         .exists(keys, 'redis-ha.io/cluster' in keys || 'redis-ha.io/master' in keys) ||
         oldObject.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ||
-        object.spec == oldObject.spec && object.metadata == oldObject.metadata
+        object.spec == oldObject.spec && object.metadata == oldObject.metadata ||
+        object.spec == oldObject.spec && (variables.original != '' || variables.changedAnnotations + variables.changedLabels == []) &&
+        authorizer.group('').resource('services').check('patch').allowed()
       reason: Forbidden
       message: The handlers of redis-ha can change only Services that name a group.
     - expression: >-

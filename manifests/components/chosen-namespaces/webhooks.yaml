@@ -14,3 +14,8 @@
   value:
     name: is-a-chosen-namespace
     expression: authorizer.serviceAccount('redis-ha-system', 'redis-ha').group('').resource('pods').subresource('status').namespace(request.namespace).check('patch').allowed()
+- op: add
+  path: /webhooks/3/matchConditions/-
+  value:
+    name: is-a-chosen-namespace
+    expression: authorizer.serviceAccount('redis-ha-system', 'redis-ha').group('').resource('pods').subresource('status').namespace(request.namespace).check('patch').allowed()

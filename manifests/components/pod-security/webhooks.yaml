@@ -23,3 +23,11 @@
     values:
       - baseline
       - restricted
+- op: add
+  path: /webhooks/3/namespaceSelector/matchExpressions/-
+  value:
+    key: pod-security.kubernetes.io/enforce
+    operator: In
+    values:
+      - baseline
+      - restricted

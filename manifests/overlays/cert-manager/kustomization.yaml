@@ -20,7 +20,7 @@ patches:
         name: redis-ha
         annotations:
           cert-manager.io/inject-ca-from: redis-ha-system/redis-ha-webhook
-  # The webhook does not manage certificates, so it needs no rights.
+  # The webhook does not manage certificates, so it needs no rights for them.
   - target: { kind: ClusterRoleBinding, name: redis-ha-webhook }
     patch: |-
       $patch: delete

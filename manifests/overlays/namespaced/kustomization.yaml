@@ -7,6 +7,7 @@ namespace: team-a
 resources:
   - ../default
   - role.yaml
+  - scale-role.yaml
 patches:
   - target: { kind: Namespace }
     patch: |-
@@ -57,6 +58,20 @@ patches:
       kind: ClusterRole
       metadata:
         name: redis-ha-webhook
+  - target: { kind: ClusterRoleBinding, name: redis-ha-scale }
+    patch: |-
+      $patch: delete
+      apiVersion: rbac.authorization.k8s.io/v1
+      kind: ClusterRoleBinding
+      metadata:
+        name: redis-ha-scale
+  - target: { kind: ClusterRole, name: redis-ha-scale }
+    patch: |-
+      $patch: delete
+      apiVersion: rbac.authorization.k8s.io/v1
+      kind: ClusterRole
+      metadata:
+        name: redis-ha-scale
   - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-handlers }
     patch: |-
       $patch: delete
@@ -158,6 +173,9 @@ patches:
         value: {matchLabels: {kubernetes.io/metadata.name: team-a}}
       - op: replace
         path: /webhooks/2/namespaceSelector
+        value: {matchLabels: {kubernetes.io/metadata.name: team-a}}
+      - op: replace
+        path: /webhooks/3/namespaceSelector
         value: {matchLabels: {kubernetes.io/metadata.name: team-a}}
   # This policy protects running groups. Add the namespace to its name, and limit it to that namespace.
   - target: { kind: ValidatingAdmissionPolicy, name: redis-ha }

@@ -2,6 +2,8 @@
  * Installs a chart. While clients write through its Service, kills the master, deletes the next master's pod, upgrades
  * the chart and rolls it back. At the end, uninstalls the chart and installs it again.
  */
+import { cp, mkdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { env } from "node:process";
 import { expect } from "vitest";
 import { buildHelm } from "../../cluster/build/helm.ts";
@@ -23,8 +25,8 @@ export interface Chart {
   readonly podAnnotations: readonly string[];
   /** the Service to which the applications of this chart write */
   readonly service: string;
-  /** true: the chart cannot annotate `service`, so the test adds the annotation that lets redis-ha use the Service */
-  readonly needsConsent?: boolean;
+  /** the major version of Helm; default 4 */
+  readonly helm?: 3 | 4;
   readonly container: string;
   readonly password?: string;
   readonly hasVolumes: boolean;
@@ -38,6 +40,22 @@ const KEYS = Array.from({ length: 1000 }, (_, at) => `key-${at}`);
 /** A gap in writes of this many ms or more fails the test, even if the cause is only a busy kube-proxy. */
 const GAP_MS = 1000;
 
+/** Makes a chart of one template of test/e2e/charts in `parent`, and returns the chart's folder. */
+export async function chartOf(shape: string, parent: string): Promise<string> {
+  const chart = join(parent, shape);
+  await mkdir(join(chart, "templates"), { recursive: true });
+  await writeFile(join(chart, "Chart.yaml"), `apiVersion: v2\nname: ${shape}\nversion: 1.0.0\n`);
+  await cp(join(import.meta.dirname, "..", "charts", `${shape}.yaml`), join(chart, "templates", "all.yaml"));
+  return chart;
+}
+
+/** Returns a function that runs a command of Helm on the release in this namespace. */
+export async function helmIn(namespace: string, major: 3 | 4): Promise<(command: string, ...args: string[]) => Promise<void>> {
+  const program = await buildHelm(major);
+  const options = { env: { ...env, KUBECONFIG: kubeconfigPath({ name: ownCluster() }) }, timeoutMs: 120_000 };
+  return async (command, ...args) => void (await run(program, [command, RELEASE, "-n", namespace, ...args], options));
+}
+
 async function hasAllKeys(group: Group): Promise<void> {
   expect(await group.client.command(await group.throughService(), "EXISTS", ...KEYS)).toBe(KEYS.length);
 }
@@ -50,11 +68,7 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
   const { name, folder, container } = chart;
   const group = space.group();
   group.own = { service: chart.service, password: chart.password };
-  const program = await buildHelm();
-  const helm = async (command: string, ...args: string[]): Promise<void> => {
-    const options = { env: { ...env, KUBECONFIG: kubeconfigPath({ name: ownCluster() }) }, timeoutMs: 120_000 };
-    await run(program, [command, RELEASE, "-n", namespace, ...args], options);
-  };
+  const helm = await helmIn(namespace, chart.helm ?? 4);
   const release = (value: string): string[] => [
     ...[folder, ...(chart.args ?? [])],
     ...chart.podAnnotations.flatMap((key) => ["--set-string", `${key}=${value}`]),
@@ -74,13 +88,7 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
     await hasAllKeys(group);
   };
 
-  const install = async (): Promise<void> => {
-    await helm("install", ...release("one"));
-    if (chart.needsConsent)
-      await k8s.kubectl(["-n", namespace, "annotate", "service", chart.service, "redis-ha.io/cluster=cache"]);
-  };
-
-  await install();
+  await helm("install", ...release("one"));
   await waitUntil("a whole group", 2 * WHOLE_MS, async () => await group.whole(EXPECTED));
   await client.command(await group.throughService(), "MSET", ...KEYS.flatMap((key) => [key, "value"]));
   await client.startWriters(await group.throughService());
@@ -102,7 +110,7 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
   expect((await verdict(group)).missing).toBeLessThanOrEqual(KILL_LOST);
 
   await helm("uninstall", "--wait");
-  await install();
+  await helm("install", ...release("one"));
   await waitUntil("a whole group after helm install", 2 * WHOLE_MS, async () => await group.whole(EXPECTED, { lists: false }));
   if (chart.hasVolumes) await hasAllKeys(group);
 }

@@ -150,7 +150,7 @@ describe("RBAC", () => {
     expect(ofPods.flatMap(({ verbs }) => verbs)).toEqual(["list", "watch"]);
   });
 
-  test("the webhook has no rights on the users' objects", () => {
+  test("the webhook's own roles have no rights on the users' objects", () => {
     const own = ["ClusterRole", "Role"].flatMap((kind) => named<V1ClusterRole>(kind, "redis-ha-webhook").rules ?? []);
     expect(own.flatMap(({ resources = [], resourceNames }) => resources.map((one) => [one, resourceNames?.[0]]))).toEqual([
       ["mutatingwebhookconfigurations", "redis-ha"],

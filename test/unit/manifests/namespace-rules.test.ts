@@ -9,7 +9,7 @@ import { parseAllDocuments } from "yaml";
 import { asYaml, manifests, objectsOf, pathOf, webhookConfiguration } from "../../../cli/install/manifests.ts";
 import { CHOSEN_RULE, NAMESPACE_RULES, POD_SECURITY_RULE } from "../../../cli/install/namespace-rules.ts";
 import { grantCommand } from "../../../handlers/group/missing-rights.ts";
-import { SYSTEM_NAMESPACE } from "../../../model/names.ts";
+import { SCALE_ROLE, SYSTEM_NAMESPACE } from "../../../model/names.ts";
 import { COMPONENTS, componentFiles } from "../../../scripts/components.ts";
 
 const limited = manifests({ onlyNamespaces: ["shop"], requirePodSecurity: true });
@@ -26,16 +26,24 @@ test("the default installation has no rule", () => {
   const text = JSON.stringify(manifests());
   for (const word of ["redis-ha-pod-security", "redis-ha-chosen-namespaces", "authorizer.serviceAccount"])
     expect(text).not.toContain(word);
-  expect(text.match(/authorizer[^)]*\)/g), "only the rule for Leases").toEqual(["authorizer.group('coordination.k8s.io')"]);
+  expect(text.match(/authorizer[^)]*\)/g), "only the rules for Leases and Services").toEqual([
+    "authorizer.group('coordination.k8s.io')",
+    "authorizer.group('')",
+  ]);
 });
 
 test("each webhook gets both rules", () => {
   const { webhooks = [] } = webhookConfiguration(limited);
-  expect(webhooks).toHaveLength(3);
+  expect(webhooks).toHaveLength(4);
   for (const { namespaceSelector, matchConditions } of webhooks) {
     expect(namespaceSelector?.matchExpressions).toContainEqual(POD_SECURITY_RULE.label);
     expect(matchConditions).toContainEqual(CHOSEN_RULE.condition);
   }
+});
+
+test("the webhook can read workloads only in the chosen namespaces", () => {
+  const bindings = limited.filter(({ kind, metadata }) => kind?.endsWith("Binding") && metadata?.name === SCALE_ROLE);
+  expect(bindings).toMatchObject([{ kind: "RoleBinding", metadata: { namespace: "shop" } }]);
 });
 
 test("the policies are applied before the webhooks are limited", () => {

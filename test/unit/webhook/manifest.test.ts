@@ -1,20 +1,28 @@
 /** Tests that the webhook configuration in manifests/base/webhook.yaml matches the code. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { LABEL, SERVICES_WEBHOOK } from "../../../model/names.ts";
+import { LABEL, SCALE_WEBHOOK, SERVICES_WEBHOOK } from "../../../model/names.ts";
 import { at, field, objects } from "../../../webhook/json.ts";
 import { yaml } from "./support.ts";
 
 const manifest = yaml(readFileSync(new URL("../../../manifests/base/webhook.yaml", import.meta.url), "utf8"));
 const all = objects(manifest.webhooks).map(({ object }) => object);
-const webhooks = all.filter((webhook) => field(webhook, "name") !== SERVICES_WEBHOOK);
+const webhooks = all.filter((webhook) => ![SERVICES_WEBHOOK, SCALE_WEBHOOK].includes(String(webhook.name)));
 
-test("three webhooks, for pods, workloads and master Services", () => {
+test("four webhooks, for pods, workloads, master Services and scaling", () => {
   expect(all.map((webhook) => [field(webhook, "name"), at(webhook, "clientConfig", "service", "path")])).toEqual([
     ["pods.redis-ha.io", "/mutate/pods"],
     ["workloads.redis-ha.io", "/mutate/workloads"],
     [SERVICES_WEBHOOK, "/mutate/services"],
+    [SCALE_WEBHOOK, "/mutate/scale"],
   ]);
+});
+
+test("no scaling depends on the webhook", () => {
+  const scale = all.find((webhook) => field(webhook, "name") === SCALE_WEBHOOK);
+  expect(scale).toMatchObject({ failurePolicy: "Ignore", timeoutSeconds: 3, sideEffects: "None" });
+  expect(at(scale, "namespaceSelector")).toEqual(at(webhooks[0], "namespaceSelector"));
+  expect(JSON.stringify(webhooks.map(({ rules }) => rules))).not.toContain("scale");
 });
 
 test("the webhook for Services never refuses a change, delays it only shortly, and is for updates only", () => {

@@ -23,7 +23,7 @@ test("the Role for one namespace has the rights of the ClusterRoles, except thos
   );
 });
 
-test("with cert-manager the webhook has no rights", () => {
+test("with cert-manager the webhook has no rights for certificates", () => {
   const deleted = patches("cert-manager").flatMap(({ patch, target }) =>
     String(patch).includes("$patch: delete") ? [`${at(target, "kind")} ${at(target, "name")}`] : [],
   );

@@ -1,0 +1,27 @@
+# A request to the subresource `scale` has only the number of pods, so the webhook reads the workload to check it. By
+# default the role is bound cluster-wide. With manifests/overlays/chosen-namespaces, you bind it in each namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: redis-ha-scale
+  labels:
+    app.kubernetes.io/name: redis-ha
+rules:
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: redis-ha-scale
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: redis-ha-scale
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha-webhook
+    namespace: redis-ha-system

@@ -1,0 +1,48 @@
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+# A request to the subresource `scale` has only the number of pods, so the webhook reads the workload to check it. By
+# default the role is bound cluster-wide. With manifests/overlays/chosen-namespaces, you bind it in each namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: redis-ha-scale
+  labels:
+    app.kubernetes.io/name: redis-ha
+rules:
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets]
+    verbs: [get]
+{{- if and (ne (toString .Values.allNamespaces) "false") (not .Values.onlyNamespaces) }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: redis-ha-scale
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: redis-ha-scale
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha-webhook
+    namespace: {{ .Release.Namespace }}
+{{- end }}
+{{- range .Values.onlyNamespaces }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: redis-ha-scale
+  namespace: {{ . | quote }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: redis-ha-scale
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha-webhook
+    namespace: {{ $.Release.Namespace }}
+{{- end }}

@@ -1,0 +1,28 @@
+# base/scale-rights.yaml for one namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: redis-ha-scale
+  namespace: redis-ha-system
+  labels:
+    app.kubernetes.io/name: redis-ha
+rules:
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: redis-ha-scale
+  namespace: redis-ha-system
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: redis-ha-scale
+subjects:
+  - kind: ServiceAccount
+    name: redis-ha-webhook
+    namespace: redis-ha-system

@@ -1,0 +1,85 @@
+/** Tests the webhook for the subresource `scale` with a real API server. No node runs the pods of these workloads. */
+import { expect } from "vitest";
+import { PATH } from "../../kube/paths.ts";
+import type { Deployment } from "../../kube/types.ts";
+import { ANNOTATION } from "../../model/names.ts";
+import { withNamespace } from "./lib/admission-space.ts";
+import type { K8s } from "./lib/k8s.ts";
+import { test } from "./lib/scenario.ts";
+import { messageOf, waitUntil } from "./lib/wait.ts";
+
+const GROUP = { [ANNOTATION.cluster]: "cache" };
+
+function workload(kind: string, annotations: object, hasClaim = false): object {
+  const labels = { app: "cache" };
+  const data = hasClaim ? { persistentVolumeClaim: { claimName: "data" } } : { emptyDir: {} };
+  const redis = { name: "redis", image: "docker.io/library/redis:7", volumeMounts: [{ name: "data", mountPath: "/data" }] };
+  const pod = { nodeSelector: { none: "none" }, containers: [redis], volumes: [{ name: "data", ...data }] };
+  const spec = { replicas: 1, selector: { matchLabels: labels }, template: { metadata: { labels, annotations }, spec: pod } };
+  return { apiVersion: "apps/v1", kind, metadata: { name: "cache" }, spec };
+}
+
+function commandsIn(k8s: K8s, namespace: string, kind: string) {
+  const kubectl = (words: string[], input = ""): Promise<string> =>
+    k8s.kubectl(["-n", namespace, ...words], { input }).then(({ stdout }) => stdout, messageOf);
+  const path = (kind === "Deployment" ? PATH.deployments : PATH.statefulSets)(namespace, "cache");
+  return {
+    apply: (object: object) => kubectl(["apply", "--server-side", "-f", "-"], JSON.stringify(object)),
+    scale: (replicas: number) => kubectl(["scale", kind, "cache", `--replicas=${replicas}`]),
+    autoscale: (replicas: number) => k8s.kube.mergePatch(`${path}/scale`, { spec: { replicas } }).then(() => "scaled", messageOf),
+    replicas: async () => (await k8s.kube.get<Deployment>(path)).spec?.replicas,
+    untilObserved: () =>
+      waitUntil("the controller to create the pods", 30_000, async () => {
+        const { metadata, spec, status } = await k8s.kube.get<Deployment>(path);
+        expect(status).toMatchObject({ observedGeneration: metadata?.generation, updatedReplicas: spec?.replicas });
+      }),
+  };
+}
+
+test.for(["Deployment", "StatefulSet"])(
+  "a %s of a group cannot be scaled to several pods on one claim",
+  async (kind, { k8s }) => {
+    await withNamespace(k8s, async (namespace) => {
+      const { apply, scale, autoscale, replicas } = commandsIn(k8s, namespace, kind);
+      expect(await apply(workload(kind, GROUP, true))).toContain("serverside-applied");
+      for (const change of [scale, autoscale]) expect(await change(3)).toContain('the same folder of volume "data"');
+      expect(await replicas()).toBe(1);
+      for (const allowed of [0, 1]) expect(await scale(allowed)).toContain("cache scaled");
+    });
+  },
+);
+
+test("a workload without redis-ha is scaled as ever, and kubectl manages its number", async ({ k8s }) => {
+  await withNamespace(k8s, async (namespace) => {
+    const { apply, scale } = commandsIn(k8s, namespace, "Deployment");
+    await apply(workload("Deployment", {}, true));
+    expect(await scale(3)).toContain("cache scaled");
+    expect(await apply(workload("Deployment", {}, true))).toContain(".spec.replicas");
+  });
+});
+
+test("server-side apply has no conflict with kubectl scale on a group, but with an autoscaler", async ({ k8s }) => {
+  await withNamespace(k8s, async (namespace) => {
+    const { apply, scale, autoscale, replicas } = commandsIn(k8s, namespace, "Deployment");
+    const manifest = workload("Deployment", { ...GROUP, [ANNOTATION.replicas]: "3" });
+    await apply(manifest);
+    for (const number of [4, 0]) {
+      expect(await scale(number)).toContain("cache scaled");
+      expect(await apply(manifest)).toContain("serverside-applied");
+      expect(await replicas()).toBe(3);
+    }
+    expect(await autoscale(4)).toBe("scaled");
+    expect(await apply(manifest)).toContain(".spec.replicas");
+  });
+});
+
+test("a Deployment cannot grow while its pod without redis-ha is being replaced", async ({ k8s }) => {
+  await withNamespace(k8s, async (namespace) => {
+    const { apply, scale, untilObserved } = commandsIn(k8s, namespace, "Deployment");
+    await apply(workload("Deployment", {}));
+    await untilObserved();
+    expect(await apply(workload("Deployment", GROUP))).toContain("serverside-applied");
+    await untilObserved();
+    expect(await scale(3)).toContain(`Scale again after: kubectl -n ${namespace} rollout status deployment cache`);
+  });
+});

@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import { ANNOTATION, SCALE_ROLE } from "../../../model/names.ts";
+import { admit } from "../../../webhook/admit.ts";
+import { at, type JsonObject } from "../../../webhook/json.ts";
+import { parseReview } from "../../../webhook/review.ts";
+import { review } from "./review.ts";
+import { apply, contextAt, workload } from "./support.ts";
+
+const GROUP = { annotations: { [ANNOTATION.cluster]: "cache" } };
+const ON_CLAIM = {
+  containers: [{ name: "redis", image: "redis:7", volumeMounts: [{ name: "data", mountPath: "/data" }] }],
+  volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }],
+};
+const onClaim = (replicas: number, template: object = GROUP): JsonObject =>
+  workload({}, template, { spec: { replicas }, pod: ON_CLAIM });
+
+function scale(stored: JsonObject | undefined, replicas: number, manager = "kubectl") {
+  const object = { kind: "Scale", metadata: { name: "cache", managedFields: [{ manager }] }, spec: replicas ? { replicas } : {} };
+  const kind = { group: "autoscaling", version: "v1", kind: "Scale" };
+  const resource = { group: "apps", version: "v1", resource: "deployments" };
+  const request = parseReview(review(object, { kind, resource, subResource: "scale", operation: "UPDATE" }));
+  if ("problem" in request) throw new Error(request.problem);
+  const admission = admit(request, contextAt(), stored);
+  return { ...admission, managers: at(apply(object, admission), "metadata", "managedFields") };
+}
+
+test.each([0, 1])("from %i to several pods on one claim is refused", (before) => {
+  expect(scale(onClaim(before), 2).denied?.message).toContain('the same folder of volume "data"');
+});
+
+test.each([
+  [0, 1],
+  [1, 0],
+  [3, 2],
+])("from %i to %i pods on one claim is allowed, and kubectl does not become the manager", (before, after) => {
+  const { denied, managers } = scale(onClaim(before), after);
+  expect({ denied, managers }).toEqual({ denied: undefined, managers: [] });
+});
+
+test("an autoscaler stays the manager", () => {
+  expect(scale(workload({}, GROUP), 5, "kube-controller-manager")).toMatchObject({ outcome: "unchanged", operations: [] });
+});
+
+test("a workload without redis-ha is left alone", () => {
+  expect(scale(onClaim(1, {}), 3)).toMatchObject({ outcome: "skipped", operations: [], warnings: [] });
+});
+
+test("if the workload cannot be read, the scaling passes with a warning", () => {
+  const { outcome, warnings } = scale(undefined, 3);
+  expect({ outcome, warnings }).toEqual({ outcome: "unchanged", warnings: [expect.stringContaining(SCALE_ROLE)] });
+  expect(warnings[0]?.length).toBeLessThanOrEqual(120);
+});

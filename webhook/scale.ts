@@ -1,0 +1,60 @@
+/**
+ * Answers a request to the subresource `scale`, as from `kubectl scale` or an autoscaler. Such a request has only the
+ * number of pods, so the server reads the workload first. Pure.
+ */
+import { SCALE_ROLE } from "../model/names.ts";
+import { shell } from "../model/shell.ts";
+import type { Operation } from "./inject/patch.ts";
+import { type InjectResult, optsIn } from "./inject/pod.ts";
+import type { InjectContext } from "./inject/view.ts";
+import { injectWorkload } from "./inject/workload.ts";
+import { asObject, asString, at, field, type JsonObject, objects, stringMap } from "./json.ts";
+import type { ReviewRequest } from "./review.ts";
+import { sizeProblem } from "./size-limits.ts";
+
+export type ScaledResource = "deployments" | "statefulsets";
+
+/** The resource whose number of pods this request changes; undefined for any other request. */
+export function scaledResource({ resource, subResource, operation }: ReviewRequest): ScaledResource | undefined {
+  if (subResource !== "scale" || operation !== "UPDATE" || resource.group !== "apps") return undefined;
+  return resource.resource === "deployments" || resource.resource === "statefulsets" ? resource.resource : undefined;
+}
+
+const NOTHING: InjectResult = { operations: [], warnings: [], errors: [], auditAnnotations: {} };
+const UNCHECKED = `redis-ha could not read the workload, so it checked nothing. Its webhook needs the role ${SCALE_ROLE} here`;
+
+/** @param workload the stored Deployment or StatefulSet; undefined if it could not be read */
+export function checkScale(scale: unknown, workload: JsonObject | undefined, context: InjectContext): InjectResult {
+  if (workload === undefined) return { ...NOTHING, warnings: [UNCHECKED] };
+  const template = (name: string) => stringMap(at(workload, "spec", "template", "metadata", name));
+  if (!optsIn(template("annotations"), template("labels"))) return { ...NOTHING, skipped: "not-annotated" };
+  // Leave an object alone that is too large to check.
+  if (sizeProblem(workload, "workload") !== undefined || sizeProblem(scale, "Scale") !== undefined) return NOTHING;
+  const errors = errorsOf(workload, Number(at(scale, "spec", "replicas") ?? 0), context);
+  return errors.length > 0 ? { ...NOTHING, errors } : { ...NOTHING, operations: disownReplicas(scale) };
+}
+
+/** Applies the rules for an update of the workload. Fewer pods, or a single one, are always allowed. */
+function errorsOf(workload: JsonObject, replicas: number, context: InjectContext): readonly string[] {
+  const spec = asObject(field(workload, "spec"));
+  if (replicas <= Math.max(1, Number(field(spec, "replicas") ?? 1))) return [];
+  const { errors, operations } = injectWorkload(
+    { ...workload, spec: { ...spec, replicas } },
+    { ...context, oldObject: workload },
+  );
+  // An update would be accepted with another number of pods. Here the number is the whole request, so it is refused.
+  if (!operations.some(({ path }) => path === "/spec/replicas")) return errors;
+  const [kind = "", name = ""] = [asString(field(workload, "kind")), asString(at(workload, "metadata", "name"))];
+  const wait = shell`kubectl -n ${context.namespace} rollout status ${kind.toLowerCase()} ${name}`;
+  return [`spec.replicas: Kubernetes would add pods of the old template, which can be empty masters. Scale again after: ${wait}`];
+}
+
+/**
+ * Keeps kubectl from becoming the field manager of `spec.replicas`, which would fail each later server-side apply of
+ * the manifest (ADR 0067). An autoscaler stays the manager, so that no manifest overrides it unnoticed.
+ */
+function disownReplicas(scale: unknown): Operation[] {
+  const managers = objects(at(scale, "metadata", "managedFields")).map(({ object }) => object);
+  const others = managers.filter((entry) => asString(field(entry, "manager"))?.startsWith("kubectl") !== true);
+  return others.length === managers.length ? [] : [{ op: "replace", path: "/metadata/managedFields", value: others }];
+}
