@@ -2,7 +2,7 @@
 import type { Service } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { MARK } from "../../model/names.ts";
+import { ANNOTATION, MARK } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
@@ -101,6 +101,12 @@ export class GroupServices {
     this.#notifier.report(
       REASON.ServiceTakenOver,
       `Service ${name} leads to the group's master from now on. redis-ha restores its former selector when the group ends`,
+    );
+    if (this.#options.source.service(name)?.spec?.clusterIP !== "None") return;
+    this.#notifier.report(
+      REASON.ServiceHeadless,
+      `Service ${name} is headless and selects only the master from now on. So the other pods lose their DNS names POD.${name}, ` +
+        `and clients find a new master only when their DNS cache expires. Name a Service with a cluster IP in ${ANNOTATION.masterService}`,
     );
   }
 

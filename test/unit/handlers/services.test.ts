@@ -149,7 +149,7 @@ test.each([
   ["with a named port", { ...PLAIN, ports: [{ port: 6379, targetPort: "redis" }] }],
   ["headless", { selector: { app: "orders" }, clusterIP: "None" }],
   ["without a selector and without endpoints", { ports: [{ port: 6379 }] }],
-])("a Service (%s) is taken over, and its selector is remembered", async (_, spec) => {
+])("a Service (%s) is taken over, and its selector is remembered", async (kind, spec) => {
   put("legacy", { ...spec, ...CONSENT });
   const { rounds, services } = group("legacy");
   await rounds(1);
@@ -158,6 +158,7 @@ test.each([
   expect(labels).toEqual({ "redis-ha.io/cluster": "orders" });
   expect(JSON.parse(annotations?.["redis-ha.io/original-selector"] ?? "")).toEqual("selector" in spec ? spec.selector : {});
   expect(reports.join("\n")).toContain("ServiceTakenOver: Service legacy");
+  expect(reports.join("\n").includes("ServiceHeadless: Service legacy is headless")).toBe(kind === "headless");
 });
 
 test("a Service of another application is taken over only if its annotation names the group", async () => {
