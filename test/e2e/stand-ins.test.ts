@@ -1,0 +1,159 @@
+/**
+ * Groups on the stand-ins for today's official images (test/cluster/images/stand-ins.ts). `npm run test:images`
+ * (REDIS_HA_IMAGES=all) also takes each image through its faults, and counts the zombies on BusyBox.
+ */
+import { env } from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { V1Container, V1PodSpec } from "@kubernetes/client-node";
+import { beforeAll, describe, expect } from "vitest";
+import { ANNOTATION, REQUEST } from "../../model/names.ts";
+import { condaObstacle } from "../cluster/build/conda.ts";
+import { load } from "../cluster/cluster.ts";
+import { packagesOf, STAND_INS } from "../cluster/images/stand-ins.ts";
+import { ownCluster } from "./lib/clusters.ts";
+import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
+import { filter, unfilter } from "./lib/firewall.ts";
+import { type Group, WHOLE_MS } from "./lib/group.ts";
+import { untilArmed } from "./lib/guard.ts";
+import { signal } from "./lib/k8s.ts";
+import { test } from "./lib/scenario.ts";
+import { untilSettled } from "./lib/settled.ts";
+import { makeDayAuthority, makeTlsSecret, TLS_SECRET } from "./lib/tls.ts";
+import { say, waitUntil } from "./lib/wait.ts";
+
+const ALL = env.REDIS_HA_IMAGES === "all";
+const THREE = { replicas: 2, sentinels: 3 };
+const ALPINE = "docker.io/library/redis:8.8-alpine";
+/** How long the BusyBox pod runs before its zombies are counted, and how many probes it must have had by then. */
+const ZOMBIES = { afterMs: 300_000, probes: 100 };
+
+interface Workload {
+  readonly name?: string;
+  readonly replicas?: number;
+  readonly annotations?: Readonly<Record<string, string>>;
+  readonly container: Omit<V1Container, "name">;
+  readonly pod?: Omit<V1PodSpec, "containers">;
+}
+
+function deployment({ name = "cache", replicas = 3, annotations, container, pod }: Workload): { yaml: string } {
+  const labels = { app: name };
+  const template = {
+    metadata: { labels, annotations: { [ANNOTATION.cluster]: "cache", ...annotations } },
+    spec: { ...pod, containers: [{ name: "redis", imagePullPolicy: "IfNotPresent", ...container }] },
+  };
+  const spec = { replicas, selector: { matchLabels: labels }, template };
+  return { yaml: JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name }, spec }) };
+}
+
+async function shell({ k8s, namespace }: Group, pod: string, script: string): Promise<string> {
+  return (await k8s.kubectl(["-n", namespace, "exec", pod, "-c", "redis", "--", "sh", "-c", script])).stdout.trim();
+}
+
+/** Cuts the master off. It must stop taking writes, and another pod must replace it. */
+async function cutOff(group: Group, name: string): Promise<void> {
+  const { ip, pod } = await group.master();
+  const node = pod.spec?.nodeName ?? "";
+  await filter(group.k8s, node, [`ip saddr ${ip} drop`, `ip daddr ${ip} drop`]);
+  try {
+    await waitUntil("another master", WHOLE_MS, async () => expect((await group.master()).name).not.toBe(name));
+    const write = "REDISCLI_AUTH=$REDIS_HA_PASSWORD VALKEYCLI_AUTH=$REDIS_HA_PASSWORD redis-cli set cut off";
+    await waitUntil("a refused write", WHOLE_MS, async () => expect(await shell(group, name, write)).toContain("NOREPLICAS"));
+  } finally {
+    await unfilter(group.k8s, node);
+  }
+}
+
+describe.skipIf(!ALL && condaObstacle(packagesOf(STAND_INS[ALPINE])) !== undefined)("stand-ins", () => {
+  beforeAll(async () => await load(ALL ? Object.keys(STAND_INS) : [ALPINE], { name: ownCluster() }), 600_000);
+
+  test("Redis 8 with TLS: a read-only root, a new disk, and a sentinel that starts as root", async ({ k8s, space }) => {
+    const image = ALPINE;
+    const group = space.group();
+    const authority = await makeDayAuthority();
+    group.authority = authority.cert;
+    await makeTlsSecret(k8s, space.namespace, authority);
+    const annotations = { [ANNOTATION.tls]: `secret:${TLS_SECRET}` };
+    const volumeMounts = [{ name: "data", mountPath: "/data" }];
+    const format = {
+      name: "format",
+      image,
+      command: ["sh", "-c", "chmod 755 /data; mkdir -m 700 /data/lost+found; echo >/data/temp-9999.rdb"],
+      volumeMounts,
+    };
+    const hardened = { readOnlyRootFilesystem: true, runAsUser: 999, capabilities: { drop: ["ALL"] } };
+    const workloads: Workload[] = [
+      { name: "read-only", annotations, container: { image, securityContext: hardened } },
+      {
+        name: "new-disk",
+        annotations,
+        container: { image, volumeMounts },
+        pod: { initContainers: [format], volumes: [{ name: "data", emptyDir: {} }] },
+      },
+      { name: "sentinel", annotations: { ...annotations, [ANNOTATION.role]: "sentinel" }, container: { image } },
+    ];
+    for (const workload of workloads) await space.apply(deployment({ ...workload, replicas: 1 }));
+    await waitUntil("a whole group", 150_000, async () => await group.whole({ replicas: 1, sentinels: 3 }));
+
+    for (const { metadata, status } of await group.pods()) {
+      const app = metadata?.labels?.app;
+      expect(await shell(group, metadata?.name ?? "", "grep ^Uid /proc/1/status"), app).toMatch(/^Uid:\s+999\s/);
+      if (app === "sentinel") continue;
+      const server = await group.at(status?.podIP ?? "");
+      expect(await space.client.command(server, "SAVE")).toBe("OK");
+      const folder = app === "new-disk" ? "/data" : "/redis-ha/redis/data";
+      expect(String(await space.client.command(server, "CONFIG", "GET", "dir"))).toBe(`dir,${folder}`);
+      expect(await shell(group, metadata?.name ?? "", "ls /data")).not.toContain("temp-9999.rdb");
+    }
+  });
+
+  test.runIf(ALL).for(Object.entries(STAND_INS))(
+    "%s: start, hand-over, kill -9 and a cut-off master",
+    { timeout: 480_000 },
+    async ([image, { flavour, version }], { k8s, space }) => {
+      const group = space.group();
+      await space.apply(deployment({ container: { image } }));
+      await untilSettled(group, THREE);
+      const service = await group.throughService();
+      expect(await space.client.command(service, "INFO", "server")).toContain(`${flavour}_version:${version}`);
+
+      await space.client.startWriters(service);
+      await underFault(group, `${image}: hand-over`, THREE, async () => {
+        await k8s.kubectl(["-n", space.namespace, "annotate", "service", service.host, `${REQUEST.handover}=any`]);
+      });
+      expect((await verdict(group)).missing).toBe(0);
+
+      await space.client.startWriters(service);
+      await underFault(group, `${image}: kill -9`, THREE, (pod) => signal(k8s, space.namespace, pod, "redis", "SIGKILL"));
+      expect((await verdict(group)).missing).toBeLessThanOrEqual(KILL_LOST);
+
+      await untilSettled(group, THREE);
+      await untilArmed(group);
+      await space.client.command(service, "SET", "before", "the cut");
+      await space.client.startWriters(service);
+      await underFault(group, `${image}: cut off`, THREE, (pod) => cutOff(group, pod));
+      await space.client.stopWriters();
+      expect(await space.client.command(service, "GET", "before")).toBe("the cut");
+    },
+  );
+
+  test.runIf(ALL)("BusyBox: no zombie after 100 probes and 5 minutes", { timeout: 600_000 }, async ({ space }) => {
+    const group = space.group();
+    const livenessProbe = { exec: { command: ["redis-cli", "ping"] }, periodSeconds: 2 };
+    // A server reaps zombies while it saves.
+    await space.apply(deployment({ container: { image: ALPINE, args: ["--save", ""], livenessProbe } }));
+    await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(THREE));
+    await sleep(ZOMBIES.afterMs);
+    for (const { metadata, status } of await group.pods()) {
+      const inPod = (script: string): Promise<string> => shell(group, metadata?.name ?? "", script);
+      expect(status?.containerStatuses?.[0]?.restartCount).toBe(0);
+      expect(await inPod("cat /proc/1/comm")).toBe("redis-server");
+      // Each probe sends PING without the password (docker/boot/alive).
+      const statistics = await space.client.command(await group.at(status?.podIP ?? ""), "INFO", "commandstats");
+      const probes = Number(/^cmdstat_ping:.*rejected_calls=(\d+)/m.exec(String(statistics))?.[1]);
+      expect(probes).toBeGreaterThanOrEqual(ZOMBIES.probes);
+      // A process that has just ended is a zombie for a moment. One that nobody reaps fails every try.
+      await waitUntil("no zombie", 10_000, async () => expect(await inPod("ps -o stat,pid,ppid,comm")).not.toMatch(/^Z/m));
+      say(`${metadata?.name}: no zombie after ${probes} probes`);
+    }
+  });
+});
