@@ -1,16 +1,115 @@
 /**
- * `npm run test:hostile` runs the tests that docs/security.md names, and all tests with
- * servers that misbehave on purpose. One of these tests starts a Kubernetes cluster.
+ * `npm run test:hostile` runs the tests of the defences against hostile tenants, servers and
+ * networks (docs/security.md). Those in test/e2e start a Kubernetes cluster.
  */
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 
 const ROOT = join(import.meta.dirname, "..");
-const named = readFileSync(join(ROOT, "docs", "security.md"), "utf8").matchAll(/\]\(\.\.\/(test\/\S+\.test\.ts)\)/g);
-const files = new Set(["test/hostile/", ...[...named].flatMap(([, file]) => file ?? [])]);
+const FILES: readonly string[] = [
+  "test/hostile/",
+  "test/boot/more-users.test.ts",
+  "test/boot/time-limits.test.ts",
+  "test/boot/users.test.ts",
+  "test/e2e/budget-names.test.ts",
+  "test/e2e/chosen-namespaces.test.ts",
+  "test/e2e/dedicated-namespace.test.ts",
+  "test/e2e/many-annotations.test.ts",
+  "test/e2e/quickstart.test.ts",
+  "test/e2e/separate-handlers.test.ts",
+  "test/e2e/stolen-account.test.ts",
+  "test/e2e/webhook-caller.test.ts",
+  "test/unit/certs/group-certificate.test.ts",
+  "test/unit/certs/plan.test.ts",
+  "test/unit/cli/admin.test.ts",
+  "test/unit/cli/dashboard.test.ts",
+  "test/unit/cli/doctor-mends.test.ts",
+  "test/unit/cli/install-forbid.test.ts",
+  "test/unit/cli/malformed-status.test.ts",
+  "test/unit/cli/target.test.ts",
+  "test/unit/cli/terminal.test.ts",
+  "test/unit/handlers/abandoned.test.ts",
+  "test/unit/handlers/address-owner.test.ts",
+  "test/unit/handlers/background.test.ts",
+  "test/unit/handlers/calls.test.ts",
+  "test/unit/handlers/connect-pace.test.ts",
+  "test/unit/handlers/cpu-budget.test.ts",
+  "test/unit/handlers/deleted-groups.test.ts",
+  "test/unit/handlers/disruption-budget.test.ts",
+  "test/unit/handlers/ended-pod.test.ts",
+  "test/unit/handlers/fact-memory.test.ts",
+  "test/unit/handlers/former-services.test.ts",
+  "test/unit/handlers/group-tls.test.ts",
+  "test/unit/handlers/handshake-check.test.ts",
+  "test/unit/handlers/held-services.test.ts",
+  "test/unit/handlers/kept-passwords.test.ts",
+  "test/unit/handlers/last-facts.test.ts",
+  "test/unit/handlers/link-tls.test.ts",
+  "test/unit/handlers/memory-budget.test.ts",
+  "test/unit/handlers/network-policy.test.ts",
+  "test/unit/handlers/notifier.test.ts",
+  "test/unit/handlers/other-handlers.test.ts",
+  "test/unit/handlers/output-budget.test.ts",
+  "test/unit/handlers/plain-redis.test.ts",
+  "test/unit/handlers/plan-limits.test.ts",
+  "test/unit/handlers/pod-fact.test.ts",
+  "test/unit/handlers/pod-spec.test.ts",
+  "test/unit/handlers/replication-info.test.ts",
+  "test/unit/handlers/replies.test.ts",
+  "test/unit/handlers/reply-memory.test.ts",
+  "test/unit/handlers/reply-reader.test.ts",
+  "test/unit/handlers/retry-pause.test.ts",
+  "test/unit/handlers/schedule.test.ts",
+  "test/unit/handlers/secret-cache.test.ts",
+  "test/unit/handlers/secret.test.ts",
+  "test/unit/handlers/service-fact.test.ts",
+  "test/unit/handlers/services.test.ts",
+  "test/unit/handlers/settings-reader.test.ts",
+  "test/unit/handlers/tls-interruption.test.ts",
+  "test/unit/handlers/tls-memory.test.ts",
+  "test/unit/handlers/tls-supervisor.test.ts",
+  "test/unit/handlers/uninjected.test.ts",
+  "test/unit/handlers/used-fields.test.ts",
+  "test/unit/handlers/users.test.ts",
+  "test/unit/handlers/valid-settings.test.ts",
+  "test/unit/handlers/workloads.test.ts",
+  "test/unit/kube/answer-text.test.ts",
+  "test/unit/kube/byte-budget.test.ts",
+  "test/unit/kube/client.test.ts",
+  "test/unit/kube/event-pace.test.ts",
+  "test/unit/kube/events.test.ts",
+  "test/unit/kube/few-at-once.test.ts",
+  "test/unit/kube/large-patches.test.ts",
+  "test/unit/kube/large-reads.test.ts",
+  "test/unit/kube/lease.test.ts",
+  "test/unit/kube/parse.test.ts",
+  "test/unit/kube/selector.test.ts",
+  "test/unit/kube/trim.test.ts",
+  "test/unit/kube/watch.test.ts",
+  "test/unit/manifests/manifests.test.ts",
+  "test/unit/manifests/network-policy.test.ts",
+  "test/unit/model/settings.test.ts",
+  "test/unit/model/shell.test.ts",
+  "test/unit/page/serve.test.ts",
+  "test/unit/release/pins.test.ts",
+  "test/unit/webhook/client-check.test.ts",
+  "test/unit/webhook/connections.test.ts",
+  "test/unit/webhook/gate.test.ts",
+  "test/unit/webhook/handshakes.test.ts",
+  "test/unit/webhook/long-answers.test.ts",
+  "test/unit/webhook/memory-process.test.ts",
+  "test/unit/webhook/namespaces.test.ts",
+  "test/unit/webhook/server.test.ts",
+  "test/unit/webhook/size-limits.test.ts",
+  "test/unit/webhook/slow-reviews.test.ts",
+  "test/unit/webhook/turns.test.ts",
+];
+// vitest ignores a filter that matches no file, so a renamed test would silently drop out.
+const missing = FILES.filter((file) => !existsSync(join(ROOT, file)));
+if (missing.length > 0) throw new Error(`these tests do not exist: ${missing.join(", ")}`);
 // One project at a time: vitest refuses to run projects with different numbers of workers together.
 for (const project of ["unit", "process", "hostile", "boot", "cluster"]) {
-  const command = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--project", project, ...files];
+  const command = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--project", project, ...FILES];
   if (spawnSync(process.execPath, command, { cwd: ROOT, stdio: "inherit" }).status !== 0) process.exitCode = 1;
 }

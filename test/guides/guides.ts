@@ -16,7 +16,7 @@ export const GUIDES = [
   "docs/images.md",
   "docs/runbooks.md",
   "docs/webhook.md",
-  "docs/security.md",
+  "docs/tenants.md",
   // Must be last, because it removes redis-ha and installs it again.
   "docs/upgrade.md",
 ] as const;

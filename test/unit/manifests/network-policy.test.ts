@@ -1,4 +1,4 @@
-/** The NetworkPolicy for redis-ha itself (docs/security.md). */
+/** The NetworkPolicy for redis-ha itself (docs/tenants.md). */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
@@ -31,7 +31,7 @@ test.each([
 });
 
 test("the example for a chosen namespace admits only its pods, its handlers and its applications", () => {
-  const page = readFileSync(new URL("../../../docs/security.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../../docs/tenants.md", import.meta.url), "utf8");
   const example = parse(/ {2}apiVersion: networking[^`]+/.exec(page)?.[0] ?? "") as NetworkPolicy;
   const handlersFor = (namespace: string): End => end(SYSTEM_NAMESPACE, { ...HANDLERS_LABELS, [HANDLERS_FOR]: namespace });
   const isAdmitted = (from: End): boolean => blocking([example], from, end("shop"), REDIS_PORT).length === 0;
