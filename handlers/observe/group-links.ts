@@ -176,10 +176,10 @@ export class GroupLinks {
         }
         outsider.listed.at = at;
         const { link } = outsider;
-        const [info, config] = await link.all([["INFO"], ["CONFIG", "GET", "requirepass"]]);
+        const [info, config, user] = await link.all([["INFO"], ["CONFIG", "GET", "requirepass"], ["ACL", "GETUSER", "default"]]);
         const fact = info instanceof Error ? undefined : parseAndChargeCpu(this.#options.cpu, () => redisFact(info, []));
         const redis = link.reserveFacts("redis", sizeOf(fact)) ? fact : undefined;
-        outsider.open = flatFields(config).get("requirepass") === "";
+        outsider.open = flatFields(config).get("requirepass") === "" && !hasPassword(user);
         return { ...pod, redis: redis ?? { ...downFact(link), last: undefined }, open: outsider.open };
       }),
     );
@@ -283,4 +283,10 @@ export class GroupLinks {
     member.events?.close();
     this.#members.delete(uid);
   }
+}
+
+/** Whether a reply of ACL GETUSER lists a password. `requirepass` is empty if the password is in an ACL file. */
+function hasPassword(user: unknown): boolean {
+  const passwords: unknown = Array.isArray(user) ? user[user.indexOf("passwords") + 1] : undefined;
+  return Array.isArray(passwords) && passwords.length > 0;
 }

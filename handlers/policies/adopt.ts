@@ -49,6 +49,7 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
   if (source.redis.state === "unknown") return { actions: [], state: "waiting", stop: true };
   if (source.redis.state !== "up") {
     const subject = `${source.pod} (${source.address.ip}), which runs without redis-ha and may have the data,`;
+    if (source.redis.state === "timeout") return wait(`${subject} does not answer`);
     if (source.redis.state !== "denied")
       return wait(
         `${subject} does not answer on port ${source.address.port} without TLS. If it has another port, set ${ANNOTATION.port}. ${toStartEmpty(facts)}`,

@@ -11,6 +11,7 @@ import {
 } from "../../model/members.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
+import { placeInStatefulSet } from "../../model/stateful-set.ts";
 import { BOOTSTRAP } from "../../model/timing.ts";
 import { CHECKS_OUTSIDERS } from "./adopt.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
@@ -94,6 +95,9 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
  * matters if the Service was deleted while all pods were down: the volumes have data, but the master record is lost.
  */
 function nextMayCome({ facts }: Context, up: readonly RedisMember[]): boolean {
+  // Clients wait while an adopted Deployment restarts on its claim, and it has no other pod.
+  const isOfStatefulSet = facts.members.some(({ pod }) => placeInStatefulSet(pod.name) !== undefined);
+  if (facts.settings.adoption === "restart" && !isOfStatefulSet) return false;
   if (!up.some(({ redis, member }) => redis.keys > 0 && member.pod.volume !== undefined)) return false;
   return redisMembers(facts).some(({ pod }) => facts.wallTime - pod.createdAt < BOOTSTRAP.nextPodMs);
 }
