@@ -4,7 +4,8 @@
  */
 import { ANNOTATION, SECRET_KEY, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
-import { asString, at, field, type JsonObject, objects, strings } from "../json.ts";
+import { asString, at, field, type JsonObject, objects } from "../json.ts";
+import { allOptions, startText } from "./plain-server.ts";
 
 /** Variables with which the usual images and charts set the password of the server. */
 const PASSWORD = /^(REDIS|VALKEY)(_PASSWORD(_FILE)?|CLI_AUTH)$/;
@@ -27,14 +28,30 @@ export function passwordWarnings(pod: JsonObject, server: JsonObject, { auth, ro
 }
 
 function serverWarning(server: JsonObject): string[] {
-  const variables = variablesOf(server);
-  const values = variables.map((variable) => asString(field(variable, "value")) ?? "");
-  const words = ["command", "args"].flatMap((key) => strings(field(server, key)) ?? []);
-  const option = OPTION.exec([...words, ...values.filter((value) => value.includes("--requirepass"))].join(" "));
-  const passwords = variables.filter((variable) => nameOf(variable) === option?.[1] || PASSWORD.test(nameOf(variable)));
-  if (option === null && passwords.length === 0) return [];
-  const secret = passwords.flatMap((variable) => secretOf(variable) ?? [])[0] ?? "NAME/KEY";
-  return [`to keep the password of this container, set ${ANNOTATION.auth}: secret:${secret}`];
+  const auth = visiblePassword(server) ?? "secret:NAME/KEY";
+  return auth === "none" ? [] : [`to keep the password of this container, set ${ANNOTATION.auth}: ${auth}`];
+}
+
+/**
+ * Returns the value of the annotation `auth` that keeps the password of this server: `secret:NAME/KEY`, or `none` if no
+ * password is visible. Returns undefined if the server has a password that is not taken from a Secret.
+ */
+export function passwordOf(server: JsonObject): string | undefined {
+  const options = allOptions(server);
+  // A stock image ignores variables such as REDIS_PASSWORD.
+  if (options !== undefined && (options.get("requirepass") ?? "") === "") return "none";
+  return visiblePassword(server);
+}
+
+function visiblePassword(server: JsonObject): string | undefined {
+  const variables = variablesOf(server).filter((variable) => field(variable, "value") !== "");
+  const option = OPTION.exec(startText(server));
+  const passwords = variables.filter((variable) =>
+    option === null ? PASSWORD.test(nameOf(variable)) : nameOf(variable) === option[1],
+  );
+  if (option === null && passwords.length === 0) return "none";
+  const [secret] = passwords.flatMap((variable) => secretOf(variable) ?? []);
+  return secret === undefined ? undefined : `secret:${secret}`;
 }
 
 /** Whether a container probably connects to the server, judged by its name, its image and its variables. */

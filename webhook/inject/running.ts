@@ -37,12 +37,14 @@ const ADVICE =
  * Returns an error message for each change that a roll-out cannot apply.
  * @param old the workload before the change
  * @param next the pod that the workload would create after the change
+ * @param isAdopting the roll-out that adopts a plain Redis has not ended. It may be waiting for the right password
  */
-export function checkRunning(old: JsonObject | undefined, next: JsonObject): string[] {
+export function checkRunning(old: JsonObject | undefined, next: JsonObject, isAdopting = false): string[] {
   const change = changeOf(old, next);
   if (change === undefined) return [];
   const { before, after } = change;
-  return [...membership(before, after), ...protocol(before, after), ...password(before, after), ...masterName(before, after)];
+  const ofPassword = isAdopting ? [] : password(before, after);
+  return [...membership(before, after), ...protocol(before, after), ...ofPassword, ...masterName(before, after)];
 }
 
 /**

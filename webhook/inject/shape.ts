@@ -37,7 +37,7 @@ export function shapeOf(workload: JsonObject, pod: JsonObject, old?: JsonObject)
   const isRecreated = at(spec, "strategy", "type") === "Recreate";
   const inMemory = isRecreated && isDeployment && !objects(at(pod, "spec", "volumes")).some(isClaim);
   if (inMemory) warnings.push("spec.strategy: redis-ha sets RollingUpdate, because Recreate would lose all data in memory");
-  else if (isRecreated)
+  else if (isRecreated && claim === undefined)
     warnings.push("spec.strategy: Recreate ends all pods of a rollout at once: use RollingUpdate to keep a master");
   if (replicas < asked)
     warnings.push(

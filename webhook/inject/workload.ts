@@ -3,8 +3,10 @@
  * `kubectl annotate deployment`. Also checks the pods that the workload would create, so that kubectl shows errors at
  * once.
  */
-import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { ADOPTED, ANNOTATION, LABEL } from "../../model/names.ts";
 import { asObject, asString, at, field, type JsonObject, objects, stringMap } from "../json.ts";
+import { type Adoption, beginAdoption, continueAdoption, NO_ADOPTION, runsPlain } from "./adoption.ts";
+import { recordOf, recordText, withSettings } from "./adoption-record.ts";
 import { checkImages } from "./image-change.ts";
 import { Patch } from "./patch.ts";
 import { type InjectContext, type InjectResult, injectPod, optsIn } from "./pod.ts";
@@ -22,19 +24,25 @@ const SETTINGS: readonly string[] = Object.values(ANNOTATION);
 const TEMPLATE = ["spec", "template", "metadata"];
 
 export function injectWorkload(value: unknown, context: WorkloadContext): InjectResult {
-  const workload = asObject(value) ?? {};
-  const template = mapsOf(at(workload, ...TEMPLATE));
-  const own = mapsOf(at(workload, "metadata"));
-  const old = asObject(context.oldObject);
+  const given = asObject(value) ?? {};
+  const template = mapsOf(at(given, ...TEMPLATE));
+  const own = mapsOf(at(given, "metadata"));
+  const stored = asObject(context.oldObject);
   if (!optsIn(own.annotations, own.labels) && !optsIn(template.annotations, template.labels)) {
-    const errors = checkRunning(old, templatePod(workload, {}, []));
+    const errors = checkRunning(stored, templatePod(given, {}, []));
     return errors.length === 0 ? skip("not-annotated") : { ...skip("not-annotated"), errors };
   }
   // Never refuse an update of an object that is being deleted. Such an update usually removes a finalizer, so a refusal
   // would block the deletion.
-  if (at(workload, "metadata", "deletionTimestamp") !== undefined) return skip("being-deleted");
+  if (at(given, "metadata", "deletionTimestamp") !== undefined) return skip("being-deleted");
 
-  const warnings: string[] = [];
+  // The settings of an adoption count as annotations of the workload, so they are copied and removed like the others.
+  const record = recordOf(stored ?? given);
+  const old = stored && withSettings(stored, record.settings);
+  const adoption = adoptionOf(given, stored, context);
+  const spec = { ...asObject(at(given, "spec")), ...adoption.spec };
+  const workload = { ...withSettings(given, adoption.settings), spec };
+  const warnings = [...adoption.warnings];
   const copied = toCopy(workload, old, warnings);
   const removed = toRemove(workload, old);
   const next = templatePod(workload, copied, removed);
@@ -43,11 +51,12 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
   const errors = [
     ...checkSelector(workload),
     ...pod.errors,
-    ...shape.errors,
+    // The refusal of an adoption covers a shared folder too, and has the commands.
+    ...(adoption.errors.length > 0 ? adoption.errors : shape.errors),
     ...leftOver(workload, removed),
-    ...checkRunning(old, next),
+    ...checkRunning(old, next, record.pods !== undefined),
   ];
-  const oldErrors = new Set(old === undefined ? [] : errorsOf(old, context));
+  const oldErrors = new Set(old === undefined || runsPlain(old) ? [] : errorsOf(old, context));
   // Errors that the object already had do not prevent an update, such as scaling. The validation of Kubernetes also
   // tolerates existing errors.
   const newErrors = errors.filter((error) => !oldErrors.has(error));
@@ -65,12 +74,43 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
     if (template.annotations[key] !== text)
       patch.set([...TEMPLATE, "annotations"], at(workload, ...TEMPLATE, "annotations"), key, text);
   }
+  for (const [key, value] of Object.entries(adoption.spec)) patch.set(["spec"], spec, key, value ?? null);
   shape.change(patch);
+  const text = recordText(adoption);
+  if (text === undefined && own.annotations[ADOPTED] !== undefined) patch.remove(["metadata", "annotations", ADOPTED]);
+  if (text !== undefined && text !== own.annotations[ADOPTED] && asObject(at(given, "metadata")) !== undefined)
+    patch.set(["metadata", "annotations"], at(given, "metadata", "annotations"), ADOPTED, text);
   for (const key of removed) {
     patch.remove([...TEMPLATE, "annotations", key]);
     warnings.push(removalWarning(key));
   }
   return { operations: patch.operations, warnings, errors: [], auditAnnotations: pod.auditAnnotations };
+}
+
+/**
+ * Returns what this change needs because the workload runs a plain Redis, or ran one. The result includes the settings
+ * that an earlier change derived, until the user sets them or the workload leaves its group.
+ */
+function adoptionOf(given: JsonObject, stored: JsonObject | undefined, context: InjectContext): Adoption {
+  const begins = stored !== undefined && runsPlain(stored);
+  // The change that begins an adoption already has a record if the API server calls the webhook a second time.
+  const record = recordOf(stored === undefined || begins ? given : stored);
+  if (!begins && recordText(record) === undefined) return NO_ADOPTION;
+  const old = begins ? stored : stored && withSettings(stored, record.settings);
+  const podOf = (workload: JsonObject): JsonObject => templatePod(workload, toCopy(workload, old, []), toRemove(workload, old));
+  const plain = withSettings(given, {});
+  const asked = mapsOf(at(podOf(plain), "metadata"));
+  if ((asked.annotations[ANNOTATION.cluster] ?? asked.labels[LABEL.cluster]) === undefined) return NO_ADOPTION;
+  const request = { workload: given, namespace: context.namespace, forbidden: context.config.forbidden };
+  const wishes = wishesOf(plain);
+  const template = mapsOf(at(given, ...TEMPLATE)).annotations;
+  const settings = Object.fromEntries(
+    Object.entries(record.settings).filter(([key, value]) => wishes[key] === undefined && (template[key] ?? value) === value),
+  );
+  if (stored === undefined) return { ...NO_ADOPTION, settings };
+  const change = { ...request, old: stored, pod: podOf(withSettings(given, settings)) };
+  const adoption = begins ? beginAdoption(change) : continueAdoption(change, record.pods);
+  return { ...adoption, settings: { ...settings, ...adoption.settings } };
 }
 
 /**

@@ -1,0 +1,89 @@
+/** The set-ups in which a plain Redis can run, and what the annotation does to each. Unit and cluster tests share them. */
+import type { JsonObject } from "../webhook/json.ts";
+
+const rolling = (rollingUpdate: JsonObject): JsonObject => ({ type: "RollingUpdate", rollingUpdate });
+
+/** Fields of the workload's spec. `default` has the values that the API server fills in. */
+const STRATEGIES: Readonly<Record<Cell["kind"], Readonly<Record<string, JsonObject>>>> = {
+  Deployment: {
+    default: { strategy: rolling({ maxSurge: "25%", maxUnavailable: "25%" }) },
+    maxUnavailable: { strategy: rolling({ maxSurge: 1, maxUnavailable: 1 }) },
+    "no surge": { strategy: rolling({ maxSurge: 0, maxUnavailable: "25%" }) },
+    Recreate: { strategy: { type: "Recreate" } },
+  },
+  StatefulSet: {
+    default: { updateStrategy: rolling({ partition: 0 }) },
+    Parallel: { updateStrategy: rolling({ partition: 0 }), podManagementPolicy: "Parallel" },
+    partition: { updateStrategy: rolling({ partition: 3 }) },
+    OnDelete: { updateStrategy: { type: "OnDelete" } },
+  },
+};
+
+export interface Cell {
+  readonly kind: "Deployment" | "StatefulSet";
+  readonly strategy: string;
+  /** The pods of a StatefulSet replicate from its first pod, unless they share a claim. Other pods are independent. */
+  readonly pods: number;
+  readonly storage: "memory" | "claim" | "claim templates";
+}
+
+export type Outcome = "copy" | "restart" | "refused";
+
+const ROWS: readonly (readonly [Cell["kind"], Cell["storage"], number, Outcome])[] = [
+  ["Deployment", "memory", 1, "copy"],
+  ["Deployment", "memory", 3, "refused"],
+  ["Deployment", "claim", 1, "restart"],
+  ["Deployment", "claim", 3, "refused"],
+  ["StatefulSet", "memory", 1, "copy"],
+  ["StatefulSet", "memory", 3, "copy"],
+  ["StatefulSet", "claim", 1, "restart"],
+  ["StatefulSet", "claim", 3, "refused"],
+  ["StatefulSet", "claim templates", 1, "copy"],
+  ["StatefulSet", "claim templates", 2, "copy"],
+  ["StatefulSet", "claim templates", 3, "copy"],
+];
+
+export const CELLS: readonly (Cell & { readonly outcome: Outcome })[] = ROWS.flatMap(([kind, storage, pods, outcome]) =>
+  Object.keys(STRATEGIES[kind]).map((strategy) => ({ kind, strategy, pods, storage, outcome })),
+);
+
+export const titleOf = ({ kind, strategy, pods, storage }: Cell): string => `${kind} of ${pods}, ${storage}, ${strategy}`;
+
+export const replicates = ({ kind, pods, storage }: Cell): boolean => kind === "StatefulSet" && pods > 1 && storage !== "claim";
+
+export const CLAIM_SPEC: JsonObject = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+
+/**
+ * The workload `cache` of a cell, without redis-ha. It needs the claim `cache` and the headless Service `cache-pods`.
+ * @param server fields to replace in the Redis container
+ */
+export function plainWorkload(cell: Cell, server: JsonObject = {}): JsonObject {
+  const { kind, strategy, pods, storage } = cell;
+  // Several servers cannot share an append-only file.
+  const appends = storage === "claim templates" || (storage === "claim" && pods === 1);
+  const args = appends ? ["--appendonly", "yes"] : ["--save", ""];
+  const script = '[ "$(hostname)" = cache-0 ] || set -- "$@" --replicaof cache-0.cache-pods 6379; exec redis-server "$@"';
+  const container = {
+    name: "redis",
+    image: "docker.io/library/redis:7",
+    imagePullPolicy: "IfNotPresent",
+    ...(replicates(cell) ? { command: ["sh", "-c", script, "sh", "--protected-mode", "no"] } : {}),
+    args,
+    ...(storage === "memory" ? {} : { volumeMounts: [{ name: "data", mountPath: "/data" }] }),
+    ...server,
+  };
+  const volumes = storage === "claim" ? { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "cache" } }] } : {};
+  return {
+    apiVersion: "apps/v1",
+    kind,
+    metadata: { name: "cache" },
+    spec: {
+      replicas: pods,
+      ...STRATEGIES[kind][strategy],
+      ...(kind === "StatefulSet" ? { serviceName: "cache-pods" } : {}),
+      ...(storage === "claim templates" ? { volumeClaimTemplates: [{ metadata: { name: "data" }, spec: CLAIM_SPEC }] } : {}),
+      selector: { matchLabels: { app: "cache" } },
+      template: { metadata: { labels: { app: "cache" } }, spec: { containers: [container], ...volumes } },
+    },
+  };
+}

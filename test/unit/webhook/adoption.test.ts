@@ -1,0 +1,201 @@
+/** Tests what the webhook does when a workload that runs a plain Redis gets the annotation (webhook/inject/adoption.ts). */
+import { describe, expect, test } from "vitest";
+import { ADOPTED, ANNOTATION } from "../../../model/names.ts";
+import type { InjectResult } from "../../../webhook/inject/pod.ts";
+import { injectWorkload } from "../../../webhook/inject/workload.ts";
+import { asObject, at, type JsonObject, stringMap } from "../../../webhook/json.ts";
+import { CELLS, type Cell, plainWorkload, titleOf } from "../../adoption-table.ts";
+import { apply, contextAt } from "./support.ts";
+
+const GROUP = { [ANNOTATION.cluster]: "cache" };
+const MEMORY: Cell = { kind: "Deployment", strategy: "default", pods: 1, storage: "memory" };
+const STATEFUL: Cell = { ...MEMORY, kind: "StatefulSet" };
+
+/** The workload with a status: `updated` of its pods have the newest template, and all are Ready. */
+function running(workload: JsonObject, pods = Number(at(workload, "spec", "replicas")), updated = pods): JsonObject {
+  return { ...workload, status: { replicas: pods, updatedReplicas: updated, readyReplicas: pods } };
+}
+
+/** The workload after `kubectl annotate`. The value undefined removes an annotation. */
+function annotated(workload: JsonObject, changes: Record<string, string | undefined>): JsonObject {
+  const all = Object.entries({ ...stringMap(at(workload, "metadata", "annotations")), ...changes });
+  const annotations = Object.fromEntries(all.filter(([, value]) => value !== undefined));
+  return { ...workload, metadata: { ...asObject(workload.metadata), annotations } };
+}
+
+function update(old: JsonObject, next: JsonObject, context = contextAt()): InjectResult & { readonly stored: JsonObject } {
+  const result = injectWorkload(next, { ...context, oldObject: old });
+  for (const warning of result.warnings) expect(warning.length, warning).toBeLessThanOrEqual(120);
+  for (const error of result.errors) expect(error.length, error).toBeLessThanOrEqual(1000);
+  return { ...result, stored: apply(next, result) };
+}
+
+const annotate = (old: JsonObject, changes: Record<string, string | undefined> = GROUP) => update(old, annotated(old, changes));
+const ofPods = (workload: JsonObject) => ({ ...stringMap(at(workload, "spec", "template", "metadata", "annotations")) });
+
+const cells = (isWanted: (cell: (typeof CELLS)[number]) => boolean) =>
+  CELLS.filter(isWanted).map((cell) => [titleOf(cell), cell, running(plainWorkload(cell))] as const);
+
+describe("each set-up", () => {
+  test.for(cells((cell) => cell.outcome === "refused"))("%s: is refused, with commands", ([, , old]) => {
+    expect(annotate(old).errors.at(-1)).toMatch(/These commands make a group:\n +kubectl -n shop /);
+  });
+
+  test.for(cells((cell) => cell.outcome === "refused" && cell.storage === "memory"))("%s: can start empty", ([, , old]) => {
+    expect(annotate(old).errors.join()).toContain(`${ANNOTATION.adoption}=start-empty`);
+    expect(annotate(old, { ...GROUP, [ANNOTATION.adoption]: "start-empty" }).errors).toEqual([]);
+  });
+
+  test.for(cells((cell) => cell.outcome !== "refused"))(
+    "%s: keeps its clients, and ends no pod before the data is safe",
+    ([, cell, old]) => {
+      const { errors, stored } = annotate(old);
+      expect(errors).toEqual([]);
+      expect(ofPods(stored)).toEqual({ ...GROUP, [ANNOTATION.auth]: "none", [ANNOTATION.adoption]: cell.outcome });
+      const spec = (...path: string[]) => at(stored, "spec", ...path);
+      if (cell.kind === "StatefulSet") {
+        expect(spec("updateStrategy")).toEqual({ type: "RollingUpdate", rollingUpdate: { partition: 0 } });
+        expect(spec("replicas")).toBe(cell.outcome === "copy" && cell.pods < 3 ? cell.pods + 1 : cell.pods);
+      } else if (cell.outcome === "restart") {
+        expect(spec("strategy")).toEqual({ type: "Recreate" });
+      } else {
+        expect(spec("strategy", "type")).toBe("RollingUpdate");
+        expect([0, "25%"]).toContain(spec("strategy", "rollingUpdate", "maxUnavailable"));
+        expect([1, "25%"]).toContain(spec("strategy", "rollingUpdate", "maxSurge"));
+      }
+      // The API server may call the webhook twice.
+      expect(update(old, stored).stored).toEqual(stored);
+    },
+  );
+
+  test.for(cells((cell) => cell.outcome !== "refused"))(
+    "%s: keeps the corrections if the manifest is applied again during the roll-out",
+    ([, cell, old]) => {
+      const { stored } = annotate(old);
+      const { stored: again } = update(running(stored, cell.pods + 1, 1), annotated(plainWorkload(cell), GROUP));
+      expect(again.spec).toEqual(stored.spec);
+    },
+  );
+
+  test.for(cells((cell) => cell.pods === 1 || cell.storage !== "claim"))(
+    "%s: can be created with the annotation, and gets nothing derived",
+    ([, cell]) => {
+      const created = annotated(plainWorkload(cell), GROUP);
+      const result = injectWorkload(created, contextAt());
+      expect(result.errors).toEqual([]);
+      expect(ofPods(apply(created, result))).toEqual(GROUP);
+    },
+  );
+});
+
+const withServer = (server: JsonObject, cell = MEMORY): JsonObject => running(plainWorkload(cell, server));
+const fromSecret = (name: string): JsonObject => ({ name, valueFrom: { secretKeyRef: { name: "old", key: "word" } } });
+
+test.for<[JsonObject, string]>([
+  [{ args: ["--requirepass", "$(WORD)"], env: [fromSecret("WORD")] }, "secret:old/word"],
+  [{ command: ["sh", "-c", 'redis-server --requirepass "$WORD"'], env: [fromSecret("WORD")] }, "secret:old/word"],
+  [{ image: "bitnami/redis:7", env: [fromSecret("REDIS_PASSWORD")] }, "secret:old/word"],
+  [{ env: [fromSecret("REDIS_PASSWORD")] }, "none"],
+  [{ args: ["--requirepass", ""] }, "none"],
+])("the clients of %j keep the password %s", ([server, auth]) => {
+  expect(ofPods(annotate(withServer(server)).stored)[ANNOTATION.auth]).toBe(auth);
+});
+
+test("a password that is in no Secret is refused, and is not printed", () => {
+  const old = withServer({ args: ["--requirepass", "hunter2"] });
+  const [error] = annotate(old).errors;
+  expect(error).toContain("create secret generic cache-password");
+  expect(error).toContain("redis-ha.io/auth=secret:cache-password/password");
+  expect(error).not.toContain("hunter2");
+  expect(ofPods(annotate(old, { ...GROUP, [ANNOTATION.auth]: "generated" }).stored)[ANNOTATION.auth]).toBe("generated");
+});
+
+test("an installation that forbids `auth` says that the password is new", () => {
+  const old = running(plainWorkload(MEMORY));
+  const context = { ...contextAt(), config: { ...contextAt().config, forbidden: new Set([ANNOTATION.auth]) } };
+  const { errors, warnings, stored } = update(old, annotated(old, GROUP), context);
+  expect([errors, ofPods(stored)[ANNOTATION.auth]]).toEqual([[], undefined]);
+  expect(warnings).toContainEqual(expect.stringContaining("all clients need a new password"));
+});
+
+test.for<[JsonObject, string | undefined]>([
+  [{ args: ["--port", "6380"] }, "6380"],
+  [{ command: ["sh", "-c", "exec redis-server --port 7000"] }, "7000"],
+  [{ args: ["--port", "$(PORT)"], env: [{ name: "PORT", value: "7001" }] }, "7001"],
+  [{ args: ["/etc/redis.conf"], ports: [{ containerPort: 7002 }] }, "7002"],
+  [{ image: "bitnami/redis:7", env: [{ name: "REDIS_PORT_NUMBER", value: "7003" }] }, "7003"],
+  [{ ports: [{ containerPort: 80 }] }, undefined],
+])("the port of %j is %s", ([server, port]) => {
+  expect(ofPods(annotate(withServer(server)).stored)[ANNOTATION.port]).toBe(port);
+});
+
+test.for<JsonObject>([
+  { args: ["--save", ""] },
+  { args: ["--dir", "/tmp"] },
+  { args: ["/etc/redis.conf"] },
+  { command: ["sh", "-c", "redis-server --appendonly yes"] },
+])("a server on one claim restarts only on request if it may not save there: %j", (server) => {
+  const old = withServer(server, { ...MEMORY, storage: "claim" });
+  expect(annotate(old).errors).toEqual([expect.stringMatching(/patch deployment cache .*"emptyDir".*=restart.*=start-empty/s)]);
+  const { stored } = annotate(old, { ...GROUP, [ANNOTATION.adoption]: "restart" });
+  expect(at(stored, "spec", "strategy")).toEqual({ type: "Recreate" });
+});
+
+test("a StatefulSet in memory that shows no replication gets one more pod, because each pod may have its own data", () => {
+  const old = withServer({ command: ["redis-server"] }, { ...STATEFUL, pods: 3 });
+  expect(at(annotate(old).stored, "spec", "replicas")).toBe(4);
+});
+
+test.for<[Record<string, string>, string, string]>([
+  [{ [ANNOTATION.durability]: "replicated" }, "would refuse all writes", "deployment cache redis-ha.io/cluster=cache"],
+  [{ [ANNOTATION.role]: "master" }, "all workloads of the group", "redis-ha.io/role=master redis-ha.io/auth=none"],
+])("%j would cost the clients, and is refused", ([more, why, end]) => {
+  const [error = ""] = annotate(running(plainWorkload(MEMORY)), { ...GROUP, ...more }).errors;
+  expect(error).toContain(why);
+  expect(error.endsWith(end), error).toBe(true);
+});
+
+describe("after the annotation", () => {
+  const adopted = (cell: Cell): JsonObject => annotate(withServer({ args: ["--port", "6380"] }, cell)).stored;
+  const secret = { [ANNOTATION.auth]: "secret:old/word" };
+
+  test("the password can be corrected while the old pod runs, and not later", () => {
+    const { errors, stored } = annotate(running(adopted(MEMORY), 2, 1), secret);
+    expect([errors, ofPods(stored)[ANNOTATION.auth]]).toEqual([[], "secret:old/word"]);
+    expect(annotate(running(adopted(MEMORY)), secret).errors).toEqual([expect.stringContaining("with and without a password")]);
+  });
+
+  test("a manifest without the derived settings keeps them, and gets its own number of pods back", () => {
+    const { errors, stored } = update(running(adopted(STATEFUL)), annotated(plainWorkload(STATEFUL), GROUP));
+    expect([errors, ofPods(stored), at(stored, "spec", "replicas")]).toEqual([[], ofPods(adopted(STATEFUL)), 1]);
+  });
+
+  test("a server on one claim keeps Recreate", () => {
+    const cell: Cell = { ...MEMORY, storage: "claim" };
+    const { stored } = update(running(adopted(cell)), annotated(plainWorkload(cell), GROUP));
+    expect(at(stored, "spec", "strategy")).toEqual({ type: "Recreate" });
+  });
+
+  test("removing the annotation removes everything that was derived", () => {
+    const { errors, stored } = annotate(running(adopted(MEMORY)), { [ANNOTATION.cluster]: undefined });
+    expect([errors, ofPods(stored), at(stored, "metadata", "annotations")]).toEqual([[], {}, {}]);
+  });
+
+  test("so does removing it from the pod template", () => {
+    const old = running(plainWorkload(MEMORY));
+    const next = apply(old, { operations: [{ op: "add", path: "/spec/template/metadata/annotations", value: GROUP }] });
+    const member = running(update(old, next).stored);
+    expect(at(member, "metadata", "annotations", ADOPTED)).toContain("none");
+    const path = "/spec/template/metadata/annotations/redis-ha.io~1cluster";
+    const { errors, stored } = update(member, apply(member, { operations: [{ op: "remove", path }] }));
+    expect([errors, ofPods(stored), at(stored, "metadata", "annotations")]).toEqual([[], {}, {}]);
+  });
+});
+
+test("a group that already runs keeps its password and its strategy", () => {
+  const created = annotated(plainWorkload({ ...MEMORY, strategy: "maxUnavailable" }), GROUP);
+  const old = running(apply(created, injectWorkload(created, contextAt())));
+  const { stored } = annotate(old, { [ANNOTATION.quorum]: "1" });
+  expect(ofPods(stored)).toEqual({ ...GROUP, [ANNOTATION.quorum]: "1" });
+  expect(at(stored, "spec", "strategy")).toEqual(at(old, "spec", "strategy"));
+});

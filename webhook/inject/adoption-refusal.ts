@@ -1,0 +1,97 @@
+/** Words the refusal of an adoption: what would be lost, and the commands that lead to a group instead. Pure. */
+import { ANNOTATION, LABEL, SECRET_KEY } from "../../model/names.ts";
+import { shell } from "../../model/shell.ts";
+import { asString, at, type JsonObject, stringMap } from "../json.ts";
+import type { SharedVolume } from "./plain-server.ts";
+
+/** What keeps a running plain Redis from being adopted. */
+export type Obstacle =
+  /** several pods have data of their own */
+  | { readonly kind: "several" }
+  /** old and new pods would write into one folder */
+  | { readonly kind: "shared"; readonly volume: SharedVolume }
+  /** the password is in no Secret that the pod names */
+  | { readonly kind: "password" }
+  /** the group has several workloads, which all need the same `auth` */
+  | { readonly kind: "shared-password"; readonly auth: string }
+  /** the only pod would refuse writes */
+  | { readonly kind: "needs-replica" };
+
+interface Change {
+  readonly workload: JsonObject;
+  readonly pod: JsonObject;
+  readonly namespace: string;
+}
+
+const NEED_A_REPLICA: readonly string[] = [ANNOTATION.durability, ANNOTATION.minReplicasToWrite];
+
+/**
+ * Returns one error for each obstacle. The last error ends with the commands that remove all obstacles.
+ * @param replicas how many pods the user asks for
+ */
+export function refusal(change: Change, obstacles: readonly Obstacle[], replicas: number): string[] {
+  const problems = obstacles.map(problemOf);
+  const commands = commandsFor(change, obstacles).map((command) => `\n    ${command}`);
+  const kinds = obstacles.map(({ kind }) => kind);
+  const isShared = kinds.includes("shared");
+  const others: string[] = [];
+  if (isShared && replicas === 1 && !kinds.includes("several"))
+    others.push(`If the server saves its data on that volume when it ends, add ${ANNOTATION.adoption}=restart to your change.`);
+  if (isShared ? others.length > 0 : kinds.includes("several"))
+    others.push(`To give up the data in memory, add ${ANNOTATION.adoption}=start-empty to your change.`);
+  const last = `${problems.at(-1)}. These commands make a group:${commands.join("")}${others.map((text) => `\n  ${text}`).join("")}`;
+  return [...problems.slice(0, -1), last];
+}
+
+function problemOf(obstacle: Obstacle): string {
+  switch (obstacle.kind) {
+    case "several":
+      return "spec.replicas: each running pod has its own data, and a group has one master. Scaling to 1 keeps the data of one pod only";
+    case "shared":
+      return `spec.template: new pods cannot share the folder of volume "${obstacle.volume.name}", and a restart may lose data. With an emptyDir instead, a new pod copies the data (for volumes see docs/adoption.md)`;
+    case "password":
+      return `${ANNOTATION.auth} is missing: a new password would lock out all clients. Put their password into the shell variable PASSWORD, or ask for a new one with ${ANNOTATION.auth}=generated`;
+    case "shared-password":
+      return `${ANNOTATION.auth} is missing: a new password would lock out all clients. Give all workloads of the group the same value`;
+    case "needs-replica":
+      return `${ANNOTATION.durability}, ${ANNOTATION.minReplicasToWrite}: the group begins with one pod, which would refuse all writes. Add these annotations after you have scaled up`;
+  }
+}
+
+function commandsFor({ workload, pod, namespace }: Change, obstacles: readonly Obstacle[]): string[] {
+  const kubectl = shell`kubectl -n ${namespace}`;
+  const name = asString(at(workload, "metadata", "name")) ?? "";
+  const target = shell`${String(at(workload, "kind")).toLowerCase()} ${name}`;
+  const annotations = askedAnnotations(pod);
+  const commands: string[] = [];
+  const volumes: JsonObject[] = [];
+  for (const obstacle of obstacles) {
+    if (obstacle.kind === "several")
+      commands.push(`${kubectl} scale ${target} --replicas=1`, `${kubectl} rollout status ${target}`);
+    if (obstacle.kind === "shared") volumes.push({ name: obstacle.volume.name, [obstacle.volume.source]: null, emptyDir: {} });
+    if (obstacle.kind === "shared-password") annotations[ANNOTATION.auth] = obstacle.auth;
+    if (obstacle.kind === "needs-replica") for (const key of NEED_A_REPLICA) delete annotations[key];
+    if (obstacle.kind === "password") {
+      const secret = shell`${`${name}-password`}`;
+      commands.push(`${kubectl} create secret generic ${secret} --from-literal=${SECRET_KEY}="\${PASSWORD:?}"`);
+      annotations[ANNOTATION.auth] = `secret:${secret}/${SECRET_KEY}`;
+    }
+  }
+  const pairs = Object.entries(annotations).map(([key, value]) => shell`${`${key}=${value}`}`);
+  if (volumes.length === 0) return [...commands, `${kubectl} annotate --overwrite ${target} ${pairs.join(" ")}`];
+  // One change for both: a change of the volume alone would replace the plain pod by an empty one.
+  delete annotations[ANNOTATION.adoption];
+  const patch = JSON.stringify({ metadata: { annotations }, spec: { template: { spec: { volumes } } } });
+  return [...commands, `${kubectl} patch ${target} ${shell`-p ${patch}`}`];
+}
+
+/** The settings of redis-ha in the refused change, without spaces, which no setting needs. */
+function askedAnnotations(pod: JsonObject): Record<string, string> {
+  const [annotations, labels] = ["annotations", "labels"].map((name) => stringMap(at(pod, "metadata", name)));
+  const asked: Record<string, string> = {};
+  for (const key of Object.values(ANNOTATION)) {
+    const value = annotations?.[key] ?? (key === LABEL.cluster ? labels?.[key] : undefined);
+    if (value !== undefined) asked[key] = value.replaceAll(" ", "");
+  }
+  return asked;
+}

@@ -1,0 +1,198 @@
+/**
+ * Decides how a workload that runs a plain Redis becomes a group without losing its data or its clients
+ * (docs/adoption.md). The result is a set of corrections to the workload, or a refusal with commands. Pure.
+ */
+import { ANNOTATION, masterServiceName, REDIS_PORT, secretName } from "../../model/names.ts";
+import { type GroupSettings, parseSettings } from "../../model/settings.ts";
+import { asNumber, asString, at, type JsonObject, objects, stringMap } from "../json.ts";
+import { type Obstacle, refusal } from "./adoption-refusal.ts";
+import { passwordOf } from "./known-password.ts";
+import { mentionsReplication, portOf, type SharedVolume, sharedVolumeOf } from "./plain-server.ts";
+import { optsIn } from "./pod.ts";
+import { chooseContainer } from "./server-container.ts";
+
+type StringMap = Readonly<Record<string, string>>;
+
+export interface AdoptionRequest {
+  readonly workload: JsonObject;
+  /** the workload before the change */
+  readonly old: JsonObject;
+  /** the pod that the workload would create, with the settings that the user asks for */
+  readonly pod: JsonObject;
+  readonly namespace: string;
+  /** annotations that this installation does not allow */
+  readonly forbidden: ReadonlySet<string>;
+}
+
+export interface Adoption {
+  /** annotations that describe the running server, and that the user has not set */
+  readonly settings: StringMap;
+  /** fields of the workload's spec to replace */
+  readonly spec: JsonObject;
+  /** how many pods the adoption needs; undefined: no adoption is under way */
+  readonly pods: number | undefined;
+  readonly warnings: readonly string[];
+  readonly errors: readonly string[];
+}
+
+export const NO_ADOPTION: Adoption = { settings: {}, spec: {}, pods: undefined, warnings: [], errors: [] };
+
+/** The part of an adoption that one rule decides. */
+interface Part {
+  readonly settings?: StringMap;
+  readonly spec?: JsonObject;
+  readonly warnings?: readonly string[];
+  readonly obstacles?: readonly Obstacle[];
+}
+
+/** Whether this workload has pods, and they run without redis-ha. */
+export function runsPlain(workload: JsonObject): boolean {
+  const maps = (name: string): StringMap => stringMap(at(workload, "spec", "template", "metadata", name));
+  const hasPods = replicasOf(workload) > 0 && (asNumber(at(workload, "status", "replicas")) ?? 0) > 0;
+  return hasPods && !optsIn(maps("annotations"), maps("labels"));
+}
+
+/** Plans the change that gives a running plain workload its annotation. */
+export function beginAdoption(request: AdoptionRequest): Adoption {
+  const { workload, old, pod, forbidden } = request;
+  const settings = settingsOf(pod);
+  const oldPod = { spec: at(old, "spec", "template", "spec") };
+  const [server, oldServer] = [chooseContainer(pod, settings), chooseContainer(oldPod, settings)];
+  if (settings.cluster === "" || settings.role === "sentinel" || "error" in server) return NO_ADOPTION;
+  const running = "error" in oldServer ? server.object : oldServer.object;
+  const hasOwnVolumes = objects(at(workload, "spec", "volumeClaimTemplates")).length > 0;
+  const shared = hasOwnVolumes ? undefined : sharedVolumeOf(pod, server.object);
+  // The old pod must save on the volume too, because this change may be the one that adds the volume.
+  const isSaved = shared?.keepsData === true && sharedVolumeOf(oldPod, running)?.keepsData === true;
+  const wasShared = shared !== undefined && sharedVolumeOf(oldPod, running) !== undefined;
+  const way = settings.adoption ?? (isSaved ? "restart" : "copy");
+  const count = replicasOf(old);
+  const isStatefulSet = at(workload, "kind") === "StatefulSet";
+  // A StatefulSet ends its last pod first. That is safe only if the pod is a replica, or keeps its data on a volume.
+  // The handlers recognize such a replica by another one, so they need three pods (policies/adopt.ts).
+  const canSparePod = count >= 3 && (hasOwnVolumes || mentionsReplication(running));
+  const pods = isStatefulSet && way === "copy" && !canSparePod ? count + 1 : count;
+  const areReplicas = settings.role === "replica" || mentionsReplication(running);
+  const obstacles: Obstacle[] = [];
+  if (count > 1 && (wasShared || (!isStatefulSet && !areReplicas && way !== "start-empty"))) obstacles.push({ kind: "several" });
+  if (wasShared && (way === "copy" || askedReplicas(workload, settings) > 1)) obstacles.push({ kind: "shared", volume: shared });
+  if (shared !== undefined && !wasShared && isStatefulSet && way === "copy") obstacles.push({ kind: "shared", volume: shared });
+  if (!isStatefulSet && count === 1 && settings.role === "auto" && (settings.minReplicasToWrite ?? 0) > 0)
+    obstacles.push({ kind: "needs-replica" });
+  const parts: Part[] = [
+    { settings: { [ANNOTATION.adoption]: way }, obstacles },
+    password(request, running, settings),
+    port(server.object, pod),
+    rollOut(workload, { ...settings, adoption: way }, pods, wasShared ? shared : undefined),
+    service(settings, forbidden),
+  ];
+  const isOpen = (key: string): boolean => at(pod, "metadata", "annotations", key) === undefined && !forbidden.has(key);
+  const found = parts.flatMap((part) => part.obstacles ?? []);
+  if (found.length > 0) return { ...NO_ADOPTION, errors: refusal(request, found, askedReplicas(workload, settings)) };
+  return {
+    settings: Object.fromEntries(parts.flatMap((part) => Object.entries(part.settings ?? {})).filter(([key]) => isOpen(key))),
+    spec: Object.assign({}, ...parts.map((part) => part.spec)),
+    pods,
+    warnings: parts.flatMap((part) => part.warnings ?? []),
+    errors: [],
+  };
+}
+
+/**
+ * Plans a later change, which must not undo the corrections, as `helm upgrade` or a GitOps tool would.
+ * @param pods how many pods the adoption needs; undefined: it has ended, and only a shared folder still matters
+ */
+export function continueAdoption({ workload, old, pod }: AdoptionRequest, pods: number | undefined): Adoption {
+  const settings = settingsOf(pod);
+  const server = chooseContainer(pod, settings);
+  if (settings.cluster === "" || "error" in server) return NO_ADOPTION;
+  const hasOwnVolumes = objects(at(workload, "spec", "volumeClaimTemplates")).length > 0;
+  const shared = hasOwnVolumes || settings.adoption === "copy" ? undefined : sharedVolumeOf(pod, server.object);
+  if (pods === undefined && (shared === undefined || at(workload, "kind") !== "Deployment")) return NO_ADOPTION;
+  const { spec = {}, warnings = [] } = rollOut(workload, settings, Math.min(pods ?? 1, replicasOf(old)), shared);
+  const isOrdered = at(workload, "kind") === "StatefulSet" && at(workload, "spec", "podManagementPolicy") !== "Parallel";
+  const hint = "a StatefulSet does not replace a pod that is not Ready: delete that pod, so that it gets this change";
+  return { ...NO_ADOPTION, spec, pods, warnings: isOrdered ? [...warnings, hint] : warnings };
+}
+
+/** Keeps the password that the clients have, unless the user has chosen one. */
+function password({ pod, forbidden }: AdoptionRequest, running: JsonObject, { role, cluster }: GroupSettings): Part {
+  if (at(pod, "metadata", "annotations", ANNOTATION.auth) !== undefined) return {};
+  if (forbidden.has(ANNOTATION.auth))
+    return { warnings: [`all clients need a new password, which is in the Secret ${secretName(cluster)}`] };
+  const auth = passwordOf(running);
+  if (auth === undefined) return { obstacles: [{ kind: "password" }] };
+  // The other workloads of the group cannot know a value that is derived from this one.
+  if (role !== "auto") return { obstacles: [{ kind: "shared-password", auth }] };
+  const warning =
+    auth === "none"
+      ? `${ANNOTATION.auth}: set to none, because no password of the running server is visible; its clients keep working`
+      : `${ANNOTATION.auth}: set to ${auth}, the password of the running server`;
+  return { settings: { [ANNOTATION.auth]: auth }, warnings: [warning] };
+}
+
+function port(server: JsonObject, pod: JsonObject): Part {
+  const found = portOf(server);
+  if (found === REDIS_PORT || at(pod, "metadata", "annotations", ANNOTATION.port) !== undefined) return {};
+  return { settings: { [ANNOTATION.port]: String(found) }, warnings: [`${ANNOTATION.port}: set to ${found}, the server's port`] };
+}
+
+/** The webhook cannot see Services. The handlers look for one (handlers/owned/existing-service.ts). */
+function service({ cluster, masterService, tlsSecret, expose }: GroupSettings, forbidden: ReadonlySet<string>): Part {
+  if (masterService !== undefined) return {};
+  const name = masterServiceName(cluster);
+  if (tlsSecret !== undefined || expose !== undefined || forbidden.has(ANNOTATION.masterService))
+    return { warnings: [`clients must change to Service ${name}: others also lead to replicas`] };
+  return { warnings: [`the existing Service of these pods will lead to the master, as will ${name}`] };
+}
+
+/** Corrects the strategy and the number of pods, so that no pod ends before its data is safe. */
+function rollOut(workload: JsonObject, settings: GroupSettings, pods: number, shared: SharedVolume | undefined): Part {
+  if (replicasOf(workload) === 0) return {};
+  if (at(workload, "kind") === "StatefulSet") return statefulSetRollOut(workload, settings, pods);
+  const strategy = at(workload, "spec", "strategy");
+  const isRecreated = at(strategy, "type") === "Recreate";
+  if (shared !== undefined) {
+    const warnings = [`the server restarts on volume "${shared.name}", and stays one pod. For more pods see docs/adoption.md`];
+    if (isRecreated) return { warnings };
+    const reason = "spec.strategy: redis-ha sets Recreate, because two servers must not write into one folder";
+    return { spec: { strategy: { type: "Recreate" } }, warnings: [reason, ...warnings] };
+  }
+  const limit = (name: string): string => String(at(strategy, "rollingUpdate", name) ?? "25%");
+  // Kubernetes rounds a percentage of maxUnavailable down, and one of maxSurge up.
+  const startsNewPodFirst = !isRecreated && /^(0|\d\d?%)$/.test(limit("maxUnavailable")) && !/^0%?$/.test(limit("maxSurge"));
+  if (startsNewPodFirst || pods > 1 || settings.adoption === "start-empty") return {};
+  return {
+    spec: { strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } },
+    warnings: ["spec.strategy: redis-ha sets RollingUpdate with maxUnavailable 0, so that the old pod stays until it is copied"],
+  };
+}
+
+function statefulSetRollOut(workload: JsonObject, settings: GroupSettings, pods: number): Part {
+  const strategy = at(workload, "spec", "updateStrategy");
+  const replacesOneByOne =
+    asString(at(strategy, "type")) !== "OnDelete" &&
+    (at(strategy, "rollingUpdate", "partition") ?? 0) === 0 &&
+    (at(strategy, "rollingUpdate", "maxUnavailable") ?? 1) === 1;
+  const needsPods = (settings.adoption ?? "copy") === "copy" && askedReplicas(workload, settings) < pods;
+  return {
+    spec: {
+      ...(replacesOneByOne ? {} : { updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 0 } } }),
+      ...(needsPods ? { replicas: pods } : {}),
+    },
+    warnings: [
+      ...(replacesOneByOne ? [] : ["spec.updateStrategy: redis-ha sets RollingUpdate of all pods, one at a time"]),
+      ...(needsPods
+        ? [`spec.replicas: redis-ha sets ${pods}, so that a new pod copies the data first. You can scale down afterwards`]
+        : []),
+      "the master can be any pod from now on: clients that write must use a Service, and not the name of a pod",
+    ],
+  };
+}
+
+const replicasOf = (workload: JsonObject): number => asNumber(at(workload, "spec", "replicas")) ?? 1;
+const askedReplicas = (workload: JsonObject, { replicas = 1 }: GroupSettings): number =>
+  replicasOf(workload) === 1 ? replicas : replicasOf(workload);
+
+const settingsOf = (pod: JsonObject): GroupSettings =>
+  parseSettings(stringMap(at(pod, "metadata", "annotations")), stringMap(at(pod, "metadata", "labels"))).settings;

@@ -1,0 +1,77 @@
+/** Reads from a pod template how a plain Redis runs: its port, and where its data is. Configuration files are not visible. */
+import { REDIS_PORT } from "../../model/names.ts";
+import { asNumber, asString, at, field, type JsonObject, named, objects, strings } from "../json.ts";
+
+/** The command line of a container, and its variables as `NAME=VALUE`, in one text. */
+export function startText(server: JsonObject): string {
+  const variables = objects(field(server, "env")).map(
+    ({ object }) => `${asString(field(object, "name"))}=${asString(field(object, "value")) ?? ""}`,
+  );
+  return [...wordsOf(server), ...variables].join(" ");
+}
+
+const wordsOf = (server: JsonObject): string[] => ["command", "args"].flatMap((key) => strings(field(server, key)) ?? []);
+
+/**
+ * The options of a server whose command line is its whole configuration, by name. Returns undefined if a script, a
+ * configuration file or an unknown image may add settings.
+ */
+export function allOptions(server: JsonObject): ReadonlyMap<string, string> | undefined {
+  const words = wordsOf(server);
+  const image = asString(field(server, "image")) ?? "";
+  const isStock = /(^|\/)(redis|valkey)(:[^/]*|@[^/]*)?$/.test(image) && !image.includes("bitnami");
+  if (!isStock) return undefined;
+  const rest = /(^|\/)(redis|valkey)-server$/.test(words[0] ?? "") ? words.slice(1) : words;
+  if (rest.length > 0 && !rest[0]?.startsWith("--")) return undefined;
+  const options = new Map<string, string>();
+  for (const option of ` ${rest.join(" ")}`.split(" --").slice(1)) {
+    const [name = "", ...values] = option.trim().split(" ");
+    options.set(name.toLowerCase(), values.join(" ").replaceAll(/["']/g, ""));
+  }
+  return options.has("include") ? undefined : options;
+}
+
+/** The port on which the server listens: from its options or variables, else the only port that it declares. */
+export function portOf(server: JsonObject): number {
+  const literal = (reference: string, name: string): string =>
+    asString(field(named(field(server, "env"), name)?.object, "value")) ?? reference;
+  const text = startText(server).replace(/(?<=--port ["']?)\$[({]?(\w+)[)}]?/, literal);
+  const given = /(?:--port ["']?|\b(?:REDIS|VALKEY)_PORT_NUMBER=)([1-9]\d{0,4})\b/.exec(text)?.[1];
+  if (given !== undefined) return Number(given);
+  const options = allOptions(server);
+  if (options !== undefined && !options.has("port")) return REDIS_PORT;
+  const [only, second] = objects(field(server, "ports")).map(({ object }) => asNumber(field(object, "containerPort")));
+  return only !== undefined && second === undefined ? only : REDIS_PORT;
+}
+
+/** Whether the command line or a variable makes some pods replicas. */
+export const mentionsReplication = (server: JsonObject): boolean =>
+  /replicaof|slaveof|_REPLICATION_MODE=/i.test(startText(server));
+
+/** A volume in which all pods of a workload would write their data files. */
+export interface SharedVolume {
+  readonly name: string;
+  /** the field of the volume that names its source, such as `persistentVolumeClaim` */
+  readonly source: string;
+  /** the server certainly saves its data there when it ends, and a new pod finds that data on any node */
+  readonly keepsData: boolean;
+}
+
+/** Returns the volume of the server that a new pod would share with the old pod, if there is one. */
+export function sharedVolumeOf(pod: JsonObject, server: JsonObject): SharedVolume | undefined {
+  const options = allOptions(server);
+  const folder = /--dir ["']?([^\s"']+)/.exec(startText(server))?.[1] ?? asString(field(server, "workingDir")) ?? "/data";
+  const saves = options !== undefined && (options.get("appendonly") === "yes" || /^[1-9]/.test(options.get("save") ?? "1"));
+  const shared = objects(field(server, "volumeMounts")).flatMap(({ object: mount }) => {
+    if (field(mount, "readOnly") === true || field(mount, "subPathExpr") !== undefined) return [];
+    const name = asString(field(mount, "name")) ?? "";
+    const volume = named(at(pod, "spec", "volumes"), name)?.object;
+    const source = ["persistentVolumeClaim", "hostPath", "nfs"].find((key) => field(volume, key) !== undefined);
+    if (source === undefined || at(volume, source, "readOnly") === true) return [];
+    const hasFolder = `${folder}/`.startsWith(`${asString(field(mount, "mountPath"))}/`.replace(/\/\/$/, "/"));
+    // A directory of the node often has another purpose, such as the time zone.
+    if (source === "hostPath" && !hasFolder) return [];
+    return [{ name, source, keepsData: saves && hasFolder && source !== "hostPath" }];
+  });
+  return shared.find(({ keepsData }) => keepsData) ?? shared[0];
+}
