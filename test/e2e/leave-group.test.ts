@@ -55,6 +55,7 @@ test("a rollback cannot take three pods out of their group, also while redis-ha 
   await space.apply({ yaml: PLAIN });
   await kubectl("rollout", "status", "deployment", "cache", "--timeout=60s");
   await kubectl("annotate", "deployment", "cache", "redis-ha.io/cluster=cache", "redis-ha.io/auth=none");
+  await kubectl("rollout", "status", "deployment", "cache", "--timeout=100s");
   await kubectl("scale", "deployment", "cache", "--replicas=3");
   await waitUntil("a group of three", WHOLE_MS, async () => await group.whole({ replicas: 2, sentinels: 3 }));
   await space.client.command(await group.throughService(), "SET", "old", "data");
