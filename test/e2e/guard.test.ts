@@ -7,7 +7,7 @@ import { ANNOTATION, GUARD_PORT, masterName, SENTINEL_PORT } from "../../model/n
 import { underFault, verdict } from "./lib/fault.ts";
 import { filter, unfilter } from "./lib/firewall.ts";
 import { type Group, WHOLE_MS } from "./lib/group.ts";
-import { guardLines, LONG_SCRIPT, untilArmed } from "./lib/guard.ts";
+import { guardLines, LONG_SCRIPT, untilArmed, untilPaused, untilReplaced, withoutPackets } from "./lib/guard.ts";
 import { signal } from "./lib/k8s.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { type Space, test } from "./lib/scenario.ts";
@@ -37,28 +37,6 @@ async function untilDownAfter(group: Group, ms: number): Promise<void> {
       expect(String(reply)).toContain(`down-after-milliseconds,${ms},`);
     }
   });
-}
-
-/** Drops packets from and to the master while `during` runs. `match` is an nftables condition; "" drops all packets. */
-async function withoutPackets(group: Group, match: string, during: () => Promise<unknown>): Promise<void> {
-  const { ip, pod } = await group.master();
-  const node = pod.spec?.nodeName ?? "";
-  await filter(group.k8s, node, [`ip saddr ${ip} ${match} drop`, `ip daddr ${ip} ${match} drop`]);
-  try {
-    await during();
-  } finally {
-    await unfilter(group.k8s, node);
-  }
-}
-
-async function untilReplaced(group: Group, name: string): Promise<void> {
-  await waitUntil("another master", WHOLE_MS, async () => expect((await group.master()).name).not.toBe(name));
-}
-
-async function untilPaused(group: Group, name: string): Promise<void> {
-  await waitUntil("the pause", 10_000, async () =>
-    expect((await guardLines(group, name)).join("\n")).toMatch(/pauses writes.*: OK/),
-  );
 }
 
 test("a master that is cut off or stopped is replaced before down-after", { timeout: TEST_MS }, async ({ k8s, space }) => {

@@ -1,4 +1,6 @@
-/** Reads the state of the guards from the logs of the pods. */
+/** Reads the state of the guards from the logs of the pods, and cuts a master off. */
+import { expect } from "vitest";
+import { filter, unfilter } from "./firewall.ts";
 import { type Group, WHOLE_MS } from "./group.ts";
 import { waitUntil } from "./wait.ts";
 
@@ -26,4 +28,26 @@ export async function untilArmed(group: Group): Promise<void> {
     if (state?.includes(`is armed, and is connected to ${peers} of ${peers} peers`) !== true)
       throw new Error(state ?? "the guard has logged nothing");
   });
+}
+
+/** Drops packets from and to the master while `during` runs. `match` is an nftables condition; "" drops all packets. */
+export async function withoutPackets(group: Group, match: string, during: () => Promise<unknown>): Promise<void> {
+  const { ip, pod } = await group.master();
+  const node = pod.spec?.nodeName ?? "";
+  await filter(group.k8s, node, [`ip saddr ${ip} ${match} drop`, `ip daddr ${ip} ${match} drop`]);
+  try {
+    await during();
+  } finally {
+    await unfilter(group.k8s, node);
+  }
+}
+
+export async function untilReplaced(group: Group, name: string): Promise<void> {
+  await waitUntil("another master", WHOLE_MS, async () => expect((await group.master()).name).not.toBe(name));
+}
+
+export async function untilPaused(group: Group, name: string): Promise<void> {
+  await waitUntil("the pause", 10_000, async () =>
+    expect((await guardLines(group, name)).join("\n")).toMatch(/pauses writes.*: OK/),
+  );
 }
