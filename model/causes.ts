@@ -66,6 +66,14 @@ export interface Held {
   readonly seenAt: number;
 }
 
+/** The texts about a kill. */
+export interface ExplainedKill {
+  readonly said: string;
+  readonly help: string;
+  /** the kubelet stopped the container because a probe failed */
+  readonly byProbe?: true;
+}
+
 /** The part of a group's memory for the warnings about stalls, kills and limits. */
 export interface CausesMemory {
   /** by pod UID */
@@ -74,7 +82,7 @@ export interface CausesMemory {
   readonly waitingSince?: number | undefined;
   readonly stall?: Held | undefined;
   /** the recent kills by pod name. They are kept because a workload deletes an evicted pod */
-  readonly kills?: ReadonlyMap<string, Kill & { readonly said: string; readonly help: string }> | undefined;
+  readonly kills?: ReadonlyMap<string, Kill & ExplainedKill> | undefined;
   /** by reason */
   readonly limits?: ReadonlyMap<string, Held> | undefined;
   /** the last counters of each server, by run ID */

@@ -1,5 +1,5 @@
 /** Reports servers that were killed and pods that were evicted, with the kubelet's reason. Plans no actions. */
-import { type Kill, withHelp } from "../../model/causes.ts";
+import { type ExplainedKill, type Kill, withHelp } from "../../model/causes.ts";
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
 import { mebibytes } from "../../model/pod-remarks.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -19,7 +19,11 @@ export const kills: Policy = ({ facts, memory }) => {
   for (const { pod } of facts.members) {
     const { kill } = pod;
     if (kill === undefined || !isRecent(kill) || kill.at <= (known.get(pod.name)?.at ?? 0)) continue;
-    if (!awaitsEvent(pod, facts)) known.set(pod.name, { ...kill, ...explain(kill, pod, facts) });
+    const before = known.get(pod.name);
+    // In a crash loop the kubelet soon stops writing Events. The probe is still the cause.
+    if (before?.byProbe === true && mayBeProbe(kill) && pod.obstacle !== undefined)
+      known.set(pod.name, { ...before, at: kill.at });
+    else if (!awaitsEvent(pod, facts)) known.set(pod.name, { ...kill, ...explain(kill, pod, facts) });
   }
   const all = [...known].sort(([, a], [, b]) => b.at - a.at).slice(0, MAX.remembered);
   const newest = all[0]?.[1];
@@ -47,7 +51,7 @@ const SIGNALS: Readonly<Record<number, string>> = {
   143: "SIGTERM",
 };
 
-function explain(kill: Kill, pod: PodFact, facts: GroupFacts): { said: string; help: string } {
+function explain(kill: Kill, pod: PodFact, facts: GroupFacts): ExplainedKill {
   const { namespace } = facts.group;
   const { container = "", exitCode, reason } = kill;
   if (exitCode === undefined) return { said: `stopped by Kubernetes: ${wordsOf(kill)}`, help: helpFor(kill, pod, namespace) };
@@ -60,7 +64,7 @@ function explain(kill: Kill, pod: PodFact, facts: GroupFacts): { said: string; h
   const said = `container ${container} was ${exitCode === 0 ? "stopped" : "killed"} (${reason}, ${code})`;
   const event = facts.podEvents?.get(pod.uid);
   if (typeof event === "object" && event.reason === "Killing")
-    return { said: `${said}: ${event.message}`, help: helpFor(event, pod, namespace) };
+    return { said: `${said}: ${event.message}`, help: helpFor(event, pod, namespace), byProbe: true };
   const log = shell`kubectl -n ${namespace} logs ${pod.name} -c ${container} --previous`;
   if (exitCode === 0) return { said, help: `find the client that sent SHUTDOWN, or the probe that failed: ${log}` };
   if (exitCode === 255) return { said, help: "find out why the node or its container runtime restarted" };

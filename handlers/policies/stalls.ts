@@ -1,5 +1,5 @@
 /** Reports an adoption, a roll-out, a start or a copy that has made no progress for a minute. Plans no actions. */
-import { type FailedCreate, type Held, type Progress, withHelp } from "../../model/causes.ts";
+import { type FailedCreate, type Held, type Obstacle, type Progress, withHelp } from "../../model/causes.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
 import { lastAnswer, ownRedis } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";
@@ -90,6 +90,7 @@ function ofPods(
 ): Held | undefined {
   const isHeld = ({ pod }: MemberFact): boolean => memory.stall?.subject.startsWith(`${pod.uid} `) === true;
   const isExplained = ({ pod }: MemberFact): boolean =>
+    (pod.obstacle !== undefined && hasRun(pod.obstacle) && pod.kill !== undefined && memory.kills?.has(pod.name) === true) ||
     (pod.obstacle === undefined && found.kind !== "confirmed" && notices.some(({ reason }) => OF_OUTAGE.has(reason))) ||
     notices.some(({ reason, message }) => EXPLAINS.has(reason) && message.includes(`pod ${pod.name} `));
   // The kubelet's words come first: a pod that cannot start is often the reason why others wait.
@@ -115,6 +116,8 @@ export const VAGUE: ReadonlySet<string> = new Set([
   "CrashLoopBackOff",
 ]);
 
+const hasRun = ({ reason }: Obstacle): boolean => reason === "ContainersNotReady" || reason === "CrashLoopBackOff";
+
 function causeOf(facts: GroupFacts, member: MemberFact, progress: Progress | undefined): Cause {
   const { pod } = member;
   const { namespace } = facts.group;
@@ -132,8 +135,8 @@ function causeOf(facts: GroupFacts, member: MemberFact, progress: Progress | und
     const event = VAGUE.has(obstacle.reason) ? facts.podEvents?.get(pod.uid) : undefined;
     // Before any container is created, the Event concerns the whole pod.
     const { container, reason } = obstacle;
-    const hasRun = container !== undefined && (reason === "ContainersNotReady" || reason === "CrashLoopBackOff");
-    const all = typeof event === "object" ? { ...event, ...(hasRun ? { container } : {}) } : obstacle;
+    const all =
+      typeof event === "object" ? { ...event, ...(hasRun(obstacle) && container !== undefined ? { container } : {}) } : obstacle;
     return {
       kind: reason.replace("ErrImagePull", "ImagePullBackOff"),
       words: wordsOf(all),

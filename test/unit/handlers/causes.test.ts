@@ -152,6 +152,16 @@ describe("a kill", () => {
     expect(warningsOf({ status }, { at: "14m" }, { at: "16m", status })).toEqual([one(words), one(words), []]);
   });
 
+  test("a crash loop after a failed probe gives one Warning, even when the kubelet's Events stop", () => {
+    const event = { reason: "Killing", message: "Container redis failed liveness probe, will be restarted" };
+    const ended = (ms: number): Pod["status"] =>
+      container({ state: { terminated: { reason: "Completed", exitCode: 0, finishedAt: new Date(START + ms).toISOString() } } });
+    const first = { ...UNSTARTED, status: ended(0), more: { podEvents: new Map([["uid-c", event]]) } };
+    const [before, after] = warningsOf(first, { ...UNSTARTED, at: "2m", status: ended(100_000) });
+    expect(before).toEqual(one(/ServerKilled.*failed liveness probe/));
+    expect(after).toEqual(before);
+  });
+
   test("a drain is no kill", () => {
     const conditions = [{ type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI", lastTransitionTime: NOW }];
     expect(warningsOf({ status: { conditions } })).toEqual([[]]);

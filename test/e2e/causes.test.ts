@@ -1,0 +1,152 @@
+/**
+ * Whatever stands still, dies or reaches a limit gets a Warning with its cause, and normal operations get none. A stall
+ * takes a minute, so all workloads start together.
+ */
+import { expect } from "vitest";
+import { stringify } from "yaml";
+import { PATH } from "../../kube/paths.ts";
+import type { CoreEvent } from "../../kube/types.ts";
+import { ANNOTATION } from "../../model/names.ts";
+import { REASON, type Reason, WARNING } from "../../model/reasons.ts";
+import { SENTINELS } from "../../model/timing.ts";
+import { commandLine } from "./lib/cli.ts";
+import { ownCluster } from "./lib/clusters.ts";
+import { eventsSoFar, waitForEvent } from "./lib/events.ts";
+import { WHOLE_MS } from "./lib/group.ts";
+import { test } from "./lib/scenario.ts";
+import { say, waitUntil } from "./lib/wait.ts";
+
+const STALL_MS = 200_000;
+const IMAGE = "docker.io/library/redis:7";
+
+function deployment(
+  name: string,
+  container: object = {},
+  pod: object = {},
+  annotations: object = { [ANNOTATION.cluster]: name },
+): string {
+  const labels = { app: name };
+  const containers = [{ name: "redis", image: IMAGE, imagePullPolicy: "IfNotPresent", ...container }];
+  const template = { metadata: { labels, annotations }, spec: { containers, ...pod } };
+  const spec = { replicas: 1, selector: { matchLabels: labels }, template };
+  return `---\n${stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name }, spec })}`;
+}
+
+const mounted = (source: object): [object, object] => [
+  { volumeMounts: [{ name: "more", mountPath: "/more" }] },
+  { volumes: [{ name: "more", ...source }] },
+];
+
+/** The container, the pod, and what the Warning must say. */
+const STALLS: Readonly<Record<string, readonly [object, object, RegExp]>> = {
+  image: [
+    { image: "docker.io/library/redis:7.99", imagePullPolicy: "Never" },
+    {},
+    /ErrImageNeverPull.*redis:7\.99.*image's name/,
+  ],
+  large: [{ resources: { requests: { cpu: "900" } } }, {}, /Unschedulable.*Insufficient cpu.*lower the pod's requests/],
+  claim: [
+    ...mounted({ persistentVolumeClaim: { claimName: "absent" } }),
+    /persistentvolumeclaim "absent" not found.*create the claim/,
+  ],
+  mount: [
+    ...mounted({ configMap: { name: "absent" } }),
+    /FailedMount.*configmap "absent" not found.*create the Secret or ConfigMap/,
+  ],
+  probe: [{ readinessProbe: { tcpSocket: { port: 6380 } } }, {}, /Readiness probe failed.*6380.*correct the probe/],
+  account: [{}, { serviceAccountName: "absent" }, /FailedCreate.*serviceaccount "absent" not found/],
+};
+
+test("a stall, a kill and a limit each get a Warning that names the cause", { timeout: 420_000 }, async ({ k8s, space }) => {
+  const { namespace, client } = space;
+  const cli = commandLine(ownCluster());
+  const told = async (name: string, reason: Reason, withinMs = STALL_MS): Promise<string> => {
+    const { type, message } = await waitForEvent(k8s, namespace, "Deployment", name, reason, { withinMs });
+    say(`${name}: ${reason}: ${message}`);
+    expect(type).toBe("Warning");
+    return message;
+  };
+  const stalled = Object.entries(STALLS).map(([name, [container, pod]]) => deployment(name, container, pod));
+  const small = deployment("small", { args: ["--save", ""], resources: { limits: { memory: "64Mi" } } });
+  const slowCopy = "--rdb-key-save-delay 2000000 --repl-backlog-size 16kb --client-output-buffer-limit replica 32kb 0 0";
+  const copy = deployment("copy", { args: slowCopy.split(" ") });
+  await space.apply({ yaml: [...stalled, small, copy].join("") });
+
+  const group = space.group("small");
+  const alone = { replicas: 0, sentinels: 1 };
+  await waitUntil("a master", WHOLE_MS, async () => await group.whole(alone));
+  const run = async (...words: string[]): Promise<unknown> => await client.command(await group.throughService(), ...words);
+  const megabyte = "redis.call('SET', 'k' .. redis.call('DBSIZE'), string.rep('x', 1000000))";
+  const fillUntil = async (reason: Reason): Promise<string> =>
+    await waitUntil(`the Event ${reason}`, STALL_MS, async () => {
+      const before = (await eventsSoFar(k8s, namespace, "Deployment", "small")).find((event) => event.reason === reason);
+      if (before !== undefined) return await told("small", reason);
+      await run("EVAL", megabyte, "0");
+      throw new Error("not yet");
+    });
+  await run("CONFIG", "SET", "maxmemory", "8mb");
+  expect(await fillUntil(REASON.MaxmemoryReached)).toContain("maxmemory of 8 MiB");
+  // Stop short of the limit, so that the handlers see the server before it is killed.
+  await run("CONFIG", "SET", "maxmemory", "48mb");
+  expect(await fillUntil(REASON.MemoryLow)).toContain("memory limit of 64 MiB");
+  expect((await cli.run("status", "-n", namespace, "small")).stdout).toMatch(/\d+ MiB of 64 MiB, maxmemory 48 MiB/);
+  await run("CONFIG", "SET", "maxmemory", "0");
+  expect(await fillUntil(REASON.ServerKilled)).toMatch(/exit code 137.*memory limit of 64 MiB/);
+
+  const copying = space.group("copy");
+  await waitUntil("a master", WHOLE_MS, async () => await copying.whole(alone));
+  const write = async (): Promise<unknown> =>
+    await client.command(await copying.throughService(), "EVAL", megabyte.replace("redis.call('DBSIZE')", "0"), "0");
+  await write();
+  await k8s.kubectl(["-n", namespace, "scale", "deployment", "copy", "--replicas=2"]);
+  await waitUntil("a Warning about the replica's buffer", STALL_MS, async () => {
+    await write();
+    const events = await eventsSoFar(k8s, namespace, "Deployment", "copy");
+    expect(events.map(({ message }) => message).join("\n")).toMatch(/client-output-buffer-limit \(.*32768/);
+  });
+
+  for (const [name, [, , words]] of Object.entries(STALLS)) {
+    expect(await told(name, REASON.Stalled)).toMatch(words);
+    const warnings = (await eventsSoFar(k8s, namespace, "Deployment", name)).filter(({ reason }) => reason === REASON.Stalled);
+    expect(warnings.map(({ reason, count }) => [name, reason, count])).toEqual([[name, REASON.Stalled, 1]]);
+  }
+  for (const command of ["status", "doctor"]) {
+    const { stdout } = await cli.run(command, "-n", namespace);
+    for (const words of ["Insufficient cpu", 'configmap "absent" not found', "exit code 137"]) expect(stdout).toContain(words);
+  }
+});
+
+test("adoption, scaling, hand-over and roll-out raise no Warning", { timeout: 420_000 }, async ({ k8s, space }) => {
+  const group = space.group();
+  const kubectl = async (...args: string[]): Promise<unknown> =>
+    await k8s.kubectl(["-n", space.namespace, ...args], { timeoutMs: 2 * WHOLE_MS });
+  const whole = async (pods: number): Promise<string> => {
+    await kubectl("rollout", "status", "deployment/cache");
+    return (
+      await waitUntil(`a group of ${pods}`, WHOLE_MS, async () => await group.whole({ replicas: pods - 1, sentinels: pods }))
+    ).master;
+  };
+  await space.apply({ yaml: deployment("cache", {}, {}, {}) });
+  await kubectl("rollout", "status", "deployment/cache");
+  await kubectl("annotate", "deployment", "cache", `${ANNOTATION.cluster}=cache`, `${ANNOTATION.auth}=generated`);
+  await whole(1);
+  await waitUntil("the group to be old enough for QuorumLost", WHOLE_MS, async () => {
+    const { metadata } = await group.service();
+    expect(Date.now() - Date.parse(metadata?.creationTimestamp ?? "")).toBeGreaterThan(SENTINELS.startMs);
+  });
+  await kubectl("scale", "deployment", "cache", "--replicas=3");
+  const first = await whole(3);
+  await commandLine(ownCluster()).run("switchover", "-n", space.namespace, "cache", "--yes");
+  expect(await whole(3)).not.toBe(first);
+  await kubectl("rollout", "restart", "deployment/cache");
+  await whole(3);
+  await kubectl("scale", "deployment", "cache", "--replicas=1");
+  await whole(1);
+  await kubectl("scale", "deployment", "cache", "--replicas=0");
+  await waitUntil("all pods to end", WHOLE_MS, async () => expect(await group.pods({ terminating: true })).toEqual([]));
+
+  const { items } = await k8s.kube.list<CoreEvent>(PATH.events(space.namespace));
+  expect(items.map(({ reason }) => reason)).toEqual(expect.arrayContaining([REASON.Adopted, REASON.HandedOver]));
+  const warnings = items.filter(({ reason }) => WARNING.has(reason as Reason));
+  expect(warnings.map(({ reason, message }) => `${reason}: ${message}`)).toEqual([]);
+});
