@@ -42,8 +42,8 @@ function errorsOf(workload: JsonObject, replicas: number, context: InjectContext
     { ...workload, spec: { ...spec, replicas } },
     { ...context, oldObject: workload },
   );
-  // An update would be accepted with another number of pods. Here the number is the whole request, so it is refused.
-  if (!operations.some(({ path }) => path === "/spec/replicas")) return errors;
+  // An update would be accepted with fewer pods. Here the number is the whole request, so it is refused.
+  if (!operations.some((one) => one.path === "/spec/replicas" && "value" in one && Number(one.value) < replicas)) return errors;
   const [kind = "", name = ""] = [asString(field(workload, "kind")), asString(at(workload, "metadata", "name"))];
   const wait = shell`kubectl -n ${context.namespace} rollout status ${kind.toLowerCase()} ${name}`;
   return [`spec.replicas: Kubernetes would add pods of the old template, which can be empty masters. Scale again after: ${wait}`];

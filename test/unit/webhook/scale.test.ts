@@ -37,6 +37,15 @@ test.each([
   expect({ denied, managers }).toEqual({ denied: undefined, managers: [] });
 });
 
+test("a single pod gets company only after its roll-out", () => {
+  const withPods = (replicas: number): JsonObject => ({
+    ...workload({}, GROUP, { spec: { replicas: 1 } }),
+    status: { replicas, updatedReplicas: 1 },
+  });
+  expect(scale(withPods(2), 3).denied?.message).toContain("kubectl -n shop rollout status deployment cache");
+  expect(scale(withPods(1), 3).denied).toBeUndefined();
+});
+
 test("an autoscaler stays the manager", () => {
   expect(scale(workload({}, GROUP), 5, "kube-controller-manager")).toMatchObject({ outcome: "unchanged", operations: [] });
 });
