@@ -45,6 +45,7 @@ test("a plain redis becomes a group with TLS and keeps its data; a change by a r
     expect(kept).toEqual({ reply: "yes" });
     expect(JSON.stringify(role)).toContain("master");
   });
+  await k8s.kubectl(["-n", space.namespace, "rollout", "status", "deployment", "legacy", "--timeout=60s"], { timeoutMs: 70_000 });
   await k8s.kubectl(["-n", space.namespace, "scale", "deployment", "legacy", "--replicas=2"]);
   await waitUntil("a replica, with TLS", 40_000, async () => {
     const info = String(await space.client.command(target, "INFO", "replication"));
