@@ -51,7 +51,9 @@ export function readSource(file: string): Source {
 /** Like kubectl, accepts UTF-16 with a byte order mark. Windows PowerShell writes that. */
 function decoded(bytes: Buffer): string {
   const mark = bytes.subarray(0, 2).toString("hex");
-  return new TextDecoder(mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8").decode(bytes);
+  const text = new TextDecoder(mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8").decode(bytes);
+  // In YAML a lone CR ends a line, but the parser does not know that.
+  return text.replace(/\r(?!\n)/g, "\n");
 }
 
 /** @throws Problem with the line if the text is not valid YAML */

@@ -67,6 +67,10 @@ test("without any workload, explain and inject --cluster fail, and a plain injec
   expect(await run("inject", [SERVICE])).toMatchObject({ code: EXIT.ok, out: SERVICE });
 });
 
+test.each(["\r", "\r\n"])("lines may end with %j", async (end) => {
+  expect((await run("explain", [GROUP.replaceAll("\n", end)])).out).toContain("Deployment cache: what the webhook would add");
+});
+
 test("a workload of another API group is passed on", async () => {
   const rollout = GROUP.replace("apps/v1", "argoproj.io/v1alpha1").replace("kind: Deployment", "kind: Rollout");
   expect(await run("inject", [rollout])).toMatchObject({ code: EXIT.ok, out: rollout });
