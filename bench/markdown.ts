@@ -31,7 +31,8 @@ export function splitTable(
 export function replaceBetween(file: string, [begin, end]: readonly [string, string], content: string): void {
   const text = readFileSync(file, "utf8");
   const from = text.indexOf(begin);
-  const to = text.indexOf(end);
+  // Several benchmarks write into one page, and all use the same end marker.
+  const to = text.indexOf(end, from);
   if (from < 0 || to < from) throw new Error(`${file} needs the lines ${begin} and ${end}`);
   writeFileSync(file, `${text.slice(0, from + begin.length)}\n\n${content.trimEnd()}\n\n${text.slice(to)}`);
 }

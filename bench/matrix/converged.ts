@@ -1,4 +1,4 @@
-/** Measures how long a group takes to become whole (fully healthy) again after faults (INV3 in docs/faults.md). */
+/** Measures how long a group takes to become whole (fully healthy) again after faults (INV3 in bench/README.md). */
 import { messageOf, waitUntil } from "../../test/e2e/lib/wait.ts";
 import { CONVERGED_MS } from "./judge.ts";
 

@@ -1,4 +1,4 @@
-/** The definition of a fault of the fault matrix (docs/faults.md). */
+/** The definition of a fault of the fault matrix (bench/README.md). */
 import type { ClientPod } from "../../test/e2e/lib/client-pod.ts";
 import type { RedisHaStack } from "../failover/redis-ha-stack.ts";
 

@@ -1,6 +1,6 @@
 /**
  * `npm run matrix -- [OPTIONS]`: causes every fault on a real cluster, and checks the invariants INV1 to INV3 of
- * docs/faults.md after each.
+ * bench/README.md after each.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";

@@ -36,7 +36,7 @@ export interface GroupVerdict extends Omit<Measured, "faults" | "writable"> {
   readonly allowedLoss: number;
   /** the longest period in which two Redis servers accepted writes at the same time, in ms */
   readonly twoWritableMs: number;
-  /** whether the invariants INV1, INV2 and INV3 of docs/soak.md were kept */
+  /** whether the invariants INV1, INV2 and INV3 of bench/README.md were kept */
   readonly inv1: boolean;
   readonly inv2: boolean;
   readonly inv3: boolean;

@@ -1,6 +1,6 @@
 /**
  * `npm run soak -- [OPTIONS]` injects a random fault every 5 to 20 s into three groups under traffic. The test checks
- * every acknowledged write and the invariants INV1 to INV3 of docs/soak.md. It also checks that the handlers' memory
+ * every acknowledged write and the invariants INV1 to INV3 of bench/README.md. It also checks that the handlers' memory
  * use and number of connections stay constant.
  */
 import { readFileSync, writeFileSync } from "node:fs";

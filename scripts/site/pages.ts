@@ -36,10 +36,10 @@ export function sitePage(path: string, markdown: string, { onSite, exists, sourc
     });
 }
 
-/** Builds the sidebar from the README's list "Documentation". */
+/** Builds the sidebar from the README's table "Documentation". */
 export function sidebarOf(readme: string): Section[] {
-  const lists = [...readme.matchAll(/^- \*\*(\w+)\*\*:(.*(?:\n {2}.*)*)/gm)];
-  return lists.map(([, text = "", links = ""]) => ({ text, items: pagesIn(links) }));
+  const rows = [...readme.matchAll(/^\| \*\*(\w+)\*\* +\|(.*)$/gm)];
+  return rows.map(([, text = "", links = ""]) => ({ text, items: pagesIn(links) }));
 }
 
 const pagesIn = (markdown: string): Section["items"] =>

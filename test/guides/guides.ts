@@ -25,10 +25,4 @@ export const GUIDES = [
 export const IN_EVERY_TEST = ["docs/quickstart.md", "docs/upgrade.md"] as const;
 
 /** Pages for developers that are not run as guides. Their commands take hours, or other tests already run them. */
-export const NOT_GUIDES = [
-  "docs/faults.md",
-  "docs/release.md",
-  "docs/simulation.md",
-  "docs/soak.md",
-  "docs/webhook-tests.md",
-] as const;
+export const NOT_GUIDES = ["docs/release.md"] as const;

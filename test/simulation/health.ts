@@ -3,7 +3,7 @@ import { LABEL } from "../../model/names.ts";
 import { SERVICE, type SimGroup } from "./group.ts";
 import { ckquorum, type SentinelServer } from "./servers/sentinel-commands.ts";
 
-/** Returns what is not healthy yet, or undefined if the group is healthy (invariant INV3 in docs/simulation.md). */
+/** Returns what is not healthy yet, or undefined if the group is healthy (invariant INV3 in test/README.md). */
 export function unwell(group: SimGroup): string | undefined {
   const { pods, all } = group;
   if (group.membership?.complete === false) return "the Deployment is not completely in the group";

@@ -1,5 +1,5 @@
 /**
- * Checks the invariant INV2 (docs/simulation.md): an acknowledged write may be lost only if its server had a fault.
+ * Checks the invariant INV2 (test/README.md): an acknowledged write may be lost only if its server had a fault.
  * Even after a fault, redis-ha must not promote a server that lacks the write if a healthy server has the write. The
  * functions below describe the exceptions.
  */
@@ -141,7 +141,7 @@ export class Ledger {
 
   /**
    * Records that Sentinel began to replace a healthy master because of stale "down" replies about the previous master.
-   * redis-ha cannot prevent this election, so the resulting loss of writes is no error (docs/simulation.md).
+   * redis-ha cannot prevent this election, so the resulting loss of writes is no error (test/README.md).
    */
   falseElection(): void {
     this.#falseElections.push(this.#now());

@@ -43,7 +43,7 @@ const LOOK_MS = 250;
 const FENCE_WINDOW_MS = 15_000;
 
 /**
- * Checks the invariant INV1 (docs/simulation.md) throughout a run: the master Service has at most one endpoint, and two
+ * Checks the invariant INV1 (test/README.md) throughout a run: the master Service has at most one endpoint, and two
  * servers are not writable for long. Also measures how long the group has been healthy.
  */
 class Watch {

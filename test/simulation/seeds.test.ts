@@ -11,7 +11,7 @@ import { shrink } from "./shrink.ts";
 import type { Plan, Verdict } from "./thread.ts";
 import { WorkerPool } from "./worker-pool.ts";
 
-/** The number of seeds that are the same in every test run (docs/simulation.md). */
+/** The number of seeds that are the same in every test run (test/README.md). */
 const SEEDS = 2000;
 /** The number of seeds that change with each commit. They derive from its hash, so a failure can be reproduced. */
 const FRESH = 300;

@@ -1,5 +1,5 @@
 /**
- * Mutation testing: runs seeds until each mutant (mutant.ts) is detected, and prints the tables of docs/simulation.md.
+ * Mutation testing: runs seeds until each mutant (mutant.ts) is detected, and prints the results as tables.
  * Usage: `npm run simulate:mutants -- [--seeds N] [--others N] [--jobs N] [--only PART_OF_NAME]`
  */
 import { availableParallelism } from "node:os";

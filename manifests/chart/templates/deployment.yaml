@@ -111,7 +111,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.namespace
             # These settings keep the memory below the limit. In a benchmark without them, large AdmissionReviews raised
-            # the memory use to 310 MiB permanently (bench/webhook/README.md).
+            # the memory use to 310 MiB permanently (docs/measurements.md).
             - name: NODE_OPTIONS
               value: --expose-gc --max-semi-space-size=4 --max-old-space-size=160
             - name: MALLOC_ARENA_MAX

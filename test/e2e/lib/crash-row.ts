@@ -1,5 +1,5 @@
 /**
- * Reports how a crash of the handlers' leader affected clients, as a row of the table in docs/faults.md.
+ * Reports how a crash of the handlers' leader affected clients, as a row of a Markdown table.
  * To print only these rows: `npm run test:crash 2>&1 | grep -o '| .*'`
  */
 import { loadavg } from "node:os";

@@ -1,4 +1,4 @@
-/** Tests how `judge` checks one benchmark run against the invariants INV1, INV2 and INV3 of docs/faults.md. */
+/** Tests how `judge` checks one benchmark run against the invariants INV1, INV2 and INV3 of bench/README.md. */
 import { expect, test } from "vitest";
 import { CONVERGED_MS, FENCE_MS, FENCE_REPLICATED_MS, judge, type Measured, MUTE_MS } from "../../../bench/matrix/judge.ts";
 

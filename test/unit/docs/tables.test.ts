@@ -25,7 +25,7 @@ test("finds a table with one column too many", () => {
 
 test(`no table has more than ${MAX_COLUMNS} columns`, () => {
   const files = globSync("**/*.md", { cwd: ROOT, exclude: ["**/node_modules", "results"] });
-  expect(files).toContain("docs/faults.md");
+  expect(files).toContain("docs/measurements.md");
   const wide = files.flatMap((file) => wideTables(readFileSync(join(ROOT, file), "utf8")).map((line) => `${file}:${line}`));
   expect(wide).toEqual([]);
 });
