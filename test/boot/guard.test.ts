@@ -13,6 +13,7 @@ import { serverBinary } from "../servers/supported.ts";
 import { ask, type Login } from "./ask.ts";
 import { renew } from "./certificates.ts";
 import { GROUP, type Pod } from "./pod.ts";
+import { LACKS_REDIS_6, redis6Binary } from "./redis-6.ts";
 import { PASSWORD, Sandbox, type Shell } from "./sandbox.ts";
 import { pause, until } from "./wait.ts";
 
@@ -39,7 +40,7 @@ async function startGroup(
   { expect, onTestFinished }: TestContext,
   { version, shell, tls, separate, quorum = 2 }: Kind,
 ): Promise<Group> {
-  const sandbox = await Sandbox.make(await serverBinary(version), shell);
+  const sandbox = await Sandbox.make(await (version === "redis 6.2" ? redis6Binary() : serverBinary(version)), shell);
   onTestFinished(() => sandbox.close());
   const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")] as const;
   const [master, replica] = pods;
@@ -67,6 +68,8 @@ async function startGroup(
     await until("the sentinel", async () => (await sentinel("monitor", GROUP, master.ip, "6379", String(quorum)))[0] === "OK");
     if (separate) await sentinel("set", GROUP, "auth-user", USER.system);
     await sentinel("set", GROUP, "auth-pass", login.password, "down-after-milliseconds", "600000");
+    // Sentinel 6.2 keeps a connection that it opened before it had the password.
+    await sentinel("reset", GROUP);
   }
   // No replica may be elected, so that the stopped master stays the master.
   for (const pod of pods) {
@@ -130,6 +133,16 @@ for (const kind of [
     expect(await pausesIn(group, replica), "a replica is not paused").toBe(false);
   });
 }
+
+test.skipIf(LACKS_REDIS_6).concurrent("Redis 6.2: the guard arms, pauses, and reports that", async (context) => {
+  const group = await startGroup(context, { version: "redis 6.2" });
+  const { master, untilReport } = group;
+  await untilReport(master, { state: "armed", pauses: 0 });
+  await guardConnection(group, master);
+  await rm(join(master.home, "bin/guard-task"));
+  await stopForAWhile(master);
+  await untilReport(master, { pauses: 1 });
+});
 
 test.concurrent("the pause works after the password that the pod started with was revoked", async (context) => {
   const group = await startGroup(context, { version: "redis 7.0" });

@@ -1,24 +1,16 @@
 /** Redis 6.2 differs from all later servers in CONFIG GET, CONFIG SET and the address from which Sentinel connects. */
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import { join } from "node:path";
 import { describe, test } from "vitest";
 import { ENV, REDIS_PORT } from "../../model/names.ts";
-import { condaObstacle, condaPrefix } from "../cluster/build/conda.ts";
-import { packagesOf, STAND_INS } from "../cluster/images/stand-ins.ts";
 import { ask } from "./ask.ts";
 import { Handlers } from "./handlers.ts";
 import { GROUP } from "./pod.ts";
+import { LACKS_REDIS_6, redis6Binary } from "./redis-6.ts";
 import { PASSWORD, Sandbox } from "./sandbox.ts";
 import { until } from "./wait.ts";
 
-const REDIS_6 = STAND_INS["docker.io/library/redis:6.2"];
-
-async function makeSandbox(password: string): Promise<Sandbox> {
-  const bin = join(await condaPrefix(packagesOf(REDIS_6)), "bin");
-  const [server, cli] = [join(bin, "redis-server"), join(bin, "redis-cli")];
-  return await Sandbox.make({ name: "redis", version: REDIS_6.version, server, cli, bin }, "dash", password);
-}
+const makeSandbox = async (password: string): Promise<Sandbox> => await Sandbox.make(await redis6Binary(), "dash", password);
 
 async function freePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
@@ -28,7 +20,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-describe.skipIf(condaObstacle(packagesOf(REDIS_6)) !== undefined).concurrent("Redis 6.2", () => {
+describe.skipIf(LACKS_REDIS_6).concurrent("Redis 6.2", () => {
   test("a sentinel that listens on all addresses, as in a pod, reaches the master", async ({ onTestFinished }) => {
     const sandbox = await makeSandbox("");
     onTestFinished(() => sandbox.close());
