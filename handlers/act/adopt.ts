@@ -2,14 +2,16 @@
  * Completes an adoption. A Redis of the group, called the copy, has replicated the data of a plain Redis, which runs
  * without redis-ha. The copy now replaces the plain Redis as master.
  */
+import { ownRedis } from "../../model/members.ts";
 import type { AdoptAction } from "../../model/plan.ts";
-import { REASON } from "../../model/reasons.ts";
-import { TRANSFER } from "../../model/timing.ts";
-import { type ActContext, type ActResult, DONE, failed, refused, serverOf } from "./context.ts";
+import { isClaim, REASON } from "../../model/reasons.ts";
+import { type ActContext, type ActResult, DONE, failed, NOT_LEADING, refused, type Server, serverOf } from "./context.ts";
 import { promoteCopy } from "./copy.ts";
-import { cutLate } from "./cut.ts";
+import { isDemoted } from "./demote.ts";
 import { Stopwatch } from "./keep-timeline.ts";
-import { transfer } from "./transfer.ts";
+import { replicationOf } from "./replication-info.ts";
+import { retireLeft } from "./retire.ts";
+import { type NotPromoted, type Paused, type Promoted, transfer } from "./transfer.ts";
 
 export async function adopt(context: ActContext, { member, outsider, epoch }: AdoptAction): Promise<ActResult> {
   const copy = serverOf(context, member);
@@ -20,31 +22,45 @@ export async function adopt(context: ActContext, { member, outsider, epoch }: Ad
   // The plain server becomes a replica of the copy, so it needs the group's password.
   const setMasterauth = ["CONFIG", "SET", "masterauth", context.links.password ?? ""];
   await link.call(setMasterauth).catch(() => undefined);
+  const old = { name: outsider.pod, address: outsider.address, link };
+  // The copy is a master already if the policy `unfinished` continues an interrupted adoption.
+  const isPromoted = ownRedis(member)?.role === "master";
+  const record = context.facts.masterService?.record;
+  if (isPromoted && record !== undefined && !isClaim(record)) {
+    if (!context.leading()) return refused(NOT_LEADING);
+    await copy.link.call(setMasterauth).catch(() => undefined);
+    const demotion = await retireLeft(context, old, copy);
+    return isDemoted(demotion) ? DONE : failed(`${outsider.pod} could not be demoted: ${demotion.why}`);
+  }
   const end = await transfer(context, {
-    old: { name: outsider.pod, address: outsider.address, link },
+    old,
     stopwatch,
     // No sentinel watches the group yet.
     sentinels: [],
     majority: 1,
     promote: async (paused) => {
-      const promoted = await promoteCopy(copy, paused);
+      const promoted = isPromoted ? await keepCopy(copy, paused) : await promoteCopy(copy, paused);
       return promoted.done ? { ...promoted, record: { pod: member.pod, epoch, reason: REASON.Adopted } } : promoted;
     },
-    demoteMs: TRANSFER.demoteMs.adopt,
   });
   if (!end.done) return end.result;
   context.background(end.disconnected);
   // Set masterauth on the copy only after the transfer has succeeded. A failed transfer makes the copy replicate from
   // the plain server again. That server may have no password, and would then refuse the login.
   await copy.link.call(setMasterauth).catch(() => undefined);
-  if (end.routed.outcome !== "done") {
-    // The Service could not be updated. A later round retries that (policies `bootstrap` and `route`), but does not
-    // disconnect the plain server's clients. So wait for the update in the background, and disconnect them afterwards.
-    context.background(cutLate(context, { link, from: outsider.address.ip, to: copy.address.ip }));
+  // A later round tries the patch again (policies `bootstrap` and `route`).
+  if (end.routed.outcome !== "done")
     return failed(
       `${copy.name} has the data of ${outsider.pod}, but the selector of the Service could not be changed yet: ${end.routed.why}`,
     );
-  }
   context.say(REASON.Adopted, `${copy.name} has copied the data of ${outsider.pod} and is the master now; ${stopwatch.text()}`);
   return DONE;
+}
+
+/** Keeps a copy that is a master already, unless the plain server has taken a write since that promotion. */
+async function keepCopy(copy: Server, { old, extend }: Paused): Promise<Promoted | NotPromoted> {
+  const [why, plain, promoted] = await Promise.all([extend([]), replicationOf(old), replicationOf(copy.link)]);
+  if (why !== undefined) return { done: false, why };
+  const hasEveryWrite = Number(plain?.get("master_repl_offset")) < Number(promoted?.get("second_repl_offset"));
+  return hasEveryWrite ? { done: true, master: copy } : { done: false, why: `${copy.name} may lack the newest writes` };
 }

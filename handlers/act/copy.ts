@@ -8,6 +8,7 @@ import type { CopyAction } from "../../model/plan.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, type Server } from "./context.ts";
+import { lift } from "./hold.ts";
 import { untilEqual } from "./offsets.ts";
 import { makeMaster } from "./promote.ts";
 import type { NotPromoted, Paused, Promoted } from "./transfer.ts";
@@ -39,6 +40,8 @@ export async function copy(context: ActContext, action: CopyAction): Promise<Act
     // group has a master.
     if (member?.settings.tlsSecret !== undefined) await link.call(["CONFIG", "SET", TLS_REPLICATION, "no"]);
     await link.call(["REPLICAOF", action.from.ip, String(action.from.port)]);
+    // An interrupted adoption may have left the plain server held, and the new copy can take minutes.
+    if (member !== undefined && source !== undefined && context.leading()) await lift({ link: source });
     return DONE;
   } catch (error) {
     return failed(`${action.to.ip}: ${messageOf(error)}`);
@@ -52,16 +55,15 @@ const memberAt = ({ facts }: ActContext, { ip, port }: Address): MemberFact | un
  * Promotes the replica `copy` once it has caught up with the paused old master. No sentinel has to vote: before an
  * adoption no sentinel watches the group, and after a release no sentinel is left.
  */
-export async function promoteCopy(copy: Server, { old, stopwatch, objection }: Paused): Promise<Promoted | NotPromoted> {
+export async function promoteCopy(copy: Server, { old, stopwatch, extend }: Paused): Promise<Promoted | NotPromoted> {
   if (copy.link === undefined || !(await untilEqual(old, copy.link)))
     return { done: false, why: `redis-ha could not confirm within ${TRANSFER.catchUpMs} ms that ${copy.name} has every write` };
   stopwatch.mark("equal");
-  // Do not put an `await` between this check and the promotion: the write pause could end during the wait.
-  const why = objection();
+  const why = await extend([]);
   if (why !== undefined) return { done: false, why };
   const problem = await makeMaster(copy);
   // Report the replica as changed even after an error. The promotion may have succeeded although its reply timed out.
   if (problem !== undefined) return { done: false, why: problem, changed: [copy] };
   stopwatch.mark("promoted");
-  return { done: true, master: copy, isFinal: false };
+  return { done: true, master: copy };
 }

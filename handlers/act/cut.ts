@@ -11,6 +11,7 @@ import type { Link } from "../observe/link.ts";
 import { askSlices, servedAddresses } from "../service/endpoints-view.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE } from "./context.ts";
+import { DISCONNECT } from "./demote.ts";
 import { replaceLoop } from "./newest-loop.ts";
 import { isMaster } from "./redis.ts";
 
@@ -102,11 +103,8 @@ export async function cutLate(context: ActContext, former: Former): Promise<numb
  * Closes the connections of clients and subscribers, except `link`. Replication continues. Returns the number of
  * closed connections.
  */
-async function killClients(link: Link): Promise<number> {
-  const [normal, pubsub] = await link.all([
-    ["CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes"],
-    ["CLIENT", "KILL", "TYPE", "pubsub"],
-  ]);
+export async function killClients(link: Link): Promise<number> {
+  const [normal, pubsub] = await link.all(DISCONNECT);
   return (typeof normal === "number" ? normal : 0) + (typeof pubsub === "number" ? pubsub : 0);
 }
 
@@ -115,12 +113,18 @@ async function killClients(link: Link): Promise<number> {
  * Does nothing if the server is master again. Returns the number of closed connections. The last repetitions run in the
  * background and are not counted.
  */
-async function cutUnlessMaster(context: ActContext, { link, returned = false }: Former): Promise<number> {
+async function cutUnlessMaster(context: ActContext, former: Former): Promise<number> {
+  const { link } = former;
   if (await isMaster(link)) return 0;
   const count = (await killClients(link)) + (await cutAgain(link, ROUTING.disconnectAgainMs));
+  cutLater(context, former);
+  return count;
+}
+
+/** Disconnects the clients a few more times in the background, in case a kube-proxy is very late. */
+export function cutLater(context: ActContext, { link, returned = false }: Former): void {
   const laterMs = returned ? ROUTING.disconnectReturnedMs : ROUTING.disconnectLateMs;
   context.background(cutAgain(link, laterMs, replaceLoop(link, `again ${returned}`)));
-  return count;
 }
 
 /**

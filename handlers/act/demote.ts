@@ -11,6 +11,12 @@ export const pauseFor = (ms: number): readonly string[] => ["CLIENT", "PAUSE", S
 /** The command that pauses writes for long enough to demote the server. */
 export const PAUSE: readonly string[] = pauseFor(TRANSFER.pauseMs);
 
+/** The commands that close the connections of clients and subscribers, except the sender's. Replication continues. */
+export const DISCONNECT: readonly (readonly string[])[] = [
+  ["CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes"],
+  ["CLIENT", "KILL", "TYPE", "pubsub"],
+];
+
 const TRY_AGAIN_MS = 50;
 
 /**
@@ -31,33 +37,41 @@ export const isDemoted = (demotion: Demotion): demotion is Demoted => demotion.e
 /**
  * Sends REPLICAOF, and retries for up to `withinMs` until ROLE confirms the change or the server has exited. Writes
  * stay paused. Stops early if this handlers pod loses the Lease, because the new leader may want that server as master.
+ * @param clients "disconnect" closes the connections in the same write as REPLICAOF, so that no client is left to get an
+ *   error reply
  */
-export async function demote(context: ActContext, link: Link, master: Address, withinMs: number): Promise<Demotion> {
+export async function demote(
+  context: ActContext,
+  link: Link,
+  master: Address,
+  withinMs: number,
+  clients: "disconnect" | "keep clients" = "keep clients",
+): Promise<Demotion> {
   const deadline = performance.now() + withinMs;
   let last: Demotion = { end: "silent", why: "not asked" };
   for (let attempt = 0; ; attempt += 1) {
-    last = await tryOnce(link, master, attempt > 0);
+    last = await tryOnce(link, master, attempt > 0, clients === "disconnect" ? DISCONNECT : []);
     if (isDemoted(last) || performance.now() > deadline) return last;
     await sleep(TRY_AGAIN_MS);
     if (!context.leading()) return { end: last.end === "master" ? "master" : "silent", why: NOT_LEADING };
   }
 }
 
-async function tryOnce(link: Link, { ip, port }: Address, again: boolean): Promise<Demotion> {
+async function tryOnce(
+  link: Link,
+  { ip, port }: Address,
+  again: boolean,
+  first: readonly (readonly string[])[],
+): Promise<Demotion> {
   // Do not resend while the server is unresponsive. TCP still delivers the earlier command if the connection is open.
   if (again && link.state !== "up") return link.state === "refused" ? { end: "ended" } : { end: "silent", why: "no answer" };
   // A server answers the commands of one connection in order, so ROLE shows the role after REPLICAOF.
-  const paused = again ? link.call(PAUSE, TRANSFER.answerMs) : undefined;
-  const replicaOf = link.call(["REPLICAOF", ip, String(port)], TRANSFER.answerMs);
-  const roleReply = link.call(["ROLE"], TRANSFER.answerMs);
-  const [command, role] = await Promise.allSettled([replicaOf, roleReply, paused]);
-  if (role.status === "fulfilled" && Array.isArray(role.value)) {
-    if (String(role.value[0]) !== "master") return { end: "replica" };
-    return {
-      end: "master",
-      why: command.status === "rejected" ? messageOf(command.reason) : "it still reports the role of a master",
-    };
+  const commands = [...(again ? [PAUSE] : []), ...first, ["REPLICAOF", ip, String(port)], ["ROLE"]];
+  const [reply, role] = (await link.all(commands, TRANSFER.answerMs)).slice(-2);
+  if (Array.isArray(role)) {
+    if (String(role[0]) !== "master") return { end: "replica" };
+    return { end: "master", why: reply instanceof Error ? messageOf(reply) : "it still reports the role of a master" };
   }
   if (link.state === "refused") return { end: "ended" };
-  return { end: "silent", why: role.status === "rejected" ? messageOf(role.reason) : "no answer" };
+  return { end: "silent", why: role instanceof Error ? messageOf(role) : "no answer" };
 }

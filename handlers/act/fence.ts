@@ -1,4 +1,6 @@
 /** Demotes a second writable server at once, and reports how many bytes of writes are lost. */
+import { isHeld } from "../../model/hold.ts";
+import { ownRedis } from "../../model/members.ts";
 import type { FenceAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { TRANSFER } from "../../model/timing.ts";
@@ -17,10 +19,11 @@ import { disconnectAndUnpause, type Former, untilRouted } from "./cut.ts";
 import { demote, isDemoted, PAUSE } from "./demote.ts";
 import { replaceLoop } from "./newest-loop.ts";
 import { type Replication, replicationOf } from "./replication-info.ts";
+import { retireLeft } from "./retire.ts";
 
 /**
  * Pauses writes on the server, demotes it, and only then lifts the pause. If the demotion fails, the pause expires, and
- * the next round tries again (ADR 0068).
+ * the next round tries again (ADR 0068). The old master of an interrupted planned change gets its remaining steps.
  */
 export async function fence(context: ActContext, action: FenceAction): Promise<ActResult> {
   const link = redisLink(context, action.member);
@@ -38,10 +41,19 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
     replicationOf(context.links.redisLinkAt(action.master), TRANSFER.fenceOffsetsMs),
   ]);
   if (!context.leading()) return refused(NOT_LEADING);
-  const demotion = await demote(context, link, action.master, TRANSFER.demoteMs.fence);
+  const redis = ownRedis(action.member);
+  const isPlanned = redis !== undefined && isHeld(redis) && oldMaster.get("master_replid") === newMaster.get("master_replid2");
+  const old = { link, address: addressOf(action.member) };
+  const demotion = isPlanned
+    ? await retireLeft(context, old, {
+        name: action.master.ip,
+        address: action.master,
+        link: context.links.redisLinkAt(action.master),
+      })
+    : await demote(context, link, action.master, TRANSFER.demoteMs);
   if (!isDemoted(demotion)) return failed(`${action.member.pod.name} could not be demoted: ${demotion.why}`);
   sayLost(context, action, lostBytes(oldMaster, newMaster));
-  context.background(cutFenced(context, { link, from: ip, to: action.master.ip, returned: true }));
+  if (!isPlanned) context.background(cutFenced(context, { link, from: ip, to: action.master.ip, returned: true }));
   return DONE;
 }
 

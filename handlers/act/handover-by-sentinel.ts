@@ -10,7 +10,6 @@ import { REASON } from "../../model/reasons.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import { LinkError } from "../observe/calls.ts";
 import { type ActContext, messageOf, redisLink, sentinelLink, serverOf, serversOf } from "./context.ts";
-import { PAUSE } from "./demote.ts";
 import { allEqual } from "./offsets.ts";
 import { othersThan, pointTo } from "./promote.ts";
 import { isMaster } from "./redis.ts";
@@ -47,9 +46,6 @@ export async function bySentinel(
   stopwatch.mark("asked");
   let successor = await untilMaster(context, action.candidates, TRANSFER.bySentinelMs.promotion);
   if (successor === undefined) {
-    // The next steps take seconds. Renew the pause, so that it holds until the old master is demoted or the hand-over
-    // is undone.
-    if (context.leading()) old.call(PAUSE).catch(() => undefined);
     // RESET aborts a running failover, so that Sentinel promotes no replica after writes resume.
     await link.call(["SENTINEL", "RESET", context.links.masterName], TRANSFER.bySentinelMs.answer).catch(() => undefined);
     successor = await untilMaster(context, action.candidates, 0);
@@ -58,9 +54,11 @@ export async function bySentinel(
     return { done: false, why: unanswered ?? `Sentinel promoted no replica within ${TRANSFER.bySentinelMs.promotion} ms` };
   stopwatch.mark("promoted");
   const master = serverOf(context, successor);
-  const following = pointTo(serversOf(context, othersThan(successor, action)), master.address);
+  const others = serversOf(context, othersThan(successor, action));
+  const following = pointTo(others, master.address);
   const epoch = Math.max(action.epoch, context.facts.epochHeard);
-  return { done: true, master, isFinal: true, record: { pod: successor.pod, epoch, reason: REASON.HandedOver }, following };
+  const record = { pod: successor.pod, epoch, reason: REASON.HandedOver };
+  return { done: true, master, record, following, followers: others.length };
 }
 
 /** Polls the candidates at least once, and for up to `withinMs`. Returns the first one that is a master, if any. */

@@ -34,7 +34,7 @@ export async function byVotes(
     };
   }
   stopwatch.mark("voted");
-  // Extend the write pause and compare the offsets again. The pause may have expired, or a new leader of redis-ha may
+  // Hold the writes and compare the offsets again. The pause may have expired, or a new leader of redis-ha may
   // have lifted it. The old master could then have writes that the successor lacks.
   const why = await extend([successor]);
   if (why !== undefined) return { done: false, why };
@@ -60,7 +60,7 @@ export async function byVotes(
     return { done: false, why: `no sentinel accepted the new master ${master.name}`, changed: [master, ...others] };
   }
   const record = { pod: successor.pod, epoch, reason: REASON.HandedOver };
-  return { done: true, master, isFinal: true, isUnconfirmed: agreed < action.votes, record, following };
+  return { done: true, master, isUnconfirmed: agreed < action.votes, record, following, followers: others.length };
 }
 
 /**

@@ -5,7 +5,6 @@
 import type { HandoverAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
-import { TRANSFER } from "../../model/timing.ts";
 import {
   type ActContext,
   type ActResult,
@@ -38,7 +37,6 @@ export async function handover(context: ActContext, action: HandoverAction): Pro
     majority: votes,
     promote: async (paused) =>
       action.by === "votes" ? await byVotes(context, action, paused) : await bySentinel(context, action, paused),
-    demoteMs: TRANSFER.demoteMs.handover,
   });
   if (!end.done) {
     const { result } = end;

@@ -8,6 +8,7 @@ import { CONNECTION } from "../../model/timing.ts";
 import { parseAndChargeCpu } from "../observe/cpu-budget.ts";
 import { Link, type LinkOptions } from "../observe/link.ts";
 import { redisFact } from "../observe/replies.ts";
+import { lift } from "./hold.ts";
 
 /** The limits on the CPU time and the memory that replies from the servers of one namespace may use. */
 export type Budgets = Pick<LinkOptions, "cpu" | "replies">;
@@ -30,6 +31,8 @@ export async function promotePlainReplica(
   try {
     const info = await link.call(["INFO"]).catch(() => undefined);
     const redis = parseAndChargeCpu(limits.cpu, () => redisFact(info, []));
+    // An interrupted adoption may have left the server held (model/hold.ts).
+    if (redis?.role === "master" && leading()) await lift({ link });
     if (redis?.role !== "replica" || !leading()) return false;
     // Do not trust a link to `lastMaster`. After a node failure, Redis reports the link as up for another 60 s
     // (`repl-timeout`).

@@ -26,7 +26,11 @@ export async function release(context: ActContext, { member, outsider }: Release
   const promote = async (paused: Paused): Promise<Promoted | NotPromoted> => {
     // An earlier release was interrupted after it had promoted the plain server and given the Service back. Only the
     // demotion is left.
-    if (outsider.redis.state === "up" && outsider.redis.role === "master") return { done: true, master: copy, isFinal: true };
+    if (outsider.redis.state === "up" && outsider.redis.role === "master") {
+      // Ignore a failure: giving up would lift the pause, and the old master must take no more writes.
+      await paused.extend([]);
+      return { done: true, master: copy };
+    }
     const promoted = await promoteCopy(copy, paused);
     if (!promoted.done) return promoted;
     const problem = await giveBack(context, paused.since + TRANSFER.giveBackMs.sincePause);
@@ -34,7 +38,7 @@ export async function release(context: ActContext, { member, outsider }: Release
     stopwatch.mark("patched");
     // The plain server is a master now, so it needs no password for replication.
     context.background(callWithRetry(link, ["CONFIG", "SET", "masterauth", ""]));
-    return { ...promoted, isFinal: true };
+    return promoted;
   };
   const end = await transfer(context, {
     old: { ...old, link: oldLink },
@@ -43,7 +47,6 @@ export async function release(context: ActContext, { member, outsider }: Release
     sentinels: [],
     majority: 1,
     promote,
-    demoteMs: TRANSFER.demoteMs.release,
   });
   if (!end.done) return end.result;
   context.background(end.disconnected);

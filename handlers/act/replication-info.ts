@@ -12,6 +12,8 @@ const FIELDS = [
   "master_replid",
   "master_replid2",
   "master_repl_offset",
+  "min_slaves_good_slaves",
+  "repl_backlog_size",
   "second_repl_offset",
   "slave_repl_offset",
 ] as const;

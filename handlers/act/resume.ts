@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
 import type { ActContext } from "./context.ts";
 import { sentinelWasElected } from "./elected-sentinel.ts";
 import { agrees } from "./hello.ts";
+import { type Holdable, lift } from "./hold.ts";
 
 /**
  * If the old master stays master, tries to lift the pause and returns true. If Sentinel has chosen or is choosing
@@ -14,24 +14,17 @@ import { agrees } from "./hello.ts";
  */
 export async function resume(
   context: ActContext,
-  old: { readonly link: Link; readonly address: Address },
+  old: Holdable & { readonly address: Address },
   sentinels: readonly MemberFact[],
   endsAt = performance.now() + TRANSFER.pauseMs,
 ): Promise<boolean> {
   const state = await stateOf(context, old.address, sentinels);
   // Each retry asks the sentinels again: another server may become master while the old master does not answer.
-  const lifted = state === "stays" && (await unpause(old.link));
+  const lifted = state === "stays" && (await lift(old));
   // Retry in the background while an election runs, or if CLIENT UNPAUSE failed.
   if (!lifted && state !== "replaced" && performance.now() < endsAt && context.leading())
     context.background(sleep(TRANSFER.resumeMs).then(() => resume(context, old, sentinels, endsAt)));
   return state === "stays";
-}
-
-async function unpause(link: Link): Promise<boolean> {
-  return await link.call(["CLIENT", "UNPAUSE"], TRANSFER.answerMs).then(
-    () => true,
-    () => false,
-  );
 }
 
 /** Asks the sentinels whether the old master is still the master. Ignores a sentinel that does not answer. */

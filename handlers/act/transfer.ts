@@ -1,23 +1,23 @@
 /**
- * Moves the role of master to another server without losing a write. A hand-over, an adoption and a release all take
- * these steps. They differ in how they promote the new master, and in the step after which they cannot be undone
- * (ADR 0071).
+ * Moves the role of master to another server without a lost write or an error reply. A hand-over, an adoption and a
+ * release all take these steps. They differ in how they promote the new master (ADR 0068, ADR 0071).
  */
 import type { MemberFact } from "../../model/facts.ts";
 import type { RouteAction } from "../../model/plan.ts";
 import { LEADERSHIP, ROUTING, TRANSFER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
-import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, type Server } from "./context.ts";
-import { disconnectAndUnpause, untilRouted } from "./cut.ts";
+import { untilRouted } from "./cut.ts";
 import { demote, isDemoted, PAUSE, pauseFor } from "./demote.ts";
 import { agrees } from "./hello.ts";
+import { type Holdable, hold, holdable } from "./hold.ts";
 import type { Stopwatch } from "./keep-timeline.ts";
 import { allEqual } from "./offsets.ts";
 import { pointTo } from "./promote.ts";
-import { replicationIdOf } from "./redis.ts";
 import { resume } from "./resume.ts";
+import { retire } from "./retire.ts";
 import { writeRoute } from "./route-service.ts";
+import { openSuccessor, prepareSuccessor } from "./successor.ts";
 
 /** The parts of a transfer that differ between a hand-over, an adoption and a release. */
 export interface Transfer {
@@ -28,8 +28,6 @@ export interface Transfer {
   readonly majority: number;
   /** Waits until a replica has every byte of the paused master, and promotes that replica. */
   readonly promote: (paused: Paused) => Promise<Promoted | NotPromoted>;
-  /** The maximum time to retry the demotion of the old master before the transfer continues, in ms. */
-  readonly demoteMs: number;
 }
 
 /** The argument of `Transfer.promote`, which runs while the writes of the old master are paused. */
@@ -44,8 +42,8 @@ export interface Paused {
    */
   readonly objection: () => string | undefined;
   /**
-   * Extends the pause to last until the old master is demoted. Also waits until these replicas have every byte. Returns
-   * a reason to abort the promotion, or undefined on success.
+   * Turns the pause into a hold, which lasts until it is lifted. Also waits until these replicas have every byte. Must
+   * precede the promotion. Returns a reason to abort the promotion, or undefined on success.
    */
   readonly extend: (replicas: readonly MemberFact[]) => Promise<string | undefined>;
 }
@@ -53,14 +51,14 @@ export interface Paused {
 export interface Promoted {
   readonly done: true;
   readonly master: Server;
-  /** true: sentinels or clients may use the new master already, so the promotion must not be undone */
-  readonly isFinal: boolean;
   /** true: fewer than a majority of the sentinels have confirmed the new master */
   readonly isUnconfirmed?: boolean;
   /** the values for the new master record; undefined if the Service has moved already */
   readonly record?: Pick<RouteAction, "pod" | "epoch" | "reason">;
   /** resolves when REPLICAOF was tried on the other replicas */
   readonly following?: Promise<unknown>;
+  /** the number of these replicas */
+  readonly followers?: number;
 }
 
 export interface NotPromoted {
@@ -89,7 +87,8 @@ interface NotTransferred {
 }
 
 export async function transfer(context: ActContext, plan: Transfer): Promise<Transferred | NotTransferred> {
-  const { old, stopwatch, sentinels } = plan;
+  const { stopwatch, sentinels } = plan;
+  const old = holdable(context, plan.old);
   if (!context.leading()) return { done: false, result: refused(NOT_LEADING) };
 
   // 1. Pause writes.
@@ -108,8 +107,8 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
     if (why !== undefined) return why;
     // Wait for the replicas again, because even a paused master raises its offset with each PING (replicationCron).
     // Both calls can run in parallel: the master handles CLIENT PAUSE first, so the offset includes every write.
-    const [extended, equal] = await Promise.all([succeeds(old.link.call(PAUSE)), allEqual(context, old.link, replicas)]);
-    if (!extended) return `${old.name} did not confirm the pause of writes`;
+    const [held, equal] = await Promise.all([hold(old), replicas.length === 0 || allEqual(context, old.link, replicas)]);
+    if (!held) return `${old.name} did not confirm the pause of writes`;
     return equal
       ? objection()
       : `redis-ha could not confirm again within ${TRANSFER.catchUpMs} ms that the successor has every write`;
@@ -118,67 +117,56 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   if (!promoted.done) return await goBack(context, plan, since, promoted);
   if (!context.leading() && !(await isKept(context, plan, promoted))) return { done: false, result: refused(NOT_LEADING) };
 
-  // 3. Demote the old master. Read the new replication ID at the same time, because each round trip prolongs the
-  // outage.
-  const { master, record } = promoted;
-  const [replid, demotion] = await Promise.all([
-    replicationIdOf(master),
-    demote(context, old.link, master.address, plan.demoteMs),
-  ]);
-  // Only an adoption can still be rolled back here. Roll it back unless the old master is now a replica. A stopped old
-  // master is not safe: it runs without redis-ha, and may restart as a master.
-  if (!promoted.isFinal && demotion.end !== "replica")
-    return await goBack(context, plan, since, {
-      why: `${old.name} could not be demoted`,
-      changed: [master],
-      wasSentReplicaof: true,
-    });
-  const demoted = isDemoted(demotion);
-  // Do not move the Service while there may be two masters and the sentinels are undecided. If the sentinels keep the
-  // old master, redis-ha demotes the new master, and any writes to it are lost.
-  if (!demoted && promoted.isUnconfirmed === true) return { done: false, result: refused(undecided(old, master)) };
-  if (demoted) stopwatch.mark("demoted");
-  // If the demotion failed, keep retrying it in parallel with step 4, which may take half a minute.
-  const late = demoted ? undefined : demote(context, old.link, master.address, TRANSFER.demoteMs.late);
+  // The sentinels may still keep the old master, and redis-ha would then discard the writes to the new one. So the
+  // Service moves only when the old master cannot be chosen any more.
+  const { master } = promoted;
+  if (promoted.isUnconfirmed === true && !isDemoted(await demote(context, old.link, master.address, TRANSFER.demoteMs)))
+    return { done: false, result: refused(undecided(old, master)) };
+  return await moveClients(context, old, promoted, stopwatch);
+}
 
-  // 4. Move the Service.
-  const routed = record === undefined ? DONE : await writeRoute(context, record.pod, record.epoch, record.reason, replid);
-  if (record !== undefined) stopwatch.mark("patched");
-  const addresses = { to: master.address.ip, from: old.address.ip };
-  const moved =
-    routed.outcome === "done" &&
-    (await untilRouted(context, addresses.to, addresses.from, record === undefined ? ROUTING.unwatched : {}));
-  if (moved) stopwatch.mark("routed");
+/** The steps after the promotion, which are never undone. */
+async function moveClients(
+  context: ActContext,
+  old: Server & Holdable,
+  { master, record, following, followers = 0 }: Promoted,
+  stopwatch: Stopwatch,
+): Promise<Transferred> {
+  // 3. Wait until the new master has its replicas.
+  const { replid, held } = await prepareSuccessor(context, master, followers);
 
-  // 5. Disconnect the clients, and lift the pause. Never disconnect before the Service has moved (law 4 in
-  // docs/principles.md). If the patch failed, the policy `route` tries again and then disconnects.
-  // Do not make `disconnect` async: while it waits, it would keep the facts of this round in memory for minutes.
-  const disconnect = (returned: boolean): Promise<number> =>
-    routed.outcome === "done"
-      ? disconnectAndUnpause(context, { link: old.link, ...addresses, returned }, moved)
-      : callWithRetry(old.link, ["CLIENT", "UNPAUSE"]).then(() => 0);
-  if (late !== undefined) context.background(late.then((end) => (isDemoted(end) ? disconnect(true) : 0)));
-  const disconnected = demoted ? disconnect(false) : Promise.resolve(0);
-  if (moved && demoted) stopwatch.mark("cut");
-  await promoted.following;
-  return { done: true, master, routed, disconnected };
+  // 4. Move the Service. If the patch fails, the policy `route` tries again.
+  const patch =
+    record === undefined ? Promise.resolve(DONE) : writeRoute(context, record.pod, record.epoch, record.reason, replid);
+  const moved = patch.then(async ({ outcome }) => {
+    if (record !== undefined) stopwatch.mark("patched");
+    const limits = record === undefined ? ROUTING.unwatched : {};
+    const hasMoved = outcome === "done" && (await untilRouted(context, master.address.ip, old.address.ip, limits));
+    if (hasMoved) stopwatch.mark("routed");
+    return hasMoved;
+  });
+
+  // 5. Disconnect the old master's clients, and demote it last. A held new master does not answer the sentinels, so its
+  // hold must end well within down-after.
+  const withinMs = Math.min(
+    TRANSFER.retireMs,
+    held === undefined ? Number.POSITIVE_INFINITY : context.facts.settings.downAfterMs / 2,
+  );
+  const { disconnected } = await retire(context, { old, master, moved, withinMs, stopwatch });
+  if (held !== undefined) await openSuccessor(context, held, old);
+  await following;
+  return { done: true, master, routed: await patch, disconnected };
 }
 
 /**
  * Keeps the first pause within Sentinel's `down-after`, in case the handlers crash. A longer pause would make the
- * sentinels elect another master while the Service still points to the old master. `extend` prolongs the pause later.
+ * sentinels elect another master while the Service still points to the old master. `extend` turns it into a hold.
  */
 const firstPause = ({ facts }: ActContext): readonly string[] =>
   pauseFor(Math.min(TRANSFER.promoteWithinMs, facts.settings.downAfterMs));
 
 const undecided = (old: Server, master: Server): string =>
-  `${old.name} could not be demoted, and no majority of the sentinels has confirmed ${master.name}. Writes stay paused for up to ${TRANSFER.pauseMs} ms, and the Service will follow the sentinels`;
-
-const succeeds = async (call: Promise<unknown>): Promise<boolean> =>
-  await call.then(
-    () => true,
-    () => false,
-  );
+  `${old.name} could not be demoted, and no majority of the sentinels has confirmed ${master.name}. Writes stay paused, and the Service will follow the sentinels`;
 
 function objectionTo(context: ActContext, since: number): string | undefined {
   if (performance.now() - since > TRANSFER.promoteWithinMs)
@@ -196,11 +184,6 @@ async function isKept(context: ActContext, plan: Transfer, { master, record }: P
   return answers.filter(Boolean).length >= plan.majority;
 }
 
-interface Failure extends Omit<NotPromoted, "done"> {
-  /** the old master may have received REPLICAOF */
-  readonly wasSentReplicaof?: boolean;
-}
-
 /**
  * Undoes a transfer: makes the `changed` servers follow the old master again, and lifts the old master's pause. If a
  * changed server does not answer, the policies demote it later. The Service still leads to the old master.
@@ -209,7 +192,7 @@ async function goBack(
   context: ActContext,
   { old, sentinels }: Transfer,
   since: number,
-  { why, changed = [], wasSentReplicaof = false }: Failure,
+  { why, changed = [] }: Omit<NotPromoted, "done">,
 ): Promise<NotTransferred> {
   // Do not roll back if another handlers pod may lead by now. The rollback could lift a pause that the new leader
   // needs for its own transfer.
@@ -218,7 +201,6 @@ async function goBack(
   // Extend the short first pause: writes must not resume before the sentinels have confirmed the old master.
   if (sentinels.length > 0 && context.leading()) old.link.call(PAUSE).catch(() => undefined);
   await pointTo(changed, old.address);
-  if (wasSentReplicaof) await callWithRetry(old.link, ["REPLICAOF", "NO", "ONE"]);
-  if (await resume(context, old, sentinels)) return { done: false, result: failed(why) };
+  if (await resume(context, holdable(context, old), sentinels)) return { done: false, result: failed(why) };
   return { done: false, result: refused(`${why}; a sentinel promotes or names another master, so writes stay paused`) };
 }

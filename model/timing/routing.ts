@@ -51,6 +51,11 @@ export const ROUTING = {
    */
   disconnectAgainMs: [60, 90, 250],
   /**
+   * In a planned change, the old master's clients are disconnected after each of these pauses, the last time together
+   * with its demotion. The sum covers a kube-proxy that is one sync late. The last pause repeats while clients return.
+   */
+  drainMs: [60, 90, 250, 300, 300, 200, 300],
+  /**
    * Pauses before two more disconnections. A kube-proxy that had just begun a sync applies the change a second later
    * (ADR 0016). Clients that connect during that second would otherwise stay on the old master for ever.
    */

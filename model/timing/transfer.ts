@@ -4,24 +4,31 @@
  * 1. kube-proxy is idle: `PROXIES.waitMs`, 5 s (routing.ts). Writes are paused only after this wait.
  * 2. A replica catches up (`catchUpMs`, 1.5 s) and is promoted: `promoteWithinMs`, 4 s for both.
  * 3. The sentinels accept the new master: `FAILOVER.agreeMs`, 0.6 s (failover.ts).
- * 4. The old master is demoted: `demoteMs.handover`, 1 s.
+ * 4. The new master has its replicas: `attachMs`, 0.5 s.
  * 5. The Service is patched: `ROUTING.patchMs`, 31 s (routing.ts).
  * 6. The endpoints show the new master: `ROUTING.waitMs`, 3 s (routing.ts).
- * 7. kube-proxy applies the endpoints: `ROUTING.proxyLagMs`, always 30 ms (routing.ts).
+ * 7. kube-proxy applies the endpoints: `ROUTING.proxyLagMs`, always 30 ms (routing.ts). Clients write again.
+ * 8. No client returns to the old master: `ROUTING.drainMs`, usually 1.5 s (routing.ts).
+ * 9. The old master is demoted: `demoteMs`, 2 s. This step begins at most `retireMs`, 5 s, after step 4.
  * If Sentinel promotes the replica instead of redis-ha, the promotion has its own limits: `bySentinelMs`, 1 s + 2.5 s.
  */
 export const TRANSFER = {
-  /**
-   * A hand-over first pauses writes briefly (`firstPause` in handlers/act/transfer.ts). Directly before the promotion,
-   * it extends the CLIENT PAUSE to this length. That covers all steps up to the first attempt to demote the old master.
-   * Each retry of the demotion renews the pause.
-   */
+  /** The pause of writes before a hold (`holdMs`), and the pause of a fence. Each retry of a demotion renews it. */
   pauseMs: 10_000,
   /**
    * The pause that begins directly before the promotion: a year. Only this pause keeps the old master from taking
    * writes, so it must outlast any outage of the handlers. Sentinel does not demote a paused server.
    */
   holdMs: 365 * 24 * 3_600_000,
+  /** How long the new master may wait for a replica's partial resync. It usually takes a few ms. */
+  attachMs: 500,
+  /**
+   * The longest time for which the old master stays a master after the promotion. Sentinel would demote it after 8 s,
+   * and a late Service must not keep the group one replica short.
+   */
+  retireMs: 5000,
+  /** Meanwhile redis-ha checks at this interval that the new master's backlog still allows a partial resync. */
+  backlogPollMs: 20,
   /** How long a replica may take to reach the offset of the paused master. On a healthy link it takes under 1 ms. */
   catchUpMs: 1500,
   /**
@@ -35,22 +42,8 @@ export const TRANSFER = {
   bySentinelMs: { answer: 1000, promotion: 2500 },
   /** How long to wait for one answer. A server that was stopped for a while first works through its backlog. */
   answerMs: 500,
-  /** Time limits for retrying the demotion of the old master. */
-  demoteMs: {
-    /** Short, because the Service is patched only afterwards. A frozen old master must not delay the patch for long. */
-    handover: 1000,
-    /** After this time the adoption is undone. */
-    adopt: 2000,
-    /** Long enough that the pod of the old master usually ends first. */
-    release: 20_000,
-    /**
-     * If the limit `handover` or `release` expires, redis-ha keeps trying in the background for this long. After that,
-     * handlers/policies/fence.ts plans the demotion of the old master.
-     */
-    late: 30_000,
-    /** The limit for fencing a second master. If the time runs out, the next round tries again. */
-    fence: 2000,
-  },
+  /** How long a demotion is retried. The old master then stays paused, and a later round tries again. */
+  demoteMs: 2000,
   /** Limits for a release, which must restore the Service's original selector while writes are still paused. */
   giveBackMs: {
     /** The deadline for retries, counted from the start of the pause. A retry starts only if it can end by then. */

@@ -176,6 +176,37 @@ test("preStop follows a promoted replica even if the sentinel that promoted it d
   expect({ code, log }).toEqual({ code: 0, log: expect.stringContaining(`${replica.ip}:6379 is the master`) });
 });
 
+test("in a hand-over by preStop, clients that write or wait in BLPOP see only closed connections", async () => {
+  const [master, replica] = await startPair(sandbox);
+  await untilKnown(master, replica);
+  await replica.seesElectable();
+  await master.call("config", "set", "min-replicas-to-write", "1");
+  // The clients return to the old master again and again, as they do while the Service has not moved.
+  const clients = ["BLPOP list 0", "INCR count"].map((command) => {
+    const client = { socket: connect({ host: master.ip, port: 6379 }), replies: "", connections: 0 };
+    const use = (socket: Socket): void => {
+      client.socket = socket;
+      client.connections += 1;
+      socket.write(`AUTH ${JSON.stringify(PASSWORD)}\r\n`);
+      socket.on("error", () => undefined);
+      socket.on("data", (data) => {
+        client.replies += data.toString();
+        setTimeout(() => socket.write(`${command}\r\n`), 10);
+      });
+      socket.once("close", () => use(connect({ host: master.ip, port: 6379 })));
+    };
+    use(client.socket);
+    return client;
+  });
+  const { code } = await master.preStop({ REDIS_HA_PRESTOP_HANDLERS_S: "0" });
+  for (const { socket } of clients) socket.removeAllListeners("close").destroy();
+  expect([code, await replica.role()]).toEqual([0, "master"]);
+  expect(await master.role()).toMatch(/^slave /);
+  expect(clients.flatMap(({ replies }) => replies.match(/^-.*/gm) ?? [])).toEqual([]);
+  expect(Math.min(...clients.map(({ connections }) => connections))).toBeGreaterThan(1);
+  expect(await replica.call("get", "count")).toEqual([clients[1]?.replies.match(/\d+/g)?.at(-1)]);
+});
+
 test("preStop promotes no replica unless a majority of the sentinels names this server", async () => {
   const [master, replica] = await startPair(sandbox);
   await untilKnown(master, replica);

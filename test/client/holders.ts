@@ -4,13 +4,22 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Locator, type Where } from "./locate.ts";
-import type { Connection } from "./resp.ts";
+import { type Connection, ReplyError } from "./resp.ts";
 
-export type Holding = "idle" | "reading" | "subscribed";
+export type Holding = "idle" | "reading" | "subscribed" | "popping" | "streaming";
+
+/** The command that a holder repeats. "streaming" needs the consumer group `held` on the stream `held:stream`. */
+const REPEATED: Readonly<Partial<Record<Holding, readonly string[]>>> = {
+  reading: ["GET", "held"],
+  popping: ["BLPOP", "held:list", "30"],
+  streaming: ["XREADGROUP", "GROUP", "held", "holder", "BLOCK", "30000", "STREAMS", "held:stream", ">"],
+};
 
 export type HoldersOptions = Where & {
   /** the number of connections of each kind */
   readonly each: number;
+  /** default: idle, reading and subscribed */
+  readonly kinds?: readonly Holding[];
 };
 
 export interface Held {
@@ -19,13 +28,18 @@ export interface Held {
   readonly server: string | undefined;
   /** connections that have ended, oldest first; `at` in ms since 1970 */
   readonly closed: readonly { readonly at: number; readonly server: string }[];
+  /** the first error replies */
+  readonly errors: readonly string[];
 }
 
 interface Holder {
   readonly kind: Holding;
   server: string | undefined;
   readonly closed: { at: number; server: string }[];
+  readonly errors: string[];
 }
+
+const ERRORS_KEPT = 10;
 
 /** The command timeout. It is long, so that a holder does not disconnect while a test has frozen the server. */
 const MAX_WAIT_MS = 60_000;
@@ -42,9 +56,9 @@ export class Holders {
 
   constructor(options: HoldersOptions) {
     this.#locator = new Locator(options);
-    for (const kind of ["idle", "reading", "subscribed"] as const) {
+    for (const kind of options.kinds ?? (["idle", "reading", "subscribed"] as const)) {
       for (let count = 0; count < options.each; count += 1) {
-        const holder = { kind, server: undefined, closed: [] };
+        const holder = { kind, server: undefined, closed: [], errors: [] };
         this.#held.push(holder);
         void this.#hold(holder);
       }
@@ -67,9 +81,9 @@ export class Holders {
         connection = await this.#locator.open(CONNECT_MS, MAX_WAIT_MS);
         this.#open.add(connection);
         holder.server = await runId(connection);
-        await use(connection, holder.kind);
-      } catch {
-        // try again
+        await use(connection, holder);
+      } catch (error) {
+        note(holder, error);
       } finally {
         connection?.close();
         if (connection !== undefined) this.#open.delete(connection);
@@ -86,10 +100,15 @@ async function runId(connection: Connection): Promise<string> {
   return /^run_id:(\w+)/m.exec(info)?.[1] ?? "";
 }
 
-/** Idles, reads or subscribes on the connection, depending on `kind`, until the connection closes. */
-async function use(connection: Connection, kind: Holding): Promise<void> {
-  if (kind === "subscribed") await connection.command(["SUBSCRIBE", "news"]);
-  if (kind !== "reading") {
+function note({ errors }: Holder, error: unknown): void {
+  if (error instanceof ReplyError && errors.length < ERRORS_KEPT) errors.push(error.message);
+}
+
+/** Uses the connection as the holder's `kind` says, until the connection closes. */
+async function use(connection: Connection, holder: Holder): Promise<void> {
+  if (holder.kind === "subscribed") await connection.command(["SUBSCRIBE", "news"]);
+  const command = REPEATED[holder.kind];
+  if (command === undefined) {
     await connection.closed;
     return;
   }
@@ -98,8 +117,8 @@ async function use(connection: Connection, kind: Holding): Promise<void> {
     open = false;
   });
   while (open) {
-    // A reader stays connected after an error reply (MASTERDOWN, LOADING).
-    await connection.command(["GET", "held"]).catch(() => undefined);
+    // A holder stays connected after an error reply (MASTERDOWN, LOADING).
+    await connection.command(command).catch((error: unknown) => note(holder, error));
     await sleep(READ_PAUSE_MS);
   }
 }

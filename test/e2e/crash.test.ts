@@ -21,7 +21,7 @@ import { messageOf, say, waitUntil } from "./lib/wait.ts";
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const ALL = env.REDIS_HA_CRASH === "all";
 const EVERY: Readonly<Record<Moment["kind"], readonly string[]>> = {
-  handover: ["paused", "equal", "voted", "promoted", "agreed", "demoted", "patched", "routed", "cut"],
+  handover: ["paused", "equal", "voted", "promoted", "agreed", "patched", "routed", "cut", "demoted"],
   failover: ["detected", "voted", "promoted", "agreed", "patched"],
 };
 const FEW: typeof EVERY = { handover: ["promoted", "patched"], failover: ["promoted"] };
@@ -37,10 +37,7 @@ const ARM_TRIES = 5;
  * slower on a busy machine.
  */
 const TAKEN_OVER_MS = 20_000;
-/**
- * Timeout in ms for the first write after the Lease has a new holder. The limit does not prove that the new leader
- * unpauses writes: a hand-over's 10 s pause may expire first, because the Lease takeover already took about 3 s.
- */
+/** Timeout in ms for the first write after the Lease has a new holder. */
 const GAP_MS = 9000;
 /** The longest gap in writes, in ms, that a hand-over may cause. */
 const HANDOVER_GAP_MS = 3000;

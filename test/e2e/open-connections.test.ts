@@ -151,6 +151,7 @@ test("a hand-over while every kube-proxy is busy, and one while the EndpointSlic
   await busy.stop();
   say(`proxies busy: the last one left ${Math.round(gone.last - routed.at)} ms after writes went on`);
   expect(gone.last - routed.at).toBeLessThan(CLOSED_MS + BUSY_MS + routed.stallMs);
+  expect((await client.window()).errors, "a late kube-proxy causes no error reply").not.toHaveProperty(REFUSED);
 
   const next = await hold(group, client);
   signalDaemon("control-plane", "kube-controller-manager", "SIGSTOP", { name });

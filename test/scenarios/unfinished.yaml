@@ -24,3 +24,25 @@ a held master that was replaced stays held:
       sentinels: { a: b 8, b: b 8, c: b 8 }
       service: { selects: b, record: b epoch 8 replid=history-2 }
       plan: [fence a below b]
+
+an adoption continues after the promotion:
+  about: the Service may lead to the copy already, so the copy must not be overwritten
+  rounds:
+    - redis: { a: master 700 replid=history-2 replid2=history-1 second=501 }
+      sentinels: { a: idle }
+      service: {}
+      outside: { f: master 500 no-report }
+      plan: [adopt f by a epoch 0]
+    - at: 1s
+      when: the Service has moved, but the plain Redis is still a master
+      sentinels: { a: a 0 }
+      service: { selects: a, record: a epoch 0 replid=history-2 }
+      plan: [adopt f by a epoch 0]
+
+an adoption begins again if the plain Redis took writes after the promotion:
+  rounds:
+    - redis: { a: master 500 replid=history-2 replid2=history-1 second=501 }
+      sentinels: { a: idle }
+      service: {}
+      outside: { f: master 600 no-report }
+      plan: [copy from f to a]

@@ -18,6 +18,8 @@ export class Writer {
   readonly acknowledged = new Map<string, number>();
   /** the error of the last failed connection or write; a successful write resets it to "" */
   trouble = "";
+  /** called with each error reply of a server */
+  onErrorReply: (text: string) => void = () => undefined;
   readonly #network: Network;
   readonly #proxy: NodeProxy;
   readonly #service: string;
@@ -89,7 +91,10 @@ export class Writer {
     end.onMessage = (message) => {
       const [reply] = (message as Answers).replies ?? [];
       if (turn !== this.#turn || reply === undefined) return;
-      if (reply !== "OK") return this.#retry(String(reply));
+      if (reply !== "OK") {
+        this.onErrorReply(String(reply));
+        return this.#retry(String(reply));
+      }
       this.#turn += 1;
       this.trouble = "";
       this.acknowledged.set(write, this.proc.world.now);

@@ -5,14 +5,14 @@
  */
 import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { FAILOVER } from "../../model/timing.ts";
+import { FAILOVER, TRANSFER } from "../../model/timing.ts";
 import { type Fault, isPlanned } from "./fault.ts";
 import { SERVICE, type SimGroup, selectorOf } from "./group.ts";
 import { ARMED_AFTER_MS, type Plan } from "./plan.ts";
 import type { RedisServer } from "./servers/redis.ts";
 
 export interface Breach {
-  /** the law's name in docs/simulation.md: LEASE, VOTES, HELD, PAUSE, ROUTED, FENCED or KEPT */
+  /** the law's name in docs/simulation.md: LEASE, VOTES, HELD, PAUSE, ROUTED, FENCED, KEPT or QUIET */
   readonly law: string;
   readonly why: string;
 }
@@ -24,7 +24,7 @@ export interface Breach {
 const VOTED_LATELY_MS = 8000;
 /**
  * The longest time in ms for which a server may stay paused. The limit covers the worst case: the preStop hook keeps
- * renewing a 10 s pause for 25 s.
+ * renewing a 10 s pause for 25 s. A hold (model/hold.ts) has no limit during faults; INV3 checks that it ends after them.
  */
 const MAX_PAUSE_MS = 40_000;
 const LOOK_MS = 500;
@@ -50,6 +50,9 @@ const DELAY_UNPAUSE: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
   "power off all",
 ]);
 
+const isChangeOfMaster = (fault: Fault): boolean =>
+  fault.kind === "ask for a handover" || fault.kind === "rollout" || (isPlanned(fault) && "target" in fault);
+
 export class Laws {
   breach: Breach | undefined;
   readonly #group: SimGroup;
@@ -63,6 +66,10 @@ export class Laws {
   readonly #onlyBusy: boolean;
   /** true: the only fault is a cut of the network, which begins after the guards are armed (ready to pause a master) */
   readonly #onlyCut: boolean;
+  /** true: the only fault is one planned change of master */
+  readonly #onlyPlannedChange: boolean;
+  /** for each old master of a hand-over, the server that replaced it */
+  readonly #replaced = new Map<RedisServer, RedisServer>();
   #promotions = 0;
   /** when another program added its label to the master Service's selector; undefined: there is no such label */
   #astraySince: number | undefined;
@@ -87,6 +94,7 @@ export class Laws {
       guard === true && apart !== true && replicas >= 3 && all.length === 1 && (plan.faults[0]?.at ?? 0) >= ARMED_AFTER_MS;
     this.#onlyBusy = all.length > 0 && busyMs < (isArmed ? MAX_BUSY_MASTER_MS : downAfterMs) / 2;
     this.#onlyCut = isArmed && all.every(({ kind }) => kind === "cut off" || kind === "split");
+    this.#onlyPlannedChange = all.length === 1 && plan.faults.every(isChangeOfMaster);
     this.#look();
     group.api.watch({
       plural: "services",
@@ -129,6 +137,7 @@ export class Laws {
   promoted(server: RedisServer, by: string, linkDownMs: number): void {
     if (this.#onlyBusy) this.#broken("KEPT", `${server.name} was promoted although the master was only busy`);
     this.#promotions += 1;
+    if (by === "redis-ha") this.#tookOver(server);
     this.#pauseAtPromotion.set(server, server.pausedUntil);
     if (this.#onlyCut && this.#promotions > 1)
       this.#broken("KEPT", `${server.name} was promoted although the new master had no fault`);
@@ -155,6 +164,26 @@ export class Laws {
     );
     if (votes < needed)
       this.#broken("VOTES", `${server.name} was promoted by the handlers with ${votes} votes, ${needed} are a majority`);
+  }
+
+  /** Notes the old master if `server` was promoted in a planned change. From then on, checks the law QUIET. */
+  #tookOver(server: RedisServer): void {
+    const { running, writers } = this.#group;
+    const old = running.find((one) => one.isMaster && one.replid === server.replid2);
+    if (old?.paused !== true || ![...this.#lastPaused.values()].includes(old.site.ip)) return;
+    this.#replaced.set(old, server);
+    if (!this.#onlyPlannedChange) return;
+    for (const writer of writers)
+      writer.onErrorReply = (text) => this.#broken("QUIET", `${writer.proc.name} got an error in a planned change: ${text}`);
+  }
+
+  /** Checks the law PAUSE: the old master of a hand-over takes no write, however long the handlers are away. */
+  #staysPaused(): void {
+    for (const [old, next] of this.#replaced) {
+      if (!old.isMaster || !next.isMaster || !old.paused) this.#replaced.delete(old);
+      if (old.writable && next.isMaster && next.proc.alive && this.#group.master?.redis === next)
+        this.#broken("PAUSE", `${old.name} takes writes again, although it has handed over to ${next.name}`);
+    }
   }
 
   /** Checks the law FENCED: if the guards are armed, a single cut of the network never causes two writable servers. */
@@ -210,13 +239,15 @@ export class Laws {
   #look(): void {
     const { world, running } = this.#group;
     for (const server of running) {
-      if (!server.paused || server.proc.frozen) this.#pausedSince.delete(server);
+      const mayLast = !this.#handlersAlwaysRun && server.pausedUntil - server.proc.wallMs > TRANSFER.holdMs / 2;
+      if (!server.paused || server.proc.frozen || mayLast) this.#pausedSince.delete(server);
       else if (!this.#pausedSince.has(server)) this.#pausedSince.set(server, world.now);
       const since = this.#pausedSince.get(server);
       if (since !== undefined && world.now - since > MAX_PAUSE_MS)
         this.#broken("PAUSE", `${server.name} has been paused for ${Math.round((world.now - since) / 1000)} s`);
     }
     this.#fenced();
+    this.#staysPaused();
     if (this.#handlersAlwaysRun && this.#astraySince !== undefined && world.now - this.#astraySince > ASTRAY_MS)
       this.#broken("ROUTED", `the master Service has selected no pod for ${ASTRAY_MS / 1000} s`);
     world.schedule(LOOK_MS, () => this.#look());

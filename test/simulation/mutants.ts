@@ -10,7 +10,7 @@ const TRANSFER = "handlers/act/transfer.ts";
 /** Removes both CLIENT PAUSE commands of a hand-over. */
 const NO_PAUSE: readonly Change[] = [
   change(TRANSFER, "await old.link.call(sentinels.length === 0 ? PAUSE : firstPause(context))", 'await old.link.call(["PING"])'),
-  change(TRANSFER, "succeeds(old.link.call(PAUSE))", 'succeeds(old.link.call(["PING"]))'),
+  change(TRANSFER, "[hold(old), ", "[true, "),
 ];
 
 export const MUTANTS: readonly Mutant[] = [
@@ -34,9 +34,9 @@ export const MUTANTS: readonly Mutant[] = [
     law: "the old master is a replica before its pause ends",
     changes: [
       change(
-        "handlers/act/transfer.ts",
-        "demote(context, old.link, master.address, plan.demoteMs)",
-        'Promise.resolve({ end: "replica" as const })',
+        "handlers/act/retire.ts",
+        'await demote(context, old.link, master.address, TRANSFER.demoteMs, moved ? "disconnect" : "keep clients")',
+        '{ end: "replica" }',
       ),
     ],
   },
@@ -54,12 +54,37 @@ export const MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: "the hold of the old master expires",
+    law: "the pause holds until the demotion, also without handlers",
+    changes: [change("model/timing/transfer.ts", "holdMs: 365 * 24 * 3_600_000,", "holdMs: 10_000,")],
+  },
+  {
+    name: "the replicas stay with the old master",
+    law: "the new master has its replicas before clients arrive",
+    changes: [
+      change("handlers/act/handover-by-votes.ts", "const following = pointTo(others, address);", "const following = undefined;"),
+      // Also skip the wait for replicas, which would hold the new master until the old one follows it.
+      change("handlers/act/successor.ts", "if (!isShort ||", "if (true ||"),
+    ],
+  },
+  {
+    name: "the held master counts its replicas",
+    law: "the old master sends no error when its replicas leave",
+    changes: [change("handlers/act/hold.ts", '[["CONFIG", "SET", MAX_LAG, HELD]]', "[]")],
+  },
+  {
+    name: "the old master is demoted as soon as the endpoints have changed",
+    law: "a late kube-proxy causes no error",
+    changes: [change("handlers/act/retire.ts", "moved ? await drain(context, plan, deadline) : 0", "0")],
+  },
+  {
     name: "a pause is never lifted",
     law: "no master stays paused",
     changes: [
       change("model/timing/transfer.ts", "pauseMs: 10_000,", "pauseMs: 600_000,"),
+      change("handlers/policies/unfinished.ts", "return { actions };\n};", "return NOTHING;\n};"),
       change("handlers/policies/inherit.ts", 'paused.map(({ member }) => ({ kind: "unpause", member }))', "[]"),
-      change("handlers/act/resume.ts", 'state === "stays" && (await unpause(old.link))', 'state === "stays"'),
+      change("handlers/act/resume.ts", 'state === "stays" && (await lift(old))', 'state === "stays"'),
     ],
   },
   {

@@ -7,7 +7,7 @@ import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
 import type { Fault } from "./fault.ts";
 import { drawAny, drawEarly, drawFault, drawOtherFault, drawSentinelLoss, span } from "./random-faults.ts";
 import { drawOtherShape, drawShape, type Shape } from "./shape.ts";
-import { drawLostCommandOrMergedSelector, drawSituation } from "./situations.ts";
+import { drawLostCommandOrMergedSelector, drawPlannedChange, drawSituation } from "./situations.ts";
 import { Random } from "./world/random.ts";
 
 export interface Plan {
@@ -55,6 +55,8 @@ function drawForGuard(seed: number, random: Random): Plan {
 }
 
 function drawWithoutGuard(seed: number): Plan {
+  const plannedRandom = new Random(seed, 21);
+  if (plannedRandom.chance(1 / 20)) return { seed, shape: drawShape(plannedRandom), faults: drawPlannedChange(plannedRandom) };
   const variantRandom = new Random(seed, 12);
   if (variantRandom.chance(1 / 10)) return drawJoining(seed, variantRandom);
   const plan = drawWithEarlyFaults(seed);

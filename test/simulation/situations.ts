@@ -170,3 +170,15 @@ export function drawLostCommandOrMergedSelector(random: Random): Fault[] {
 export function drawSituation(random: Random): Fault[] {
   return random.pick(SITUATIONS)(random);
 }
+
+/** One planned change of master. In half of the runs all handlers die at one of its steps, for longer than a pause. */
+export function drawPlannedChange(random: Random): Fault[] {
+  const at = round(random.between(500, 2500));
+  if (random.chance(0.5)) return [random.pick<Fault>([moveMaster(random, at), moveMaster(random, at), { at, kind: "rollout" }])];
+  const ms = round(random.between(15_000, 40_000));
+  return [
+    { at: 0, kind: "kill handler", who: "follower", ms },
+    { at: 0, kind: "kill handler at", command: random.pick(STEPS), afterMs: tenth(random.between(0, 3)), ms },
+    moveMaster(random, at),
+  ];
+}

@@ -3,7 +3,9 @@
  * the master. If the handlers do not move the master role in time, the hook asks Sentinel for a failover.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { HELD, MAX_LAG } from "../../../model/hold.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
+import { TRANSFER } from "../../../model/timing.ts";
 import { askSentinels, bestAnswer, call, info, infoValue, replicasOf, roleOf } from "./answers.ts";
 import type { Pod } from "./boot.ts";
 
@@ -14,11 +16,14 @@ import type { Pod } from "./boot.ts";
 const HANDLERS_MS = 2000;
 /** Time in ms for which the server keeps running after it has become a replica. */
 const ROUTED_MS = 3000;
+/** Time in ms for which the server stays a held master after a hand-over by the hook. */
+const RETIRE_MS = 3500;
 
 export async function preStop(pod: Pod, graceMs: number): Promise<void> {
   const started = Date.now();
   const elapsed = (): number => Date.now() - started;
   const bound = Math.max(1000, graceMs - 5000);
+  const mayGoOn = (): boolean => elapsed() < bound;
   const handlersThere = await handlersAreThere(pod);
   const handlersWaitMs = handlersThere ? Math.min(5 * HANDLERS_MS, bound / 2) : HANDLERS_MS;
   const noReplicaWaitMs = handlersThere ? Math.min(5000, handlersWaitMs) : 2000;
@@ -41,7 +46,9 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
           await sleep(100);
           continue;
         }
-        if (await followMovedRole(pod)) continue;
+        const retired = await followMovedRole(pod, mayGoOn);
+        if (retired === "by the hook") return;
+        if (retired !== false) continue;
         if (pod.sentinels().every((ip) => ip === pod.ip)) {
           pod.log("prestop: no replica, nothing to hand over to");
           return;
@@ -53,7 +60,9 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
       const again = attemptedAt === undefined || (Date.now() - attemptedAt >= 2000 && elapsed() <= bound - 4000);
       if (elapsed() >= handlersWaitMs && again) {
         if ((await goodReplicas(pod, 2)).length > 0) {
-          if (await handOver(pod, () => elapsed() < bound)) continue;
+          const retired = await handOver(pod, mayGoOn);
+          if (retired === "by the hook") return;
+          if (retired !== false) continue;
           attemptedAt = Date.now();
         }
       }
@@ -101,26 +110,43 @@ async function named(pod: Pod): Promise<Named> {
   return { ip: best?.ip, sentinel: (top.find(({ from }) => from !== pod.ip) ?? top[0])?.from, byMajority };
 }
 
-async function followMovedRole(pod: Pod): Promise<boolean> {
+async function followMovedRole(pod: Pod, mayGoOn: () => boolean): Promise<Retired> {
   const { ip } = await named(pod);
   if (ip === undefined || ip === pod.ip || (await roleOf(pod, ip))[0] !== "master") return false;
-  return await demote(pod, ip);
+  return await retire(pod, ip, mayGoOn);
 }
 
-/**
- * Pauses writes and makes this server a replica of `ip`. Returns whether ROLE confirms the change. Does not lift the
- * pause, because the server ends soon.
- */
-async function demote(pod: Pod, ip: string): Promise<boolean> {
+async function hold(pod: Pod): Promise<boolean> {
+  const reply = await call(pod, pod.ip, REDIS_PORT, [["CLIENT", "PAUSE", String(TRANSFER.holdMs), "WRITE"]]);
+  if (reply?.[0] !== "OK") return false;
+  await call(pod, pod.ip, REDIS_PORT, [["CONFIG", "SET", MAX_LAG, HELD]]);
+  return true;
+}
+
+/** How a try to leave the role of master ends: it failed, the handlers finished it, or the hook demoted the server. */
+type Retired = false | "by the handlers" | "by the hook";
+
+/** Holds the writes, disconnects the clients while the Service moves, and then makes this server a replica of `ip`. */
+async function retire(pod: Pod, ip: string, mayGoOn: () => boolean): Promise<Retired> {
   const own = (...command: string[]) => call(pod, pod.ip, REDIS_PORT, [command]);
-  for (let attempt = 0; attempt < 3; attempt += 1) {
-    await own("CLIENT", "PAUSE", "10000", "WRITE");
-    await own("REPLICAOF", ip, String(REDIS_PORT));
-    if ((await roleOf(pod, pod.ip))[0] === "slave") {
+  if (!(await hold(pod)) && !(await hold(pod))) return false;
+  const held = Date.now();
+  let cutAt = Number.NEGATIVE_INFINITY;
+  while (Date.now() - held < RETIRE_MS && mayGoOn()) {
+    if ((await roleOf(pod, pod.ip))[0] === "slave") return "by the handlers";
+    if (Date.now() - cutAt >= 1000) {
+      cutAt = Date.now();
       await own("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
       await own("CLIENT", "KILL", "TYPE", "pubsub");
+    }
+    await sleep(100);
+  }
+  if ((await roleOf(pod, ip))[0] === "slave") return false;
+  for (let attempt = 0; attempt < 3; attempt += 1) {
+    await own("REPLICAOF", ip, String(REDIS_PORT));
+    if ((await roleOf(pod, pod.ip))[0] === "slave") {
       pod.log(`prestop: ${ip} is the master now; this server follows it and ends`);
-      return true;
+      return "by the hook";
     }
     await sleep(100);
   }
@@ -156,40 +182,51 @@ async function failoverIsOn(pod: Pod): Promise<boolean> {
   return JSON.stringify(replies).includes("failover_in_progress");
 }
 
-async function handOver(pod: Pod, mayGoOn: () => boolean): Promise<boolean> {
+async function handOver(pod: Pod, mayGoOn: () => boolean): Promise<Retired> {
   const own = (...command: string[]) => call(pod, pod.ip, REDIS_PORT, [command]);
-  if (await followMovedRole(pod)) return true;
+  const followed = await followMovedRole(pod, mayGoOn);
+  if (followed !== false) return followed;
   const { ip, sentinel, byMajority } = await named(pod);
   if (ip !== pod.ip || sentinel === undefined || !byMajority) return false;
   if ((await caughtUp(pod, sentinel)) === undefined) return false;
   if ((await own("PUBLISH", "redis-ha:prestop", "look")) === undefined) return false;
   pod.log(`prestop: handing over by the sentinel ${sentinel}`);
   await own("CLIENT", "PAUSE", "10000", "WRITE");
+  const [setting] = (await own("CONFIG", "GET", MAX_LAG)) ?? [];
+  const maxLag = Array.isArray(setting) ? String(setting[1]) : undefined;
+  if (maxLag !== undefined) await own("CONFIG", "SET", MAX_LAG, HELD);
   const resumeWrites = async (): Promise<false> => {
     const now = await named(pod);
-    if ((now.ip === undefined || now.ip === pod.ip) && !(await handlersAreThere(pod))) await own("CLIENT", "UNPAUSE");
+    if (now.ip !== undefined && now.ip !== pod.ip) {
+      await hold(pod);
+      return false;
+    }
+    if (maxLag !== undefined) await own("CONFIG", "SET", MAX_LAG, maxLag);
+    if (!(await handlersAreThere(pod))) await own("CLIENT", "UNPAUSE");
     return false;
   };
   const replicas = await caughtUp(pod, sentinel);
   if (replicas === undefined) return resumeWrites();
   const reply = String((await call(pod, sentinel, SENTINEL_PORT, [["SENTINEL", "FAILOVER", pod.group]], 2000))?.[0] ?? "");
   if (reply !== "OK" && !/INPROG/.test(reply)) return resumeWrites();
-  const followPromoted = async (): Promise<boolean> => {
+  const followPromoted = async (): Promise<Retired> => {
     const now = await named(pod);
     let to = now.ip === pod.ip ? undefined : now.ip;
     for (const replica of replicas) if (to === undefined && (await roleOf(pod, replica))[0] === "master") to = replica;
     if (to === undefined) return false;
-    return await demote(pod, to);
+    return await retire(pod, to, mayGoOn);
   };
   await own("CLIENT", "PAUSE", "10000", "WRITE");
   const waited = Date.now();
   while (Date.now() - waited <= 4000) {
-    if (await followPromoted()) return true;
+    const retired = await followPromoted();
+    if (retired !== false) return retired;
     await sleep(100);
   }
   while ((await failoverIsOn(pod)) && mayGoOn()) {
     await own("CLIENT", "PAUSE", "10000", "WRITE");
-    if (await followPromoted()) return true;
+    const retired = await followPromoted();
+    if (retired !== false) return retired;
     await sleep(100);
   }
   return (await followPromoted()) || resumeWrites();

@@ -36,8 +36,13 @@ export class Followers {
 
   /** whether min-replicas-to-write is met (see refreshGoodSlavesCount in replication.c) */
   get enough(): boolean {
-    const wanted = Number(this.#server.parameters.get("min-replicas-to-write") ?? "0");
-    return wanted === 0 || this.#good >= wanted;
+    return this.#good >= this.#wanted;
+  }
+
+  /** The value 0 in either setting turns the check off. */
+  get #wanted(): number {
+    const { parameters } = this.#server;
+    return parameters.get("min-replicas-max-lag") === "0" ? 0 : Number(parameters.get("min-replicas-to-write") ?? "0");
   }
 
   refresh(): void {
@@ -61,6 +66,7 @@ export class Followers {
   infoLines(): string[] {
     const { world } = this.#server.proc;
     const lines = [`connected_slaves:${this.#all.size}`];
+    if (this.#wanted > 0) lines.push(`min_slaves_good_slaves:${this.#good}`);
     let number = 0;
     for (const one of this.#all.values()) {
       const lag = Math.floor((world.now - one.ackedAt) / 1000);

@@ -130,7 +130,7 @@ export class RedisServer extends RedisProcess {
         return killed.length;
       }
       case "LIST":
-        return [...this.connections].map(({ name }) => `id=1 name=${name}`).join("\n");
+        return [...this.connections].map(({ name, waiting }) => `id=1 name=${name} flags=${waiting ? "b" : "N"} db=0`).join("\n");
       default:
         return error(`ERR unknown subcommand '${sub}'`);
     }

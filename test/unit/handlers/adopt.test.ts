@@ -11,6 +11,7 @@ import { KubeError } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { GroupFacts, MemberFact, OutsiderFact, RedisUp } from "../../../model/facts.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
+import { TRANSFER } from "../../../model/timing.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 const facts = expand({
@@ -28,6 +29,7 @@ type Failure = (words: string) => "late" | "lost" | undefined;
  */
 class Server {
   role: string;
+  offset = 500;
   failure: Failure = () => undefined;
   onInfo: () => void = () => undefined;
   masterauth: string | undefined;
@@ -45,12 +47,12 @@ class Server {
     const words = command.join(" ");
     if (words.startsWith("INFO")) {
       this.onInfo();
-      return "master_repl_offset:500\r\nslave_repl_offset:500\r\nmaster_replid:h\r\n";
+      return `master_repl_offset:${this.offset}\r\nslave_repl_offset:500\r\nmaster_replid:h\r\nsecond_repl_offset:501\r\n`;
     }
     if (words === "ROLE") return [this.role];
-    if (words.startsWith("CLIENT KILL")) return 0;
+    if (/^CLIENT (KILL|LIST)/.test(words)) return 0;
     if (words.startsWith("CONFIG")) {
-      this.masterauth = command[3];
+      if (command[2] === "masterauth") this.masterauth = command[3];
       return "OK";
     }
     const failure = this.failure(words);
@@ -127,7 +129,8 @@ function setup(roles: { a: string; f: string }): Setup {
     leads: true,
     password: undefined,
     run: async (what) => {
-      const member = facts.members[0] as MemberFact;
+      const first = facts.members[0] as MemberFact & { redis: RedisUp };
+      const member = { ...first, redis: { ...first.redis, role: made.member.role === "master" ? "master" : "replica" } as const };
       const plain = facts.outsiders[0] as OutsiderFact & { redis: RedisUp };
       const outsider = {
         ...plain,
@@ -163,6 +166,7 @@ function setup(roles: { a: string; f: string }): Setup {
 }
 
 const PAUSE = "CLIENT PAUSE 10000 WRITE";
+const HOLD = `CLIENT PAUSE ${TRANSFER.holdMs} WRITE`;
 const [A, F] = ["10.0.0.1 6379", "10.0.0.6 6379"];
 const adopting = (): Setup => setup({ a: "replica of 10.0.0.6", f: "master" });
 const releasing = (): Setup => setup({ a: "master", f: "replica of 10.0.0.1" });
@@ -181,10 +185,17 @@ function stall(): (ms: number) => void {
   };
 }
 
-test("adopt: pause, promote, demote, route, and only then resume writes", async () => {
+test("adopt: pause, promote, route, demote, and only then resume writes", async () => {
   const made = adopting();
   expect(await made.run("adopt")).toEqual({ outcome: "done" });
-  expect(made.calls).toEqual([`f: ${PAUSE}`, "a: REPLICAOF NO ONE", `f: REPLICAOF ${A}`, "Service patched", "f: CLIENT UNPAUSE"]);
+  expect(made.calls).toEqual([
+    `f: ${PAUSE}`,
+    `f: ${HOLD}`,
+    "a: REPLICAOF NO ONE",
+    "Service patched",
+    `f: REPLICAOF ${A}`,
+    "f: CLIENT UNPAUSE",
+  ]);
 });
 
 test("adopt: gives up after a stall, because the pause may have ended", async () => {
@@ -219,23 +230,33 @@ test("adopt: a promotion without an answer is reverted before writes resume", as
   const made = adopting();
   made.member.failure = (words) => (words === "REPLICAOF NO ONE" ? "late" : undefined);
   expect(await made.run("adopt")).toMatchObject({ outcome: "failed" });
-  expect(made.calls).toEqual([`f: ${PAUSE}`, "a: REPLICAOF NO ONE", `a: REPLICAOF ${F}`, "f: CLIENT UNPAUSE"]);
+  expect(made.calls).toEqual([`f: ${PAUSE}`, `f: ${HOLD}`, "a: REPLICAOF NO ONE", `a: REPLICAOF ${F}`, "f: CLIENT UNPAUSE"]);
 });
 
-test("adopt: an old master that cannot be demoted stays the only master, and the Service does not move", async () => {
+test("adopt: an old master that cannot be demoted stays held", async () => {
   const made = adopting();
   made.outsider.failure = (words) => (words === `REPLICAOF ${A}` ? "lost" : undefined);
-  expect(await made.run("adopt")).toMatchObject({ outcome: "failed" });
-  expect([made.outsider.role, made.member.role]).toEqual(["master", "replica of 10.0.0.6"]);
-  expect(made.calls).not.toContain("Service patched");
-  expect(made.calls.at(-1)).toBe("f: CLIENT UNPAUSE");
+  expect(await made.run("adopt")).toEqual({ outcome: "done" });
+  expect(made.calls).toContain(`f: ${HOLD}`);
+  expect(made.calls).not.toContain("f: CLIENT UNPAUSE");
+});
+
+test("adopt: after an interruption a promoted copy is kept, unless the plain server has taken a write", async () => {
+  const made = setup({ a: "master", f: "master" });
+  expect(await made.run("adopt")).toEqual({ outcome: "done" });
+  expect(made.calls).toEqual([`f: ${PAUSE}`, `f: ${HOLD}`, "Service patched", `f: REPLICAOF ${A}`, "f: CLIENT UNPAUSE"]);
+
+  const behind = setup({ a: "master", f: "master" });
+  behind.outsider.offset = 590;
+  expect(await behind.run("adopt")).toMatchObject({ outcome: "failed" });
+  expect(behind.calls).toEqual([`f: ${PAUSE}`, `f: ${HOLD}`, "f: CLIENT UNPAUSE"]);
 });
 
 test("adopt: after an undone adoption the pod can copy again from a server without a password", async () => {
   const made = adopting();
   made.password = "secret";
   made.member.masterauth = "";
-  made.outsider.failure = (words) => (words === `REPLICAOF ${A}` ? "lost" : undefined);
+  made.member.failure = (words) => (words === "REPLICAOF NO ONE" ? "late" : undefined);
   expect(await made.run("adopt")).toMatchObject({ outcome: "failed" });
   expect(made.member.masterauth).toBe("");
 });
@@ -244,7 +265,14 @@ test("release: a failed patch of the Service is tried again before the old maste
   const made = releasing();
   made.api.faults = 3;
   expect(await made.run("release")).toEqual({ outcome: "done" });
-  expect(made.calls).toEqual([`a: ${PAUSE}`, "f: REPLICAOF NO ONE", "Service patched", `a: REPLICAOF ${F}`, "a: CLIENT UNPAUSE"]);
+  expect(made.calls).toEqual([
+    `a: ${PAUSE}`,
+    `a: ${HOLD}`,
+    "f: REPLICAOF NO ONE",
+    "Service patched",
+    `a: REPLICAOF ${F}`,
+    "a: CLIENT UNPAUSE",
+  ]);
 });
 
 test("release: if the Service cannot be given back, the old master stays the master", async () => {
@@ -253,7 +281,7 @@ test("release: if the Service cannot be given back, the old master stays the mas
   const ahead = stall();
   made.api.onRequest = () => ahead(750);
   expect(await made.run("release")).toMatchObject({ outcome: "failed" });
-  expect(made.calls).toEqual([`a: ${PAUSE}`, "f: REPLICAOF NO ONE", `f: REPLICAOF ${A}`, "a: CLIENT UNPAUSE"]);
+  expect(made.calls).toEqual([`a: ${PAUSE}`, `a: ${HOLD}`, "f: REPLICAOF NO ONE", `f: REPLICAOF ${A}`, "a: CLIENT UNPAUSE"]);
   expect(made.member.role).toBe("master");
 });
 
@@ -270,13 +298,13 @@ test("release: a Service that was given back or deleted does not keep the outsid
   const made = releasing();
   made.facts = { ...facts, masterService: undefined };
   expect(await made.run("release")).toEqual({ outcome: "done" });
-  expect(made.calls).toEqual([`a: ${PAUSE}`, "f: REPLICAOF NO ONE", `a: REPLICAOF ${F}`, "a: CLIENT UNPAUSE"]);
+  expect(made.calls).toEqual([`a: ${PAUSE}`, `a: ${HOLD}`, "f: REPLICAOF NO ONE", `a: REPLICAOF ${F}`, "a: CLIENT UNPAUSE"]);
 });
 
 test("release: after an interruption only the demotion remains to be done", async () => {
   const made = setup({ a: "master", f: "master" });
   expect(await made.run("release")).toEqual({ outcome: "done" });
-  expect(made.calls).toEqual([`a: ${PAUSE}`, `a: REPLICAOF ${F}`, "a: CLIENT UNPAUSE"]);
+  expect(made.calls).toEqual([`a: ${PAUSE}`, `a: ${HOLD}`, `a: REPLICAOF ${F}`, "a: CLIENT UNPAUSE"]);
 });
 
 test("release: no try to give the Service back outlasts the pause", async () => {

@@ -8,15 +8,22 @@ import { fence } from "../../../handlers/act/fence.ts";
 import { handover } from "../../../handlers/act/handover.ts";
 import { LinkError } from "../../../handlers/observe/calls.ts";
 import { decide } from "../../../handlers/policies/decide.ts";
-import type { MemberFact } from "../../../model/facts.ts";
+import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { Action } from "../../../model/plan.ts";
+import { ROUTING, TRANSFER } from "../../../model/timing.ts";
 import { expand } from "../../scenarios/expand.ts";
 
-const facts = expand({
+const FACTS = expand({
   redis: { a: "master 500", b: "replica a 500", c: "replica a 500" },
   sentinels: { a: "a 7", b: "a 7", c: "a 7" },
   service: { selects: "a", record: "a epoch 7", handover: "b" },
+});
+
+/** FACTS with these run-time parameters on every server. */
+const withParameters = (parameters: Record<string, string>): GroupFacts => ({
+  ...FACTS,
+  members: FACTS.members.map((member) => ({ ...member, redis: { ...(member.redis as RedisUp), parameters } })),
 });
 const IP = { a: "10.0.0.1", b: "10.0.0.2" };
 const DEMOTED = `REPLICAOF ${IP.b} 6379`;
@@ -34,6 +41,9 @@ class Server {
   readonly state = "up";
   failure: (words: string) => Failure = () => undefined;
   info = (): string => INFO;
+  clients = (): string => "id=1 name=sentinel-1-cmd age=1 flags=b db=0";
+  /** for each disconnection of the clients, the last call before it */
+  readonly kills: string[] = [];
   readonly #name: string;
   readonly #calls: string[];
   #isMaster: boolean;
@@ -47,7 +57,12 @@ class Server {
   async call(command: readonly string[]): Promise<unknown> {
     const words = command.join(" ");
     if (words.startsWith("INFO")) return this.info();
-    if (words.startsWith("CLIENT KILL")) return 0;
+    if (words.includes("repl-ping-replica-period")) return [];
+    if (words === "CLIENT LIST") return this.clients();
+    if (words.startsWith("CLIENT KILL")) {
+      if (words.endsWith("pubsub")) this.kills.push(this.#calls.at(-1) ?? "");
+      return 0;
+    }
     if (words === "ROLE") return [this.#isMaster ? "master" : "slave"];
     const failure = this.failure(words);
     if (failure !== "lost") {
@@ -59,7 +74,7 @@ class Server {
   }
 
   all(commands: readonly (readonly string[])[]): Promise<unknown[]> {
-    return Promise.all(commands.map((command) => this.call(command)));
+    return Promise.all(commands.map((command) => this.call(command).catch((error: unknown) => error)));
   }
 }
 
@@ -97,7 +112,7 @@ interface Setup {
   fence(): Promise<ActResult>;
 }
 
-function setup(): Setup {
+function setup(facts: GroupFacts = FACTS): Setup {
   const calls: string[] = [];
   const servers = new Map(["a", "b", "c"].map((name) => [`uid-${name}`, new Server(name, name === "a", calls)]));
   const sentinel = new Sentinel();
@@ -139,12 +154,16 @@ function setup(): Setup {
 
 const callsToOld = (calls: readonly string[]): string[] =>
   calls.filter((line) => line.startsWith("a: ") || line.startsWith("Service"));
-/**
- * Both commands pause writes on the old master. FIRST_PAUSE is sent before the successor is promoted. PAUSE is sent
- * again before each attempt to demote the old master.
- */
 const FIRST_PAUSE = "a: CLIENT PAUSE 4000 WRITE";
+/** The pause of a fence, which is also sent before each retry of a demotion. */
 const PAUSE = "a: CLIENT PAUSE 10000 WRITE";
+const hold = (name: string): string[] => [
+  `${name}: CONFIG SET min-replicas-max-lag 0`,
+  `${name}: CLIENT PAUSE ${TRANSFER.holdMs} WRITE`,
+];
+const lift = (name: string): string[] => [`${name}: CLIENT UNPAUSE`, `${name}: CONFIG SET min-replicas-max-lag 3`];
+const [HOLD, LIFT] = [hold("a"), lift("a")];
+const USUAL = [FIRST_PAUSE, ...HOLD, "Service patched", `a: ${DEMOTED}`, ...LIFT];
 
 const untilLifted = ({ calls }: Setup): Promise<void> =>
   vi.waitFor(() => expect(calls).toContain("a: CLIENT UNPAUSE"), { timeout: 4000 });
@@ -159,34 +178,73 @@ function failing(times: number, failure: Failure = "lost"): (words: string) => F
   };
 }
 
-test("hand-over: the old master follows, then the Service moves, then the pause is lifted", async () => {
+test("hand-over: the old master is held, the Service moves, and the old master is demoted last", async () => {
   const made = setup();
   expect(await made.run()).toEqual({ outcome: "done" });
   await untilLifted(made);
-  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, PAUSE, `a: ${DEMOTED}`, "Service patched", "a: CLIENT UNPAUSE"]);
+  expect(callsToOld(made.calls)).toEqual(USUAL);
+});
+
+test("hand-over: clients are disconnected only between the move of the Service and the demotion", async () => {
+  const made = setup();
+  await made.run();
+  expect(made.old.kills).toEqual([...ROUTING.drainMs, 0].map(() => "Service patched"));
+});
+
+test("hand-over: the demotion waits while clients return to the old master", async () => {
+  const made = setup();
+  const lists = ["id=7 name= age=0 flags=b db=0"];
+  made.old.clients = () => lists.shift() ?? "";
+  await made.run();
+  expect(made.old.kills).toHaveLength(ROUTING.drainMs.length + 2);
+});
+
+test("hand-over: the old master is demoted early if it would soon need a full resync", async () => {
+  const made = setup();
+  made.successor.info = () => `${INFO}second_repl_offset:101\r\nrepl_backlog_size:600\r\n`;
+  await made.run();
+  expect(made.old.kills).toHaveLength(2);
+  expect(callsToOld(made.calls)).toEqual(USUAL);
+});
+
+test("hand-over: a new master that lacks replicas is held until the old master follows it", async () => {
+  const made = setup(withParameters({ "min-replicas-to-write": "2" }));
+  made.successor.info = () => `${INFO}min_slaves_good_slaves:1\r\n`;
+  await made.run();
+  const afterPromotion = made.calls.slice(made.calls.indexOf(`c: ${DEMOTED}`) + 1);
+  expect(afterPromotion).toEqual([...hold("b"), "Service patched", `a: ${DEMOTED}`, ...LIFT, ...lift("b")]);
+});
+
+test("hand-over: the Service moves only when the new master has its replicas", async () => {
+  const made = setup(withParameters({ "min-replicas-to-write": "1" }));
+  const good = [0, 0, 1];
+  made.successor.info = () => {
+    if (!made.calls.includes("b: REPLICAOF NO ONE") || good.length === 0) return INFO;
+    made.calls.push(`b has ${good[0]}`);
+    return `${INFO}min_slaves_good_slaves:${good.shift()}\r\n`;
+  };
+  await made.run();
+  expect(made.calls.filter((line) => /^(b has|b: CLIENT|Service)/.test(line))).toEqual([
+    "b has 0",
+    "b has 0",
+    "b has 1",
+    "Service patched",
+  ]);
 });
 
 test("hand-over: the first pause is shorter than down-after, because redis-ha may end before the promotion", async () => {
   const made = setup();
   await made.run();
   const pauseMs = /^a: CLIENT PAUSE (\d+)/.exec(made.calls[0] ?? "")?.[1];
-  expect(Number(pauseMs)).toBeLessThan(facts.settings.downAfterMs);
+  expect(Number(pauseMs)).toBeLessThan(FACTS.settings.downAfterMs);
 });
 
-test("hand-over: a lost demotion is repeated before the Service moves and before the pause is lifted", async () => {
+test("hand-over: a lost demotion is repeated before the pause is lifted", async () => {
   const made = setup();
   made.old.failure = failing(2);
   expect(await made.run()).toEqual({ outcome: "done" });
   await untilLifted(made);
-  expect(callsToOld(made.calls)).toEqual([
-    FIRST_PAUSE,
-    PAUSE,
-    PAUSE,
-    PAUSE,
-    `a: ${DEMOTED}`,
-    "Service patched",
-    "a: CLIENT UNPAUSE",
-  ]);
+  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, ...HOLD, "Service patched", PAUSE, PAUSE, `a: ${DEMOTED}`, ...LIFT]);
 });
 
 test("hand-over: a demotion without an answer is confirmed by the server's role", async () => {
@@ -194,19 +252,14 @@ test("hand-over: a demotion without an answer is confirmed by the server's role"
   made.old.failure = failing(1, "late");
   expect(await made.run()).toEqual({ outcome: "done" });
   await untilLifted(made);
-  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, PAUSE, `a: ${DEMOTED}`, "Service patched", "a: CLIENT UNPAUSE"]);
+  expect(callsToOld(made.calls)).toEqual(USUAL);
 });
 
-test("hand-over: an old master that cannot be demoted in time stays paused until a later try succeeds", async () => {
+test("hand-over: an old master that cannot be demoted stays held", async () => {
   const made = setup();
-  let isLost = true;
-  made.old.failure = (words) => (isLost && words === DEMOTED ? "lost" : undefined);
+  made.old.failure = failing(Number.POSITIVE_INFINITY);
   expect(await made.run()).toEqual({ outcome: "done" });
-  expect(made.calls).toContain("Service patched");
-  expect(made.calls).not.toContain("a: CLIENT UNPAUSE");
-  isLost = false;
-  await untilLifted(made);
-  expect(made.calls.slice(made.calls.indexOf(`a: ${DEMOTED}`))).toEqual([`a: ${DEMOTED}`, "a: CLIENT UNPAUSE"]);
+  expect(new Set(callsToOld(made.calls))).toEqual(new Set([FIRST_PAUSE, ...HOLD, "Service patched", PAUSE]));
 });
 
 test("hand-over: if the sentinels accepted the new master but do not answer, the hand-over is not reverted", async () => {
@@ -214,7 +267,7 @@ test("hand-over: if the sentinels accepted the new master but do not answer, the
   made.sentinel.failure = "silent";
   expect(await made.run()).toEqual({ outcome: "done" });
   await untilLifted(made);
-  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, PAUSE, `a: ${DEMOTED}`, "Service patched", "a: CLIENT UNPAUSE"]);
+  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, ...HOLD, `a: ${DEMOTED}`, "Service patched", `a: ${DEMOTED}`, ...LIFT]);
 });
 
 test("hand-over: without a demotion and without an answer of the sentinels, the Service stays and writes stay paused", async () => {
@@ -222,14 +275,14 @@ test("hand-over: without a demotion and without an answer of the sentinels, the 
   made.sentinel.failure = "silent";
   made.old.failure = failing(Number.POSITIVE_INFINITY);
   expect(await made.run()).toMatchObject({ outcome: "refused", why: expect.stringContaining("a could not be demoted") });
-  expect(new Set(callsToOld(made.calls))).toEqual(new Set([FIRST_PAUSE, PAUSE]));
+  expect(new Set(callsToOld(made.calls))).toEqual(new Set([FIRST_PAUSE, ...HOLD, PAUSE]));
 });
 
 test("hand-over: if no sentinel accepts the new master, the old master continues", async () => {
   const made = setup();
   made.sentinel.failure = "no hello";
   expect(await made.run()).toMatchObject({ outcome: "failed", why: "no sentinel accepted the new master b" });
-  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, PAUSE, PAUSE, "a: CLIENT UNPAUSE"]);
+  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, ...HOLD, PAUSE, ...LIFT]);
 });
 
 test("hand-over: while a sentinel has a failover in progress, the old master stays paused", async () => {
@@ -239,6 +292,14 @@ test("hand-over: while a sentinel has a failover in progress, the old master sta
   expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, PAUSE]);
   made.sentinel.electing = false;
   await untilLifted(made);
+});
+
+test("fence: the held master of an interrupted hand-over loses its clients before it is demoted", async () => {
+  const made = setup(withParameters({ "min-replicas-max-lag": "0" }));
+  made.successor.info = () => `${INFO}master_replid2:h\r\n`;
+  expect(await made.fence()).toEqual({ outcome: "done" });
+  expect(made.calls).toEqual([PAUSE, ...HOLD, `a: ${DEMOTED}`, ...LIFT]);
+  expect(new Set(made.old.kills)).toEqual(new Set([HOLD[1]]));
 });
 
 test("fence: a lost demotion is repeated, and a server that cannot be demoted stays paused", async () => {

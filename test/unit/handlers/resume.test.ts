@@ -30,7 +30,9 @@ test.for([
   };
   const links = { masterName: "cache", sentinelLink: (uid: string) => (uid === "uid-a" ? silent : answering) };
   const sent: string[] = [];
-  const link = { call: async (command: readonly string[]) => sent.push(command.join(" ")) } as unknown as Link;
+  const link = {
+    all: async (commands: readonly string[][]) => commands.map((command) => sent.push(command.join(" "))),
+  } as unknown as Link;
   await resume({ links, leading: () => true } as unknown as ActContext, { link, address: OLD }, members);
   expect(sent).toEqual(wanted);
 });
@@ -45,10 +47,9 @@ async function triesToLift(lost: number, namedAfterFirstTry: string): Promise<nu
     call: async () => [],
     all: async () => [["ip", tries === 0 ? OLD.ip : namedAfterFirstTry, "port", "6379", "config-epoch", "7"]],
   };
-  const call = async (): Promise<string> => {
+  const all = async (): Promise<unknown[]> => {
     tries += 1;
-    if (tries <= lost) throw new LinkError("no answer");
-    return "OK";
+    return [tries <= lost ? new LinkError("no answer") : "OK"];
   };
   const pending: Promise<unknown>[] = [];
   const context = {
@@ -56,7 +57,7 @@ async function triesToLift(lost: number, namedAfterFirstTry: string): Promise<nu
     leading: () => true,
     background: (work: Promise<unknown>) => pending.push(work),
   } as unknown as ActContext;
-  await resume(context, { link: { call } as unknown as Link, address: OLD }, members);
+  await resume(context, { link: { all } as unknown as Link, address: OLD }, members);
   while (pending.length > 0) await pending.shift();
   return tries;
 }

@@ -68,20 +68,10 @@ describe("LEADERSHIP", () => {
 });
 
 describe("TRANSFER", () => {
-  const { pauseMs, catchUpMs, promoteWithinMs, bySentinelMs, answerMs, demoteMs, giveBackMs } = TRANSFER;
+  const { pauseMs, catchUpMs, promoteWithinMs, answerMs, demoteMs, retireMs } = TRANSFER;
 
-  // The worst case: the promotion starts at the last allowed moment, and its reply takes the whole timeout.
-  const promotedMs = promoteWithinMs + CONNECTION.answerMs;
-
-  test.each([
-    ["hand-over by votes", promotedMs + FAILOVER.agreeMs],
-    ["hand-over by Sentinel", promoteWithinMs + bySentinelMs.answer + bySentinelMs.promotion],
-    ["adoption", promotedMs],
-    // When a workload leaves redis-ha (a release), the handlers restore the Service's original selector. The first
-    // attempt, a GET and a PATCH, always runs. Only retries must end within `giveBackMs.sincePause`.
-    ["release", Math.max(promotedMs + 2 * giveBackMs.request, giveBackMs.sincePause)],
-  ])("%s: the pause lasts longer than all steps until the old master is demoted", (_way, untilDemotionMs) => {
-    expect(untilDemotionMs + answerMs).toBeLessThan(pauseMs);
+  test("the pause lasts until the hold begins", () => {
+    expect(promoteWithinMs + CONNECTION.answerMs).toBeLessThan(pauseMs);
   });
 
   test("the replicas may take their full time to become equal, and the sentinels theirs to vote", () => {
@@ -89,11 +79,13 @@ describe("TRANSFER", () => {
   });
 
   test("the pause of a fence lasts while the offsets are read and the server is demoted", () => {
-    expect(TRANSFER.fenceOffsetsMs + demoteMs.fence + answerMs).toBeLessThan(pauseMs);
+    expect(TRANSFER.fenceOffsetsMs + demoteMs + answerMs).toBeLessThan(pauseMs);
   });
 
-  test("the demotion is repeated for as long as the Service may take to move", () => {
-    expect(demoteMs.handover + demoteMs.late).toBeGreaterThanOrEqual(ROUTING.patchMs);
+  test("the old master stays a master until every proxy has applied a change that had to wait for a sync", () => {
+    const drainMs = ROUTING.drainMs.reduce((sum, ms) => sum + ms, 0);
+    expect(drainMs).toBeGreaterThan(MAX_SYNC_MS + Math.max(...PROXIES.syncMs) + PROXIES.lagMs);
+    expect(ROUTING.waitMs + drainMs).toBeLessThan(retireMs);
   });
 });
 
@@ -215,6 +207,7 @@ describe("the boot scripts", () => {
       const promotionS = read("prestop", /now\) - waited\)\) -le (\d+)/);
       const pauseMs = read("prestop", /client pause (\d+) write/);
       expect(pauseMs).toBe(TRANSFER.pauseMs);
+      expect(read("prestop", /^hold_ms=(\d+)/)).toBe(TRANSFER.holdMs);
       expect(2 * equalS + failoverS + promotionS).toBeLessThanOrEqual(attemptS);
       expect(attemptS * 1000).toBeLessThan(pauseMs);
     });
