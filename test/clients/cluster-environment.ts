@@ -74,6 +74,7 @@ async function environmentOf(site: Site, stack: RedisHaStack, folder: string): P
     faults: {
       kill9: what("kill9"),
       handover: what("handover"),
+      delete: what("delete"),
       rollout: what("rollout"),
       partition: `${what("partition")} for ${CUT_OFF_MS / 1000} s`,
     },

@@ -19,6 +19,7 @@ const end = (what: string): string => `<!-- end of ${what} -->`;
 export const FAULT_TITLES: Readonly<Record<string, string>> = {
   kill9: "kill -9 of the master",
   handover: "hand-over",
+  delete: "pod deleted",
   rollout: "rollout restart",
   partition: "master's node cut off 30 s",
 };

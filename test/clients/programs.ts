@@ -42,6 +42,14 @@ const node = (...path: string[]) => ({
   build: [[existsSync(NPM) ? NPM : "npm", "ci", "--no-audit", "--no-fund"]],
   start: async () => [process.execPath, at(...path)],
 });
+const python = (name: string) => ({
+  needs: "Python 3 with venv",
+  build: [
+    ["python3", "-m", "venv", built(name)],
+    [built(name, "bin", "pip"), "install", "-q", "--disable-pip-version-check", "--no-deps", "-r", "requirements.txt"],
+  ],
+  start: async () => [built(name, "bin", "python"), at(name, "main.py")],
+});
 const java = (name: string) => ({
   needs: "JDK 17 and Maven",
   build: [
@@ -83,12 +91,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
     connections: "a pool",
     pin: ["requirements.txt", /redis==(\S+)/],
     source: "main.py",
-    needs: "Python 3 with venv",
-    build: [
-      ["python3", "-m", "venv", built("redis-py")],
-      [built("redis-py", "bin", "pip"), "install", "-q", "--disable-pip-version-check", "--no-deps", "-r", "requirements.txt"],
-    ],
-    start: async () => [built("redis-py", "bin", "python"), at("redis-py", "main.py")],
+    ...python("redis-py"),
   },
   "go-redis": {
     title: "go-redis",
@@ -125,6 +128,23 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
     needs: "Rust with Cargo",
     build: [["cargo", "build", "--quiet", "--locked", "--target-dir", built("redis-rs")]],
     start: async () => [built("redis-rs", "debug", "client")],
+  },
+  bullmq: {
+    title: "BullMQ",
+    language: "Node.js",
+    connections: "queue, worker",
+    pin: ["package.json", /"bullmq": "(.*)"/],
+    source: "main.mjs",
+    needs: "npm",
+    ...node("bullmq", "main.mjs"),
+  },
+  celery: {
+    title: "Celery",
+    language: "Python",
+    connections: "pools, worker",
+    pin: ["requirements.txt", /^celery==(\S+)/m],
+    source: "main.py",
+    ...python("celery"),
   },
   "redis-benchmark": {
     title: "redis-benchmark",
