@@ -2,8 +2,9 @@
  * Answers a request to the subresource `scale`, as from `kubectl scale` or an autoscaler. Such a request has only the
  * number of pods, so the server reads the workload first. Pure.
  */
-import { SCALE_ROLE } from "../model/names.ts";
+import { ANNOTATION, SCALE_ROLE } from "../model/names.ts";
 import { shell } from "../model/shell.ts";
+import { recordOf } from "./inject/adoption-record.ts";
 import type { Operation } from "./inject/patch.ts";
 import { type InjectResult, optsIn } from "./inject/pod.ts";
 import type { InjectContext } from "./inject/view.ts";
@@ -34,9 +35,15 @@ export function checkScale(scale: unknown, workload: JsonObject | undefined, con
   return errors.length > 0 ? { ...NOTHING, errors } : { ...NOTHING, operations: disownReplicas(scale) };
 }
 
-/** Applies the rules for an update of the workload. Fewer pods, or a single one, are always allowed. */
+/** Applies the rules for an update of the workload. Fewer pods, or a single one, are allowed unless a copy needs them. */
 function errorsOf(workload: JsonObject, replicas: number, context: InjectContext): readonly string[] {
   const spec = asObject(field(workload, "spec"));
+  const [kind = "", name = ""] = [asString(field(workload, "kind")), asString(at(workload, "metadata", "name"))];
+  const wait = shell`kubectl -n ${context.namespace} rollout status ${kind.toLowerCase()} ${name}`;
+  if (replicas > 0 && replicas < podsForCopy(workload))
+    return [
+      `spec.replicas: Kubernetes would replace the pod with the data before it is copied. Scale again after: ${wait}. To undo the annotation instead, see docs/adoption.md, "Limits"`,
+    ];
   if (replicas <= Math.max(1, Number(field(spec, "replicas") ?? 1))) return [];
   const { errors, operations } = injectWorkload(
     { ...workload, spec: { ...spec, replicas } },
@@ -44,9 +51,18 @@ function errorsOf(workload: JsonObject, replicas: number, context: InjectContext
   );
   // An update would be accepted with fewer pods. Here the number is the whole request, so it is refused.
   if (!operations.some((one) => one.path === "/spec/replicas" && "value" in one && Number(one.value) < replicas)) return errors;
-  const [kind = "", name = ""] = [asString(field(workload, "kind")), asString(at(workload, "metadata", "name"))];
-  const wait = shell`kubectl -n ${context.namespace} rollout status ${kind.toLowerCase()} ${name}`;
   return [`spec.replicas: Kubernetes would add pods of the old template, which can be empty masters. Scale again after: ${wait}`];
+}
+
+/** How many pods a StatefulSet must keep while its plain pods are copied; 0: no such copy is under way. */
+function podsForCopy(workload: JsonObject): number {
+  const count = (...path: string[]): number => Number(at(workload, ...path) ?? 0);
+  const way = at(workload, "spec", "template", "metadata", "annotations", ANNOTATION.adoption);
+  const mayHaveOldPods =
+    count("status", "observedGeneration") < count("metadata", "generation") ||
+    count("status", "updatedReplicas") < count("status", "replicas");
+  if (field(workload, "kind") !== "StatefulSet" || way !== "copy" || !mayHaveOldPods) return 0;
+  return Math.min(recordOf(workload).pods ?? 0, count("spec", "replicas"));
 }
 
 /**

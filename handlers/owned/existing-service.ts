@@ -50,6 +50,10 @@ export const isSecondName = (name: string | undefined, settings: GroupSettings, 
   wasAdopted(pods) &&
   pods.every((pod) => pod.settings.masterService === undefined);
 
+/** Whether a Service of the group is only left from the time before the workload went back to a plain Redis. */
+const wasGivenBack = ({ metadata, spec }: Service): boolean =>
+  metadata?.annotations?.[MARK.master] === undefined && spec?.selector?.[LABEL.cluster] === undefined;
+
 const isHeadless = ({ spec }: Service): boolean => spec?.clusterIP === "None";
 
 /** Returns the Services that send writing clients to the workload's Redis, the most likely one first. Pure. */
@@ -82,7 +86,8 @@ export class ExistingService {
   async addTo(settings: GroupSettings, pods: readonly PodFact[]): Promise<GroupSettings> {
     const { source, forbidden } = this.#options;
     if (!maySearch(settings, pods) || forbidden?.has(ANNOTATION.masterService) === true) return settings;
-    if (source.service(source.masterServiceName()) !== undefined || pods.every(({ terminating }) => terminating)) return settings;
+    const present = source.service(source.masterServiceName());
+    if ((present !== undefined && !wasGivenBack(present)) || pods.every(({ terminating }) => terminating)) return settings;
     if (this.#last === undefined || steadyNow() - this.#last.at > SEARCH_AGAIN_MS)
       this.#last = { name: await this.#search(pods), at: steadyNow() };
     return this.#last.name === undefined ? settings : { ...settings, masterService: this.#last.name };

@@ -12,6 +12,8 @@ export type Obstacle =
   | { readonly kind: "shared"; readonly volume: SharedVolume }
   /** the password is in no Secret that the pod names */
   | { readonly kind: "password" }
+  /** a file may set a password, and no copy would find that out */
+  | { readonly kind: "hidden-password" }
   /** the group has several workloads, which all need the same `auth` */
   | { readonly kind: "shared-password"; readonly auth: string }
   /** the only pod would refuse writes */
@@ -51,6 +53,8 @@ function problemOf(obstacle: Obstacle): string {
       return `spec.template: new pods cannot share the folder of volume "${obstacle.volume.name}", and a restart may lose data. With an emptyDir instead, a new pod copies the data (for volumes see docs/adoption.md)`;
     case "password":
       return `${ANNOTATION.auth} is missing: a new password would lock out all clients. Put their password into the shell variable PASSWORD, or ask for a new one with ${ANNOTATION.auth}=generated`;
+    case "hidden-password":
+      return `${ANNOTATION.auth} is missing: redis-ha cannot see whether a file or envFrom sets a password. If there is none, add ${ANNOTATION.auth}=none to your change. Else put it into the shell variable PASSWORD`;
     case "shared-password":
       return `${ANNOTATION.auth} is missing: a new password would lock out all clients. Give all workloads of the group the same value`;
     case "needs-replica":
@@ -71,7 +75,7 @@ function commandsFor({ workload, pod, namespace }: Change, obstacles: readonly O
     if (obstacle.kind === "shared") volumes.push({ name: obstacle.volume.name, [obstacle.volume.source]: null, emptyDir: {} });
     if (obstacle.kind === "shared-password") annotations[ANNOTATION.auth] = obstacle.auth;
     if (obstacle.kind === "needs-replica") for (const key of NEED_A_REPLICA) delete annotations[key];
-    if (obstacle.kind === "password") {
+    if (obstacle.kind === "password" || obstacle.kind === "hidden-password") {
       const secret = shell`${`${name}-password`}`;
       commands.push(`${kubectl} create secret generic ${secret} --from-literal=${SECRET_KEY}="\${PASSWORD:?}"`);
       annotations[ANNOTATION.auth] = `secret:${secret}/${SECRET_KEY}`;

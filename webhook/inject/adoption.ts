@@ -4,10 +4,10 @@
  */
 import { ANNOTATION, masterServiceName, REDIS_PORT, secretName } from "../../model/names.ts";
 import { type GroupSettings, parseSettings } from "../../model/settings.ts";
-import { asNumber, asString, at, type JsonObject, objects, stringMap } from "../json.ts";
+import { asNumber, asObject, asString, at, type JsonObject, objects, stringMap } from "../json.ts";
 import { type Obstacle, refusal } from "./adoption-refusal.ts";
 import { passwordOf } from "./known-password.ts";
-import { mentionsReplication, portOf, type SharedVolume, sharedVolumeOf } from "./plain-server.ts";
+import { mayHidePassword, mentionsReplication, portOf, type SharedVolume, sharedVolumeOf } from "./plain-server.ts";
 import { optsIn } from "./pod.ts";
 import { chooseContainer } from "./server-container.ts";
 
@@ -52,6 +52,21 @@ export function runsPlain(workload: JsonObject): boolean {
   return hasPods && !optsIn(maps("annotations"), maps("labels"));
 }
 
+/** Warns if a plain workload without pods gets the annotation. Nothing is derived, but it may have clients. */
+export function stoppedWarnings(old: JsonObject | undefined, pod: JsonObject): string[] {
+  if (old === undefined || runsPlain(old)) return [];
+  const { cluster, role, masterService } = settingsOf(pod);
+  const hadGroup = [old, asObject(at(old, "spec", "template")) ?? {}].some((one) => settingsOf(one).cluster !== "");
+  if (cluster === "" || role === "sentinel" || hadGroup) return [];
+  const hasAuth = at(pod, "metadata", "annotations", ANNOTATION.auth) !== undefined;
+  return [
+    ...(hasAuth ? [] : [`no pod runs, so the group gets a new password. To keep that of your clients, set ${ANNOTATION.auth}`]),
+    ...(masterService === undefined
+      ? [`no pod runs, so your Service will also lead to replicas. Name it in ${ANNOTATION.masterService}`]
+      : []),
+  ];
+}
+
 /** Plans the change that gives a running plain workload its annotation. */
 export function beginAdoption(request: AdoptionRequest): Adoption {
   const { workload, old, pod, forbidden } = request;
@@ -81,10 +96,11 @@ export function beginAdoption(request: AdoptionRequest): Adoption {
     obstacles.push({ kind: "needs-replica" });
   const parts: Part[] = [
     { settings: { [ANNOTATION.adoption]: way }, obstacles },
-    password(request, running, settings),
+    password(request, running, { ...settings, adoption: way }),
     port(server.object, pod),
     rollOut(workload, { ...settings, adoption: way }, pods, wasShared ? shared : undefined),
     service(settings, forbidden),
+    { warnings: at(workload, "spec", "paused") === true ? ["spec.paused: the group begins after kubectl rollout resume"] : [] },
   ];
   const isOpen = (key: string): boolean => at(pod, "metadata", "annotations", key) === undefined && !forbidden.has(key);
   const found = parts.flatMap((part) => part.obstacles ?? []);
@@ -116,12 +132,15 @@ export function continueAdoption({ workload, old, pod }: AdoptionRequest, pods: 
 }
 
 /** Keeps the password that the clients have, unless the user has chosen one. */
-function password({ pod, forbidden }: AdoptionRequest, running: JsonObject, { role, cluster }: GroupSettings): Part {
+function password({ pod, forbidden }: AdoptionRequest, running: JsonObject, settings: GroupSettings): Part {
+  const { role, cluster, adoption } = settings;
   if (at(pod, "metadata", "annotations", ANNOTATION.auth) !== undefined) return {};
   if (forbidden.has(ANNOTATION.auth))
     return { warnings: [`all clients need a new password, which is in the Secret ${secretName(cluster)}`] };
   const auth = passwordOf(running);
   if (auth === undefined) return { obstacles: [{ kind: "password" }] };
+  // A copy waits if `none` is wrong. Any other way would remove the password and lock out the clients that send it.
+  if (auth === "none" && adoption !== "copy" && mayHidePassword(running)) return { obstacles: [{ kind: "hidden-password" }] };
   // The other workloads of the group cannot know a value that is derived from this one.
   if (role !== "auto") return { obstacles: [{ kind: "shared-password", auth }] };
   const warning =

@@ -44,6 +44,10 @@ export function portOf(server: JsonObject): number {
   return only !== undefined && second === undefined ? only : REDIS_PORT;
 }
 
+/** Whether a configuration file, or variables that the pod template does not show, may give the server a password. */
+export const mayHidePassword = (server: JsonObject): boolean =>
+  allOptions(server) === undefined && (/\.conf\b/.test(startText(server)) || objects(field(server, "envFrom")).length > 0);
+
 /** Whether the command line or a variable makes some pods replicas. */
 export const mentionsReplication = (server: JsonObject): boolean =>
   /replicaof|slaveof|_REPLICATION_MODE=/i.test(startText(server));

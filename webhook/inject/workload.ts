@@ -5,9 +5,10 @@
  */
 import { ADOPTED, ANNOTATION, LABEL } from "../../model/names.ts";
 import { asObject, asString, at, field, type JsonObject, objects, stringMap } from "../json.ts";
-import { type Adoption, beginAdoption, continueAdoption, NO_ADOPTION, runsPlain } from "./adoption.ts";
+import { type Adoption, beginAdoption, continueAdoption, NO_ADOPTION, runsPlain, stoppedWarnings } from "./adoption.ts";
 import { recordOf, recordText, withSettings } from "./adoption-record.ts";
 import { checkImages } from "./image-change.ts";
+import { checkLeaving } from "./leaving.ts";
 import { Patch } from "./patch.ts";
 import { type InjectContext, type InjectResult, injectPod, optsIn } from "./pod.ts";
 import { checkRunning } from "./running.ts";
@@ -29,7 +30,8 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
   const own = mapsOf(at(given, "metadata"));
   const stored = asObject(context.oldObject);
   if (!optsIn(own.annotations, own.labels) && !optsIn(template.annotations, template.labels)) {
-    const errors = checkRunning(stored, templatePod(given, {}, []));
+    const plain = templatePod(given, {}, []);
+    const errors = [...checkRunning(stored, plain), ...checkLeaving(stored, plain, at(given, "spec", "strategy", "type"))];
     return errors.length === 0 ? skip("not-annotated") : { ...skip("not-annotated"), errors };
   }
   // Never refuse an update of an object that is being deleted. Such an update usually removes a finalizer, so a refusal
@@ -55,12 +57,14 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
     ...(adoption.errors.length > 0 ? adoption.errors : shape.errors),
     ...leftOver(workload, removed),
     ...checkRunning(old, next, record.pods !== undefined),
+    // `shape` replaces the strategy Recreate.
+    ...checkLeaving(old, next),
   ];
   const oldErrors = new Set(old === undefined || runsPlain(old) ? [] : errorsOf(old, context));
   // Errors that the object already had do not prevent an update, such as scaling. The validation of Kubernetes also
   // tolerates existing errors.
   const newErrors = errors.filter((error) => !oldErrors.has(error));
-  warnings.push(...pod.warnings, ...shape.warnings, ...checkImages(old, next));
+  warnings.push(...pod.warnings, ...shape.warnings, ...checkImages(old, next), ...stoppedWarnings(stored, next));
   if (newErrors.length > 0) return { operations: [], warnings, errors, auditAnnotations: pod.auditAnnotations };
   if (errors.length > 0)
     warnings.push("redis-ha: this object had errors before this change, and still has them. Its new pods will be refused");

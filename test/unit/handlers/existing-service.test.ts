@@ -1,9 +1,11 @@
 /** Tests which Service of an adopted workload becomes the master Service (handlers/owned/existing-service.ts). */
 import { expect, test } from "vitest";
-import { rankServices, withTakenService } from "../../../handlers/owned/existing-service.ts";
+import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
+import type { GroupOptions } from "../../../handlers/group/source.ts";
+import { ExistingService, rankServices, withTakenService } from "../../../handlers/owned/existing-service.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
-import { MARK } from "../../../model/names.ts";
+import { LABEL, MARK } from "../../../model/names.ts";
 import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
 import { expand } from "../../scenarios/expand.ts";
 
@@ -37,4 +39,15 @@ test("only an adopted group without master-service uses a Service that it has ta
   expect(withTakenService(settings, ADOPTED, taken).masterService).toBe("old");
   expect(withTakenService(settings, CREATED, taken).masterService).toBeUndefined();
   expect(withTakenService({ ...settings, masterService: "named" }, ADOPTED, taken).masterService).toBe("named");
+});
+
+test.for([
+  ["was given back earlier", { app: "cache" }, "old"],
+  ["is in use", { [LABEL.cluster]: "cache" }, undefined],
+] as const)("an adopted group whose own master Service %s", async ([, selector, found]) => {
+  const kube = { list: async (path: string) => ({ items: path.endsWith("/services") ? [service("old")] : [] }) };
+  const own = service("cache-master", { selector });
+  const source = { service: () => own, masterServiceName: () => "cache-master", selectsPod: () => true };
+  const options = { kube, source, group: { namespace: "shop", cluster: "cache" } } as unknown as GroupOptions;
+  expect((await new ExistingService(options, {} as GroupNotifier).addTo(settings, ADOPTED)).masterService).toBe(found);
 });

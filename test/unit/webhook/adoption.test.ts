@@ -137,8 +137,55 @@ test.for<JsonObject>([
 ])("a server on one claim restarts only on request if it may not save there: %j", (server) => {
   const old = withServer(server, { ...MEMORY, storage: "claim" });
   expect(annotate(old).errors).toEqual([expect.stringMatching(/patch deployment cache .*"emptyDir".*=restart.*=start-empty/s)]);
-  const { stored } = annotate(old, { ...GROUP, [ANNOTATION.adoption]: "restart" });
+  const { stored } = annotate(old, { ...GROUP, [ANNOTATION.adoption]: "restart", [ANNOTATION.auth]: "none" });
   expect(at(stored, "spec", "strategy")).toEqual({ type: "Recreate" });
+});
+
+test.for<JsonObject>([{ args: ["/etc/redis.conf"] }, { image: "bitnami/redis:7", envFrom: [{ secretRef: { name: "old" } }] }])(
+  "without a copy, a password that %j may hide is not removed",
+  (server) => {
+    expect(annotate(withServer(server)).errors).toEqual([]);
+    for (const way of ["restart", "start-empty"])
+      expect(annotate(withServer(server), { ...GROUP, [ANNOTATION.adoption]: way }).errors).toEqual([
+        expect.stringMatching(/auth=none.*create secret generic cache-password/s),
+      ]);
+  },
+);
+
+test("a paused Deployment says how the group begins", () => {
+  const old = running(plainWorkload(MEMORY));
+  const { warnings } = annotate({ ...old, spec: { ...asObject(old.spec), paused: true } });
+  expect(warnings).toContainEqual(expect.stringContaining("kubectl rollout resume"));
+});
+
+test("a workload without pods says what changes for its clients, once", () => {
+  const { warnings, stored } = annotate(running(plainWorkload({ ...MEMORY, pods: 0 })));
+  expect(warnings).toEqual([expect.stringContaining("new password"), expect.stringContaining(ANNOTATION.masterService)]);
+  expect(annotate(stored, { [ANNOTATION.quorum]: "1" }).warnings).toEqual([]);
+});
+
+describe("the way back", () => {
+  const resized = (workload: JsonObject, replicas: number) => ({ ...workload, spec: { ...asObject(workload.spec), replicas } });
+  const member = (cell: Cell, pods = 1) => running(resized(annotate(running(plainWorkload(cell))).stored, pods));
+  const leave = (old: JsonObject) => annotate(old, { [ANNOTATION.cluster]: undefined }).errors;
+
+  test("is refused for a StatefulSet in memory, until it has no pod of the group", () => {
+    const refused = [expect.stringMatching(/only in memory and would be lost.*scale to 0/)];
+    expect(leave(member(STATEFUL))).toEqual(refused);
+    expect(update(member(STATEFUL), plainWorkload(STATEFUL)).errors).toEqual(refused);
+    expect(leave(member(STATEFUL, 0))).toEqual([]);
+    expect(leave(running(member(STATEFUL), 1, 0))).toEqual([]);
+  });
+
+  test.for(["claim", "claim templates"] as const)("is open for a StatefulSet with a %s", (storage) => {
+    expect(leave(member({ ...STATEFUL, storage }))).toEqual([]);
+  });
+
+  test("is refused if the earlier manifest of a Deployment in memory brings Recreate back", () => {
+    const cell = { ...MEMORY, strategy: "Recreate" };
+    expect(update(member(cell), plainWorkload(cell)).errors).toEqual([expect.stringContaining("Use RollingUpdate")]);
+    expect(update(member(cell), plainWorkload(MEMORY)).errors).toEqual([]);
+  });
 });
 
 test("a StatefulSet in memory that shows no replication gets one more pod, because each pod may have its own data", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ANNOTATION, SCALE_ROLE } from "../../../model/names.ts";
+import { ADOPTED, ANNOTATION, SCALE_ROLE } from "../../../model/names.ts";
 import { admit } from "../../../webhook/admit.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
 import { parseReview } from "../../../webhook/review.ts";
@@ -44,6 +44,18 @@ test("a single pod gets company only after its roll-out", () => {
   });
   expect(scale(withPods(2), 3).denied?.message).toContain("kubectl -n shop rollout status deployment cache");
   expect(scale(withPods(1), 3).denied).toBeUndefined();
+});
+
+test("a StatefulSet keeps the pod that copies its plain Redis, until the roll-out has ended", () => {
+  const template = { annotations: { ...GROUP.annotations, [ANNOTATION.adoption]: "copy" } };
+  const adopting = (updatedReplicas: number): JsonObject => ({
+    ...workload({ annotations: { [ADOPTED]: '{"pods":2}' } }, template, { spec: { replicas: 2 } }),
+    kind: "StatefulSet",
+    status: { replicas: 2, updatedReplicas, readyReplicas: 1 },
+  });
+  expect(scale(adopting(1), 1).denied?.message).toContain("kubectl -n shop rollout status statefulset cache");
+  expect(scale(adopting(1), 0).denied).toBeUndefined();
+  expect(scale(adopting(2), 1).denied).toBeUndefined();
 });
 
 test("an autoscaler stays the manager", () => {
