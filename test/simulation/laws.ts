@@ -1,5 +1,5 @@
 /**
- * Checks the laws of docs/simulation.md during a run. A law is a safety rule of the handlers. A check for lost writes
+ * Checks the laws of test/README.md during a run. A law is a safety rule of the handlers. A check for lost writes
  * would miss some broken laws, because another law may still prevent the loss.
  * In this file, a "handler" is one pod of the handlers.
  */
@@ -12,7 +12,7 @@ import { ARMED_AFTER_MS, type Plan } from "./plan.ts";
 import type { RedisServer } from "./servers/redis.ts";
 
 export interface Breach {
-  /** the law's name in docs/simulation.md: LEASE, VOTES, HELD, PAUSE, ROUTED, FENCED, KEPT or QUIET */
+  /** the law's name in test/README.md: LEASE, VOTES, HELD, PAUSE, ROUTED, FENCED, KEPT or QUIET */
   readonly law: string;
   readonly why: string;
 }

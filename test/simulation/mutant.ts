@@ -1,4 +1,4 @@
-/** A mutant is a version of the product that breaks one law (a safety rule, see docs/simulation.md) on purpose. */
+/** A mutant is a version of the product that breaks one law (a safety rule, see test/README.md) on purpose. */
 import type { Fault } from "./fault.ts";
 import type { Plan } from "./plan.ts";
 import type { Change } from "./world/hooks.ts";

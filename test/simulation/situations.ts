@@ -1,6 +1,6 @@
 /**
  * A situation is a combination of faults that would rarely coincide by chance. Each tests one safety rule of the
- * handlers (a "law" in docs/simulation.md).
+ * handlers (a "law" in test/README.md).
  */
 import type { Fault, HostRole, Target } from "./fault.ts";
 import type { Random } from "./world/random.ts";
