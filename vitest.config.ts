@@ -7,7 +7,7 @@ const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 /** Tests that start the redis-ha server or the guard as a separate process. They take minutes. */
 const PROCESSES = "test/unit/**/*process.test.ts";
 
-/** How many clusters run the cluster tests side by side (ADR 0097). */
+/** How many clusters run the cluster tests side by side (docs/design/build.md). */
 const CLUSTERS = Number(process.env.REDIS_HA_E2E_CLUSTERS ?? 2);
 
 /**
@@ -98,7 +98,7 @@ export default defineConfig({
           include: ["test/e2e/**/*.test.ts"],
           globalSetup: ["test/e2e/lib/setup.ts"],
           setupFiles: ["test/e2e/lib/file-lock.ts"],
-          // Each worker has its own cluster, because tests stop nodes and the handlers (ADR 0097).
+          // Each worker has its own cluster, because tests stop nodes and the handlers (docs/design/build.md).
           maxWorkers: CLUSTERS,
           // Load the modules once for each worker. Loading them for each file would cost a second each time.
           isolate: false,

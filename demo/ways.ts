@@ -1,4 +1,4 @@
-/** Chooses how the demo gets its cluster (ADR 0086). Each method, such as kind or --context, is a `Way`. */
+/** Chooses how the demo gets its cluster (docs/design/build.md). Each method, such as kind or --context, is a `Way`. */
 import type { K8s } from "../test/e2e/lib/k8s.ts";
 
 export interface DemoCluster {

@@ -1,5 +1,5 @@
 /*
- * The guard runs beside each Redis server, and tells a lost server from a busy server (docs/guard.md, ADR 0093).
+ * The guard runs beside each Redis server, and tells a lost server from a busy server (docs/guard.md, docs/design/guard.md).
  * Usage: guard SERVER_PID POD_IP PORT SCRIPT. SCRIPT is boot/guard-task. Its subcommands are called tasks. The guard
  * sends all commands to Redis and Sentinel through these tasks. The program also has two tools for the boot scripts:
  * `guard timeout` and `guard await`.
@@ -122,7 +122,7 @@ static struct peer *find_peer(const char *ip) {
 static void refresh_peers(int own_state, bool is_armed) {
   struct task *task = &tasks[PEERS];
   /*
-   * Disarm after TRIES failures in a row: if the task `peers` cannot work, a pause may fail too (ADR 0098).
+   * Disarm after TRIES failures in a row: if the task `peers` cannot work, a pause may fail too (docs/design/failover.md).
    * Ignore failures while Redis is stopped or busy. Redis then acknowledges no writes, even without a pause.
    */
   static int failures;

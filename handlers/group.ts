@@ -33,7 +33,7 @@ const PROMOTION_POLL_MS = 20;
 const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
 /**
  * The retry delay for a round that was skipped because the TLS process was unavailable. That separate process holds the
- * TLS connections (ADR 0102). The delay is short, because the skipped round may have left an event unhandled.
+ * TLS connections (docs/design/tls.md). The delay is short, because the skipped round may have left an event unhandled.
  */
 const TLS_WAIT_ROUND_MS = 200;
 
@@ -186,7 +186,7 @@ export class Group {
     const masterService = source.masterService(source.masterServiceName());
     const members = await this.#links.read(pods, source.leading());
     if (this.#rounds.isStopped) return;
-    // Decide nothing while the TLS process is unavailable, because healthy servers would appear to be down (ADR 0102).
+    // Decide nothing while the TLS process is unavailable, because healthy servers would appear to be down (docs/design/tls.md).
     this.#waitsForTls = this.#objects.tls.isInterrupted;
     if (this.#waitsForTls) return this.#endWithoutFacts();
     const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts);
@@ -218,7 +218,7 @@ export class Group {
 
   /**
    * Ends a round early. Refreshes the Kubernetes data in the cached facts, so that old versions of the objects can be
-   * garbage-collected (ADR 0083).
+   * garbage-collected (docs/design/limits.md).
    */
   #endWithoutFacts(): void {
     const { source } = this.#options;

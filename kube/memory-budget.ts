@@ -1,4 +1,4 @@
-/** Counts the objects of several watches against one memory limit, by group (ADR 0083). */
+/** Counts the objects of several watches against one memory limit, by group (docs/design/limits.md). */
 
 import { type Holding, MemoryRoom } from "../model/memory-room.ts";
 import { BYTES, sizeOf } from "../model/size.ts";

@@ -47,7 +47,7 @@ export const MAX_LAG_FLOOR_S = 2;
 export const MAX_LAG_CEILING_S = 10;
 /**
  * The default of `min-replicas-max-lag` with `durability: replicated`. Redis cannot check a shorter lag, because
- * replicas report once a second (ADR 0030).
+ * replicas report once a second (docs/design/partitions.md).
  */
 export const MAX_LAG_REPLICATED_S = 1;
 export const MIN_REPLICAS_REPLICATED = 1;

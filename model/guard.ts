@@ -4,7 +4,7 @@ import { GUARD_PORT } from "./names.ts";
 import type { GroupSettings } from "./settings.ts";
 
 /**
- * Whether a pod runs the guard (ADR 0093). Without the annotation `guard`, the guard runs only if down-after has its
+ * Whether a pod runs the guard (docs/design/guard.md). Without the annotation `guard`, the guard runs only if down-after has its
  * default value. The guard changes down-after, so it would override the user's own value.
  */
 export function hasGuard({ guard, sentinel, port, downAfterMs }: GroupSettings): boolean {

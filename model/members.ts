@@ -94,7 +94,7 @@ export const isConnecting = (facts: GroupFacts): boolean =>
 
 /**
  * Whether a server stopped answering less than FAILOVER.reportMs ago. Healthy servers also miss answers briefly, for
- * example after `CLIENT KILL`. So callers must not yet take an irreversible step because of the silence (ADR 0098).
+ * example after `CLIENT KILL`. So callers must not yet take an irreversible step because of the silence (docs/design/failover.md).
  */
 export const missedAnswer = (server: RedisFact | SentinelFact | undefined): boolean =>
   (server?.state === "unknown" || server?.state === "timeout") && (server.missedMs ?? server.forMs) < FAILOVER.reportMs;
@@ -186,7 +186,7 @@ export function sentinelElecting(facts: GroupFacts): boolean {
 
 /**
  * Whether the sentinels may be replacing the master, or may have replaced it unnoticed. Writes to this master may then
- * be lost (ADR 0079). Always false in a group without sentinels.
+ * be lost (docs/design/partitions.md). Always false in a group without sentinels.
  */
 export function masterMayBeChanging(facts: GroupFacts): boolean {
   if (sentinelMembers(facts).length === 0) return false;

@@ -33,7 +33,7 @@ export interface RestoreRecordAction {
   readonly epoch: number;
 }
 
-/** Promotes one replica, usually after the sentinels vote. Then announces the new master to them (ADR 0001). */
+/** Promotes one replica, usually after the sentinels vote. Then announces the new master to them (docs/design/failover.md). */
 export interface PromoteAction {
   readonly kind: "promote";
   readonly cause: "bootstrap" | "recovery" | "failover" | "person";

@@ -68,7 +68,7 @@ const STAGES: Readonly<Record<string, Stage>> = {
     },
   },
   unit: { what: "unit tests, scenarios", limitMinutes: 10, run: vitest("unit", "default"), core: "whole" },
-  // The next four stages use little CPU, so they run two at a time (ADR 0097).
+  // The next four stages use little CPU, so they run two at a time (docs/design/build.md).
   conformance: {
     what: "the simulator's models compared with real servers",
     limitMinutes: 10,

@@ -67,7 +67,7 @@ function podsForCopy(workload: JsonObject): number {
 
 /**
  * Keeps kubectl from becoming the field manager of `spec.replicas`, which would fail each later server-side apply of
- * the manifest (ADR 0067). An autoscaler stays the manager, so that no manifest overrides it unnoticed.
+ * the manifest (docs/design/objects.md). An autoscaler stays the manager, so that no manifest overrides it unnoticed.
  */
 function disownReplicas(scale: unknown): Operation[] {
   const managers = objects(at(scale, "metadata", "managedFields")).map(({ object }) => object);

@@ -42,7 +42,7 @@ const DEMOTED_MS = 700;
 export const MUTE_MS = DOWN_AFTER_DEFAULT_MS + DEMOTED_MS;
 /**
  * Replaces FENCE_MS for a group with `durability: replicated`. docs/durability.md promises this value, which was
- * measured (ADR 0030) and not computed from the timers.
+ * measured (docs/design/partitions.md) and not computed from the timers.
  */
 export const FENCE_REPLICATED_MS = 2500;
 /**

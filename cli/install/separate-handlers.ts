@@ -1,4 +1,4 @@
-/** Gives each chosen namespace its own Deployment of the handlers (ADR 0105). */
+/** Gives each chosen namespace its own Deployment of the handlers (docs/design/isolation.md). */
 import type { Kube } from "../../kube/client.ts";
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";

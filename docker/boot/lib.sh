@@ -239,7 +239,7 @@ best_answer() {
     }'
 }
 
-# A sentinel counts as cut off from the master if its PING has had no answer for this many ms (ADR 0099).
+# A sentinel counts as cut off from the master if its PING has had no answer for this many ms (docs/design/partitions.md).
 HA_UNANSWERED_MS=1000
 
 # is_reached IP PORT: reads the lines of ask_sentinel. True if at least half of the other pods' sentinels name this

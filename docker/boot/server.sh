@@ -122,7 +122,7 @@ elif [ "$(role_of "$1" "$2")" != master ]; then
   log "starting as a waiting replica: the sentinels name $1:$2 as the master of $HA_NAME, but it does not report the role master"
 elif ! printf '%s\n' "$answers" | is_reached "$1" "$2"; then
   # Do not attach to a master that may be cut off. A new replica could satisfy its min-replicas-to-write, so the master
-  # would accept writes again. A failover would then discard those writes (ADR 0099).
+  # would accept writes again. A failover would then discard those writes (docs/design/partitions.md).
   log "starting as a waiting replica: too few sentinels confirm that they reach $1:$2, the master of $HA_NAME"
 else
   master_ip=$1 master_port=$2

@@ -90,7 +90,7 @@ ask() {
 
 majority() { [ $((agreeing * 2)) -gt "$voters" ]; }
 
-# Makes this server a replica of the master that a majority of the sentinels names and reaches (ADR 0099). The sentinels
+# Makes this server a replica of the master that a majority of the sentinels names and reaches (docs/design/partitions.md). The sentinels
 # must have named that master for 3 s, and it must report the role master. This is a fallback: the handlers or Sentinel
 # nearly always attach the server sooner.
 attach() {

@@ -34,7 +34,7 @@ export async function announceMaster(
 /**
  * Sends SENTINEL REMOVE and MONITOR, and returns how many of these sentinels watch the new master now.
  * MONITOR resets the epoch to 0, so the hello of a peer that still names the old master would restore that master
- * (sentinel.c, sentinelProcessHelloMessage; ADR 0018). The caller must therefore update those peers too.
+ * (sentinel.c, sentinelProcessHelloMessage; docs/design/failover.md). The caller must therefore update those peers too.
  */
 export async function remonitor(context: ActContext, sentinels: readonly MemberFact[], master: Address): Promise<number> {
   const settings = wantedSettings(context.facts);

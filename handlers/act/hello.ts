@@ -1,5 +1,5 @@
 /**
- * Announces a new master to the sentinels with Sentinel's own hello message, and checks the result (ADR 0001). A
+ * Announces a new master to the sentinels with Sentinel's own hello message, and checks the result (docs/design/failover.md). A
  * sentinel accepts the announced master only if the hello's epoch is higher than the sentinel's `config-epoch`
  * (sentinel.c, sentinelProcessHelloMessage). So a hello never undoes a newer election.
  */

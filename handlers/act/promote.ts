@@ -1,5 +1,5 @@
 /**
- * Promotes the replica with the most data (ADR 0001). The steps: win the sentinels' votes, promote the replica,
+ * Promotes the replica with the most data (docs/design/failover.md). The steps: win the sentinels' votes, promote the replica,
  * reconfigure the other replicas, tell the sentinels, and switch the Service. If this process crashes midway, the votes
  * expire, and the policy `failover` completes the promotion.
  */

@@ -156,7 +156,7 @@ export async function forget(context: ActContext, action: ForgetAction): Promise
 
 /**
  * Makes a sentinel start a failover. Used with the setting `promotion: sentinel`, and as a fallback when promotions by
- * redis-ha have failed. After the fallback, the policy `failover` announces the new master (ADR 0018).
+ * redis-ha have failed. After the fallback, the policy `failover` announces the new master (docs/design/failover.md).
  */
 export async function sentinelFailover(context: ActContext, action: SentinelFailoverAction): Promise<ActResult> {
   const link = sentinelLink(context, action.sentinel);

@@ -1,6 +1,6 @@
 /**
  * Lets only a few rounds start in each iteration of the event loop. Otherwise hundreds of groups would query their
- * servers at once. The process would read the answers too late, and each timeout would start another round (ADR 0080).
+ * servers at once. The process would read the answers too late, and each timeout would start another round (docs/design/handlers.md).
  */
 
 /**
@@ -10,7 +10,7 @@
 const BATCH = 4;
 /**
  * The process is overloaded if an iteration of the event loop takes longer than this. The next batch then has at most
- * one round that is not urgent (ADR 0088).
+ * one round that is not urgent (docs/design/handlers.md).
  */
 const BEHIND_MS = 50;
 

@@ -1,6 +1,6 @@
 /**
  * Limits how many groups start at once, because a group's first round reads Secrets and opens connections. The
- * namespaces take turns, so a tenant with thousands of groups does not delay the others (ADR 0088).
+ * namespaces take turns, so a tenant with thousands of groups does not delay the others (docs/design/handlers.md).
  */
 import { ROUTINE } from "../../model/timing.ts";
 

@@ -1,4 +1,4 @@
-/** Removes data from a group's cached facts when the namespace's memory budget no longer counts it (ADR 0083). */
+/** Removes data from a group's cached facts when the namespace's memory budget no longer counts it (docs/design/limits.md). */
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 

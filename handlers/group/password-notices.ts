@@ -33,7 +33,7 @@ export function unusable(value: string, options: Options): Notice | undefined {
   );
 }
 
-/** The notice that the old password could not be stored. A change begins only after it is stored (ADR 0063). */
+/** The notice that the old password could not be stored. A change begins only after it is stored (docs/design/passwords.md). */
 export const notKept = (why: string, options: Options): Notice => ({
   reason: REASON.PasswordNotChanged,
   message: `Secret ${placeOf(options).name} has a new password, but redis-ha could not store the former password. The former password stays in use, and redis-ha tries again every few seconds: ${why}`,

@@ -1,7 +1,7 @@
 /**
  * Tracks the password in a group's Secret, and old passwords that servers may still accept or use. When the Secret
- * changes, this code first stores all passwords on the master Service (ADR 0063). Then it changes the servers step by
- * step (policies/password.ts, ADR 0062).
+ * changes, this code first stores all passwords on the master Service (docs/design/passwords.md). Then it changes the servers step by
+ * step (policies/password.ts, docs/design/passwords.md).
  */
 import { steadyNow } from "../../model/clock.ts";
 import type { MemberFact } from "../../model/facts.ts";

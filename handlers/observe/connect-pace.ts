@@ -1,4 +1,4 @@
-/** Rate-limits the reconnects of one namespace (ADR 0103). Each refused attempt costs about 0.25 ms of CPU time. */
+/** Rate-limits the reconnects of one namespace (docs/design/limits.md). Each refused attempt costs about 0.25 ms of CPU time. */
 import { steadyNow } from "../../model/clock.ts";
 
 /**

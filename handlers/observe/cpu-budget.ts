@@ -1,4 +1,4 @@
-/** Limits the CPU time that the servers and certificates of one namespace cost redis-ha (ADR 0082). */
+/** Limits the CPU time that the servers and certificates of one namespace cost redis-ha (docs/design/limits.md). */
 import { ConnectPace } from "./connect-pace.ts";
 
 /**

@@ -90,7 +90,7 @@ export async function readSentinel(member: Member, name: string): Promise<Sentin
 
 /**
  * Returns whether the member's Redis answers, or may answer again soon. One timeout does not prove that the server has
- * ended (ADR 0098).
+ * ended (docs/design/failover.md).
  * Side effect: if the link is neither up nor connecting, sets `member.missedAt.redis` unless it is already set.
  */
 export function mayAnswer(member: Member): boolean {

@@ -1,5 +1,5 @@
 /**
- * The NetworkPolicy of a group (ADR 0065). Pure. Redis and Sentinel are open only to the group's pods, redis-ha and the
+ * The NetworkPolicy of a group (docs/design/objects.md). Pure. Redis and Sentinel are open only to the group's pods, redis-ha and the
  * clients that the annotation `network-policy` allows. The guard's port is open only to the group's pods. The policy
  * does not change access to other TCP and UDP ports.
  */
@@ -81,7 +81,7 @@ function otherPorts(groupPorts: readonly number[]): Port[] {
 
 /**
  * The NetworkPolicy peers that admit the shared handlers and the separate handlers of `namespace`. The handlers of
- * other namespaces are excluded, because another tenant could trick them into connecting to this group (ADR 0105).
+ * other namespaces are excluded, because another tenant could trick them into connecting to this group (docs/design/isolation.md).
  * @param system the namespace of redis-ha
  */
 export function handlersPeers(system: string, namespace: string): object[] {

@@ -1,5 +1,5 @@
 /**
- * Brings the objects that a group owns to their desired state (ADR 0072). Each round says which changes are needed.
+ * Brings the objects that a group owns to their desired state (docs/design/objects.md). Each round says which changes are needed.
  * They are written in the background, so that no round waits for them.
  */
 import { steadyNow } from "../../model/clock.ts";

@@ -1,4 +1,4 @@
-/** Lets the handlers grant themselves read access to a namespace's Secrets when a group first needs it (ADR 0090). */
+/** Lets the handlers grant themselves read access to a namespace's Secrets when a group first needs it (docs/design/isolation.md). */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube, RequestOptions } from "../../kube/client.ts";
 import { isConflict, lacksRight } from "../../kube/error.ts";

@@ -1,4 +1,4 @@
-/** Makes sure that a group has its Services: creates missing ones, and finds the master Service (ADR 0064). */
+/** Makes sure that a group has its Services: creates missing ones, and finds the master Service (docs/design/objects.md). */
 import type { Service } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";

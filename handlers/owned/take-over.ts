@@ -1,4 +1,4 @@
-/** Makes an existing Service the master Service of a group (ADR 0064). */
+/** Makes an existing Service the master Service of a group (docs/design/objects.md). */
 import type { Kube } from "../../kube/client.ts";
 import { isConflict, isNotFound, KubeError, lacksRight } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";

@@ -40,7 +40,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
 }
 
 /**
- * Choosing a master needs answers from a majority of the sentinels and from one Redis (ADR 0073). This function tracks
+ * Choosing a master needs answers from a majority of the sentinels and from one Redis (docs/design/recovery.md). This function tracks
  * when these answers began. A short gap does not reset that time, because a server may just be slow.
  */
 function ableToChooseNow(facts: GroupFacts, { ableToChoose }: Memory): Memory["ableToChoose"] {

@@ -110,7 +110,7 @@ function waitForSentinel(message: string): Step {
 }
 
 /**
- * Announces a master that a sentinel has just promoted (ADR 0018). That sentinel needs up to 1 s to tell its peers, and
+ * Announces a master that a sentinel has just promoted (docs/design/failover.md). That sentinel needs up to 1 s to tell its peers, and
  * could die before it does.
  * Does nothing while the old master may still take writes. The policies `route` and `fence` handle that case.
  */

@@ -68,7 +68,7 @@ function askedFor(context: Context, candidates: readonly RedisMember[]): RedisMe
 /**
  * For `promotion: sentinel`: returns all replicas that Sentinel may promote, or an error message if one is not in sync.
  * All must be in sync, because Sentinel may choose any replica whose priority is not 0. Sentinel bases its choice on
- * INFO replies that can be 1 to 10 s old (ADR 0014).
+ * INFO replies that can be 1 to 10 s old (docs/design/failover.md).
  */
 function sentinelMayChoose(facts: GroupFacts, master: Address): RedisMember[] | string {
   const others = redisMembers(facts).filter(

@@ -41,7 +41,7 @@ export const marks: Policy = (context): Step => {
     const newSync = synced === undefined || synced === member.pod.inSync ? undefined : synced;
     const isNewReplica = role === "replica" && (member.pod.roleLabel === undefined || member.pod.inSync !== true);
     // Do not update a new replica's pod just before a hand-over. The update would change EndpointSlices and make
-    // kube-proxy sync. kube-proxy rate-limits its syncs, so the switch to the new master would be 1 s late (ADR 0016).
+    // kube-proxy sync. kube-proxy rate-limits its syncs, so the switch to the new master would be 1 s late (docs/design/routing.md).
     if (isNewReplica && waitsForProxies(context)) continue;
     if (newRole !== undefined || newSync !== undefined)
       actions.push({ kind: "mark-pod", pod: member.pod, role: newRole, inSync: newSync });

@@ -1,4 +1,4 @@
-/** Finds which of several restarted servers has the freshest data (ADR 0013). Pure. */
+/** Finds which of several restarted servers has the freshest data (docs/design/recovery.md). Pure. */
 import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
 import { missedAnswer, monitoring, type RedisMember, redisUp } from "../../model/members.ts";
 
@@ -37,7 +37,7 @@ export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember):
 
 /**
  * Whether a server is empty although its data files hold keys. The group must not start empty and overwrite these files
- * (ADR 0060).
+ * (docs/design/recovery.md).
  */
 export function hasUnloadedFiles({ redis }: RedisMember): boolean {
   // Ignore a master. Also ignore a replica that has synced since its start: it may have copied an empty master.
@@ -50,7 +50,7 @@ export const unloadedFilesMessage = (pod: string): string =>
   `pod ${pod} has a data file with keys that its server did not load: see the log of its redis container, then restart the pod`;
 
 /**
- * Sorts the servers, freshest data first (ADR 0013). `grade` lists the criteria in order; a higher value is better. The
+ * Sorts the servers, freshest data first (docs/design/recovery.md). `grade` lists the criteria in order; a higher value is better. The
  * first criterion that differs decides. If none differs, the pod name decides.
  */
 export function rankForRecovery(servers: readonly RedisMember[], record: MasterRecord | undefined): RedisMember[] {
@@ -152,6 +152,6 @@ export const mayHoldKeys = ({ pod, redis }: MemberFact): boolean =>
 
 /**
  * Whether a server that had keys has been silent for only a short time (`missedAnswer`). The choice of a master waits
- * for such a server (ADR 0098).
+ * for such a server (docs/design/failover.md).
  */
 export const isLateWithKeys = (member: MemberFact): boolean => missedAnswer(member.redis) && mayHoldKeys(member);

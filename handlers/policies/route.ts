@@ -15,7 +15,7 @@ import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
 /**
  * If another program keeps overwriting the selector, redis-ha writes it this many times without delay. Further repairs
- * are rate-limited (ADR 0041).
+ * are rate-limited (docs/design/objects.md).
  */
 const AT_ONCE = 3;
 

@@ -24,7 +24,7 @@ const NO_OFFSET = 1;
 
 /**
  * Whether a replica still has the lost master's data: the same replication history, and a valid offset. This can also
- * be true during a full sync, because the replica keeps its old data and offset until it loads the snapshot (ADR 0056).
+ * be true during a full sync, because the replica keeps its old data and offset until it loads the snapshot (docs/design/failover.md).
  * @param replid the replication ID of the lost master. If it is "" (unknown), any history is accepted
  */
 export function hasMastersData(one: RedisMember, replid: string): boolean {
@@ -80,7 +80,7 @@ export function silentCandidates(facts: GroupFacts, replid: string, memory: Memo
     // The state is `unknown` while a closed connection is opened again, for example after CLIENT KILL in a hand-over.
     const isRecent = redis.state === "unknown" || redis.forMs < lostFor + FAILOVER.silentReplicaMs;
     // A server that had more data than all reachable candidates gets its own timeout. That timeout starts when the
-    // server stops answering, even late in the failover (ADR 0052).
+    // server stops answering, even late in the failover (docs/design/failover.md).
     const isAhead =
       (redis.state === "unknown" || redis.forMs < FAILOVER.silentReplicaMs) && answering.every((other) => isAheadOf(last, other));
     const isFormerMaster = redis.last.role === "master" && member !== lost && !pod.orphan;

@@ -1,4 +1,4 @@
-/** Decides when the TLS process must be killed, and which namespace is to blame (ADR 0102). */
+/** Decides when the TLS process must be killed, and which namespace is to blame (docs/design/tls.md). */
 import type { Report } from "./messages.ts";
 import type { Usage } from "./usage.ts";
 

@@ -1,5 +1,5 @@
 # Runs the admission webhook. A separate Deployment, redis-ha-handlers, manages the groups, so that a fault in one
-# Deployment does not stop the other (docs/adr/0075).
+# Deployment does not stop the other (docs/design/admission.md).
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -78,7 +78,7 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            # Restart only after two minutes of failures: on a busy node a restart would only add work (docs/adr/0088).
+            # Restart only after two minutes of failures: on a busy node a restart would only add work (docs/design/handlers.md).
             timeoutSeconds: 10
             failureThreshold: 12
           readinessProbe:
@@ -118,7 +118,7 @@ spec:
               app.kubernetes.io/component: server
           matchLabelKeys: [pod-template-hash]
       # Spread over zones with anti-affinity, not with a second topology spread constraint. In a cluster without zones,
-      # a zone constraint would make the scheduler ignore the hostname constraint too (docs/adr/0035).
+      # a zone constraint would make the scheduler ignore the hostname constraint too (docs/design/objects.md).
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:

@@ -3,15 +3,15 @@
 /** A failover: the master is lost, and redis-ha or Sentinel promotes a replica. */
 export const FAILOVER = {
   /**
-   * How long to wait for a replica that stopped answering when the master was lost: it may have the newest data (ADR
-   * 0052). TCP repeats lost packets after 0.2, 0.4 and 0.8 s.
+   * How long to wait for a replica that stopped answering when the master was lost: it may have the newest data
+   * (docs/design/failover.md). TCP repeats lost packets after 0.2, 0.4 and 0.8 s.
    */
   silentReplicaMs: 1000,
   /** The maximum total wait for silent replicas in one failover. Replicas can go silent one after another. */
   silentReplicasInAllMs: 3000,
   /**
    * redis-ha can choose a master only while a majority of the sentinels and one Redis answer. If too few servers answer
-   * for this long, timers such as `silentReplicaMs` restart when the servers return (ADR 0073).
+   * for this long, timers such as `silentReplicaMs` restart when the servers return (docs/design/recovery.md).
    */
   majorityGapMs: 3000,
   /**

@@ -5,21 +5,21 @@ export const SENTINELS = {
   /**
    * The sentinels' ping interval. It is set with SENTINEL DEBUG, so a sentinel loses it when it restarts. It is below
    * the default of 1000 ms to detect failures sooner. Do not go below about 250 ms: in a failover, Sentinel rejects
-   * replicas whose INFO is older than five ping intervals (ADR 0007).
+   * replicas whose INFO is older than five ping intervals (docs/design/failover.md).
    */
   pingMs: 500,
   /**
    * How often the sentinels ask for INFO. Sentinel's default is 10 s, and 1 s during a failover. From INFO, a sentinel
-   * learns the replicas again after a reset, and learns that a replica follows the wrong master (ADR 0014).
+   * learns the replicas again after a reset, and learns that a replica follows the wrong master (docs/design/failover.md).
    */
   infoMs: 1000,
   /** How long the sentinels may take to tell each other of a new master. They send a hello about every 2 s. */
   helloSpreadMs: 10_000,
-  /** If a sentinel's PING has had no answer for this long, the sentinel is cut off from the master (ADR 0099). */
+  /** If a sentinel's PING has had no answer for this long, the sentinel is cut off from the master (docs/design/partitions.md). */
   unansweredMs: 1000,
   /**
    * How long redis-ha suspects a network partition after a sentinel goes silent or loses contact with the master. See
-   * `mayBeCutOff` in handlers/policies/attach.ts, and ADR 0099.
+   * `mayBeCutOff` in handlers/policies/attach.ts, and docs/design/partitions.md.
    */
   cutOffMs: 60_000,
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
@@ -27,7 +27,7 @@ export const SENTINELS = {
   /**
    * In a roll-out, a new pod waits this long for the slot (the sentinel identity) of the pod that it replaces. If that
    * slot is not free by then, the handlers assign a new slot. The pod's sentinel does not wait as long: after 15 s, it
-   * starts with an identity derived from the pod's UID (ADR 0003).
+   * starts with an identity derived from the pod's UID (docs/design/failover.md).
    */
   slotMs: 30_000,
   /** After the handlers write a slot to a pod, the pod watch must show it within this time. Otherwise they retry. */
@@ -69,7 +69,7 @@ export const REPLICATION = {
 export const ROLL_OUT = {
   /**
    * If a deleted pod has no replacement after this time, redis-ha expects none. min-replicas-to-write then drops to the
-   * value for the smaller group (ADR 0070).
+   * value for the smaller group (docs/design/partitions.md).
    */
   replacedMs: 60_000,
   /**

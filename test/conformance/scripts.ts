@@ -294,7 +294,7 @@ export const watching: Script = async (servers) => {
 
 /**
  * Observes a replica (r2) whose master (r1) refuses to sync. r1 becomes a replica of an unreachable address, which is
- * how redis-ha's boot script starts a server. r2 then keeps trying to reconnect (ADR 0056).
+ * how redis-ha's boot script starts a server. r2 then keeps trying to reconnect (docs/design/failover.md).
  */
 async function refused(servers: TestServers): Promise<Record<string, unknown>> {
   const seen: Record<string, unknown> = {};

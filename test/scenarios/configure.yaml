@@ -95,7 +95,7 @@ replicas that answer and are being deleted do not count:
       plan: []
 
 in a group of five the master needs two replicas:
-  about: a master that is cut off with one replica is a minority, and the other three can elect another master (ADR 0069)
+  about: a master that is cut off with one replica is a minority, and the other three can elect another master (docs/design/partitions.md)
   show: [configure-redis]
   rounds:
     - redis: { a: master 1000 min=1, b: replica a 1000 min=1, c: replica a 1000, d: replica a 1000, e: replica a 1000 }

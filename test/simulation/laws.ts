@@ -32,7 +32,7 @@ const LOOK_MS = 500;
 const MAX_BUSY_MASTER_MS = 30_000;
 /**
  * The time in ms within which the handlers must repair a changed selector. They repair it at once, or once a second if
- * it keeps changing (ADR 0041). The rest of the limit allows for delays of the API server.
+ * it keeps changing (docs/design/objects.md). The rest of the limit allows for delays of the API server.
  */
 const ASTRAY_MS = 4000;
 /**
@@ -206,7 +206,7 @@ export class Laws {
 
   /**
    * Checks the law PAUSE when a handler sends CLIENT UNPAUSE. If there is a new master, the old master must already be
-   * a replica (ADR 0068).
+   * a replica (docs/design/hand-over.md).
    */
   #lifted(handler: string, ip: string): void {
     const { running, master } = this.#group;

@@ -36,7 +36,7 @@ interface AcceptedWrite {
 const STOPS_LATE_MS = MAX_LAG_OVERRUN_MS + 1500;
 /**
  * How long a new master may take writes without replicas, in ms. The handlers raise min-replicas-to-write only after
- * the replicas have synced (ADR 0069). If the master is cut off earlier, it takes writes throughout the partition.
+ * the replicas have synced (docs/design/partitions.md). If the master is cut off earlier, it takes writes throughout the partition.
  */
 const FIRST_COPY_MS = 3000;
 

@@ -49,12 +49,12 @@ export class Partitions {
   /**
    * Marks the servers on `hosts` as partitioned. `reached` lists the hosts that they can still reach. The mark is
    * "parted" if a master there still has enough replicas to take writes, otherwise "cut off". Even a "parted" master
-   * can be replaced if the sentinels run in separate pods (ADR 0069).
+   * can be replaced if the sentinels run in separate pods (docs/design/partitions.md).
    */
   markPartitioned(hosts: readonly Host[], reached = hosts): () => void {
-    // Duplicate the min-replicas-to-write formula (ADR 0069), so that a bug in the product's version is detected.
+    // Duplicate the min-replicas-to-write formula (docs/design/partitions.md), so that a bug in the product's version is detected.
     const minReplicas = Math.floor((this.#group.shape.replicas - 1) / 2);
-    // Count only the current pods. Pods created during the partition do not count as replicas (ADR 0099).
+    // Count only the current pods. Pods created during the partition do not count as replicas (docs/design/partitions.md).
     const takesWrites = this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
     return this.markHosts(hosts, takesWrites ? "parted" : "cut off");
   }
@@ -92,7 +92,7 @@ export class Partitions {
     const end = from === "handlers" || from === "api" ? this.#markIfMajorityLost(host, others) : this.markPartitioned([host]);
     // Also check each of the other hosts: if most sentinels run on `host`, the cut separates them from the majority.
     const ends = [end, ...others.map((other) => this.#markIfMajorityLost(other, [host]))];
-    // A failover does not wait for a replica that the handlers already could not reach (ADR 0052). So mark `host` as
+    // A failover does not wait for a replica that the handlers already could not reach (docs/design/failover.md). So mark `host` as
     // "slow", which allows a failover to ignore its servers when choosing the new master.
     if (from === "handlers" && host !== this.#group.leader?.host) ends.push(this.markHosts([host], "slow"));
     const pairs = others

@@ -1,6 +1,6 @@
 /**
  * Spreads the group's pods over nodes and zones, unless the pod has its own topologySpreadConstraints or
- * podAntiAffinity (ADR 0035).
+ * podAntiAffinity (docs/design/objects.md).
  */
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { asArray, asObject, at, covers, field, type Json, type JsonObject, objects } from "../json.ts";

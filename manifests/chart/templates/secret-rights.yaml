@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
 # This role allows reading passwords and certificates. It is installed without a binding: the handlers bind it in each
-# namespace with a group (ADR 0090). With `--only-named-secrets` the role has no rules (ADR 0095).
+# namespace with a group. With `--only-named-secrets` the role has no rules (docs/design/isolation.md).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -150,7 +150,7 @@ webhooks:
     timeoutSeconds: 5
 
   # Restores the selector of a group's master Service if another program, such as Helm, changes the selector
-  # (docs/adr/0067).
+  # (docs/design/objects.md).
   - name: services.redis-ha.io
     admissionReviewVersions: [v1]
     clientConfig:

@@ -33,7 +33,7 @@ export async function buildBinaries(version: string): Promise<Binaries> {
   return await withRuntime(async () => await kubernetesPrograms(version));
 }
 
-/** Compiles Kubernetes without optimization. It builds faster, but runs slower (ADR 0086). */
+/** Compiles Kubernetes without optimization. It builds faster, but runs slower (docs/design/build.md). */
 export async function quickBinaries(version: string): Promise<Binaries> {
   return await withRuntime(async () => await buildKubernetes(version, "quick"));
 }

@@ -30,7 +30,7 @@ const QUICK = {
   env: { GOMAXPROCS: "1", GOGC: "" },
 };
 
-/** Tests and benchmarks use `optimized`. The demo uses `quick` when it must compile Kubernetes itself (ADR 0086). */
+/** Tests and benchmarks use `optimized`. The demo uses `quick` when it must compile Kubernetes itself (docs/design/build.md). */
 const BUILDS = {
   optimized: { name: "kubernetes", time: "7 to 16 minutes", download: ["mod", "tidy"], options: {} },
   quick: {

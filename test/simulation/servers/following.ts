@@ -7,7 +7,7 @@ const ACK_MS = 1000;
 
 /**
  * How long INFO still reports a sync after the master has answered MASTERDOWN, in ms. A real replica retries in a tight
- * loop, so its INFO shows a sync for up to a third of the time (ADR 0056). The model keeps that ratio with fewer
+ * loop, so its INFO shows a sync for up to a third of the time (docs/design/failover.md). The model keeps that ratio with fewer
  * retries.
  */
 const REFUSED_SYNC_MS = 20;
@@ -106,7 +106,7 @@ export class Following {
     if (master === undefined || this.#state !== "connect" || server.loading) return;
     this.#state = "connecting";
     this.#heardAt = server.proc.world.now;
-    // A replica that has no master yet points to a loopback address, which never replies (ADR 0006). So stay in the
+    // A replica that has no master yet points to a loopback address, which never replies (docs/design/recovery.md). So stay in the
     // state "connecting".
     if (master.ip.startsWith("127.")) return;
     const attempt = ++this.#attempt;

@@ -1,4 +1,4 @@
-/** The name of a group in Sentinel comes from its pods (ADR 0078). */
+/** The name of a group in Sentinel comes from its pods (docs/design/passwords.md). */
 import { expect, test } from "vitest";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import type { PodFact } from "../../../model/facts.ts";
