@@ -183,7 +183,7 @@ export const TABLE = {
     allowed: "shared or separate",
     defaultText: "shared",
     description:
-      "separate: redis-ha, sentinels and replicas have their own users. Applications keep their password but cannot change replication, users or modules, or stop a server (docs/security.md).",
+      "separate: redis-ha, sentinels and replicas have their own users. Applications keep their password but cannot change replication, users or modules, or stop a server (docs/password.md).",
   },
   usersFrom: {
     key: ANNOTATION.usersFrom,
@@ -191,7 +191,7 @@ export const TABLE = {
     allowed: `secret:NAME (a Secret of the same namespace with the key ${USERS_FILE}, in the format of a Redis ACL file)`,
     defaultText: "no more users",
     description:
-      "More users for applications, each with a password and ACL rules. Changes of the Secret apply while the group runs (docs/security.md).",
+      "More users for applications, each with a password and ACL rules. Changes of the Secret apply while the group runs (docs/password.md).",
   },
   masterService: {
     key: ANNOTATION.masterService,

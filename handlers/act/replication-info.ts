@@ -1,5 +1,5 @@
 /**
- * Reads INFO replication for an action, and returns only a few short fields. The result must be small, because no
+ * Reads INFO for an action, and returns only a few short fields. The result must be small, because no
  * memory budget counts it and an action may keep it during a long wait.
  */
 import { copyOf } from "../../model/short.ts";
@@ -32,4 +32,10 @@ export async function replicationOf(link: Link | undefined, withinMs?: number): 
   const info = await link?.call(["INFO", "replication"], withinMs).catch(() => undefined);
   if (info === undefined) return undefined;
   return new Map([...infoFields(info, OTHER_LINES)].map(([name, value]) => [copyOf(name), copyOf(value.slice(0, MAX_LENGTH))]));
+}
+
+/** Returns the number of connections of clients, or undefined if the command fails. */
+export async function connectedClients(link: Link): Promise<number | undefined> {
+  const [info] = await link.all([["INFO", "clients"]]);
+  return info instanceof Error ? undefined : Number(infoFields(info, /(?!connected_clients:)/y).get("connected_clients"));
 }

@@ -6,13 +6,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../model/facts.ts";
 import { ROUTING, TRANSFER } from "../../model/timing.ts";
 import type { Link } from "../observe/link.ts";
-import { flatFields, infoFields } from "../observe/replies.ts";
+import { flatFields } from "../observe/replies.ts";
 import { type ActContext, NOT_LEADING, type Server } from "./context.ts";
 import { cutLate, cutLater, killClients, untilRouted } from "./cut.ts";
 import { type Demotion, demote, isDemoted } from "./demote.ts";
 import { type Holdable, hold, holdable, lift } from "./hold.ts";
 import type { Stopwatch } from "./keep-timeline.ts";
-import { replicationOf } from "./replication-info.ts";
+import { connectedClients, replicationOf } from "./replication-info.ts";
 
 export interface Retirement {
   /** the old master, which must be held */
@@ -112,9 +112,9 @@ const FEW_CONNECTIONS = 50;
 
 /** Whether a client has returned and waits for its write. Sentinels do not count: their hello messages wait too. */
 async function hasWaitingClients(link: Link): Promise<boolean> {
-  const [info] = await link.all([["INFO", "clients"]]);
-  if (info instanceof Error) return false;
-  if (Number(infoFields(info, /(?!connected_clients:)/y).get("connected_clients")) > FEW_CONNECTIONS) return true;
+  const connected = await connectedClients(link);
+  if (connected === undefined) return false;
+  if (connected > FEW_CONNECTIONS) return true;
   const [list] = await link.all([["CLIENT", "LIST"]]);
   const lines = typeof list === "string" ? list.split("\n", 2 * FEW_CONNECTIONS) : [];
   return lines.some((line) => / flags=[A-Za-z]{0,8}b/.test(line) && !line.includes(" name=sentinel"));

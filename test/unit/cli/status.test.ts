@@ -95,7 +95,7 @@ describe("from the handlers' view", () => {
   });
 
   test("sentinels: no answer, TILT mode, and too few to elect", () => {
-    const status = statusOf({ ...HEALTHY, sentinels: { a: "a 7", b: "timeout", c: "a 7 tilt" } });
+    const status = statusOf({ ...HEALTHY, sentinels: { a: "a 7", b: "timeout for=5s", c: "a 7 tilt" } });
     expect(status.pods.map(({ sentinel }) => sentinel)).toEqual(["ok", "timeout", "tilt"]);
     expect(status.sentinels).toEqual({ answering: 1, known: 3, needed: 2 });
     expect(text(status)).toContain("QuorumLost");
