@@ -86,6 +86,7 @@ export default defineConfig({
           include: ["test/install/*.test.ts"],
           // Each file starts its own cluster.
           maxWorkers: CLUSTERS,
+          maxConcurrency: 2,
           testTimeout: 900_000,
           hookTimeout: 600_000,
         },

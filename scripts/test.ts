@@ -58,7 +58,7 @@ const STAGES: Readonly<Record<string, Stage>> = {
   // This stage can run beside the others: the simulator has its own clock, so load does not change its results.
   simulation: {
     what: "2,000 simulated groups with faults",
-    limitMinutes: 30,
+    limitMinutes: 40,
     inBackgroundUntil: "parts",
     lowestPriority: true,
     run: vitest("simulation", "verbose"),

@@ -193,7 +193,8 @@ async function expectLabelsRefused(k8s: K8s, namespace: string, policy: string):
   expect(await label("pod", "earlier", `${LABEL.cluster}=a`)).toContain(refused);
   expect(await label("service", "probe", `${LABEL.cluster}=another`)).toContain(refused);
   expect(await label("pod", "earlier", "team=a")).toContain("pod/earlier labeled");
-  expect(await label("service", "probe", `${LABEL.cluster}-`)).toContain("service/probe unlabeled");
+  // Print the name, because the word for a removed label depends on the version of kubectl.
+  expect(await label("service", "probe", `${LABEL.cluster}-`, "-o", "name")).toBe("service/probe\n");
 }
 
 test("the webhook gets only objects of chosen namespaces with Pod Security; elsewhere a group is refused with a command", async ({

@@ -49,6 +49,17 @@ async function tryPod(k8s: K8s, namespace: string, spec: object, annotations: ob
   return await request.then(() => ADMITTED, messageOf);
 }
 
+async function keepsPodCertificate(k8s: K8s, namespace: string): Promise<boolean> {
+  const body = { metadata: { name: "probe" }, spec: { containers: [container({})], ...REFUSED_FIELDS.podCertificate } };
+  const pod = await k8s.kube.request<{ spec: object }>({
+    method: "POST",
+    path: PATH.pods(namespace),
+    query: { dryRun: "All" },
+    body,
+  });
+  return JSON.stringify(pod.spec).includes("podCertificate");
+}
+
 /**
  * Expects the pod to be refused. Runs the kubectl command that the error suggests, and waits until the pod is admitted.
  */
@@ -122,10 +133,13 @@ test("a pod of a dedicated namespace gets only allowed credentials, and a comman
     const allow = (spec: object): Promise<void> => allowPod(k8s, namespace, spec);
     await k8s.kube.create(`/api/v1/namespaces/${namespace}/serviceaccounts`, { metadata: { name: "deployer" } });
     await expectAll([...waysTo("release"), ...Object.values(REFUSED_FIELDS)], ADMITTED);
+    // Before Kubernetes 1.35 the API server drops podCertificate, so such a pod gets nothing that must be refused.
+    const dropped = (await keepsPodCertificate(k8s, namespace)) ? undefined : "podCertificate";
     await dedicate(k8s, namespace);
 
     for (const name of ["release", "cache-redis-ha-key"]) await expectAll(waysTo(name), `cannot use the Secret ${name}.`);
-    for (const [field, spec] of Object.entries(REFUSED_FIELDS)) await expectAll([spec], `cannot use ${field},`);
+    for (const [field, spec] of Object.entries(REFUSED_FIELDS))
+      await expectAll([spec], field === dropped ? ADMITTED : `cannot use ${field},`);
     await expectAll([{ serviceAccountName: "deployer" }, { serviceAccount: "deployer" }], "the ServiceAccount deployer.");
     const code = "$(id)-redis-ha";
     await expectAll([volume({ secret: { secretName: code } }), { imagePullSecrets: [{ name: code }] }], "secrets=NAME");

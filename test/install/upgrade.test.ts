@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { env } from "node:process";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, test } from "vitest";
 import { installCommit } from "../../bench/failover/versions.ts";
 import { PATH } from "../../kube/paths.ts";
 import { ClientPod } from "../e2e/lib/client-pod.ts";
@@ -51,19 +51,21 @@ async function startExample(example) {
 beforeAll(async () => {
   cluster = await emptyCluster("upgrade");
   examples = join(await installCommit(cluster.k8s, cluster.name, RELEASE), "manifests", "examples");
-  for (const example of EXAMPLES.filter((one) => existsSync(fileOf(one)))) {
+  const fill = async (example) => {
     const group = await startExample(example);
     await seed(group, "old", KEYS, RELEASE, EXPECTED.replicas);
     running.set(example.file, { group, master: (await group.master()).name, history: await group.history() });
-  }
+  };
+  await Promise.all(EXAMPLES.filter((one) => existsSync(fileOf(one))).map(fill));
   await installFromSources(cluster.k8s, cluster.name);
 });
 
 afterAll(async () => await cluster?.remove());
 
-describe(`after the upgrade from ${RELEASE}`, () => {
+describe.concurrent(`after the upgrade from ${RELEASE}`, () => {
   test.for(EXAMPLES)("$file keeps its master and data, and survives a hand-over and a roll-out", async (example, context) => {
     if (!running.has(example.file)) context.skip(`${RELEASE} has no such example`);
+    const { expect } = context;
     const { k8s } = cluster;
     const { group, master, history } = running.get(example.file);
     const { namespace } = group;
@@ -85,7 +87,7 @@ describe(`after the upgrade from ${RELEASE}`, () => {
     await removeNamespace(k8s, namespace);
   });
 
-  test.for(EXAMPLES)("its example $file starts anew", async (example, { skip }) => {
+  test.for(EXAMPLES)("its example $file starts anew", async (example, { skip, expect }) => {
     if (!running.has(example.file)) skip(`${RELEASE} has no such example`);
     const group = await startExample(example);
     expect(await group.client.command(await group.throughService(), "SET", "new", "yes")).toBe("OK");

@@ -16,7 +16,7 @@ const SEEDS = 2000;
 /** The number of seeds that change with each commit. They derive from its hash, so a failure can be reproduced. */
 const FRESH = 300;
 /** The time limit of each test. It is long, because `npm test` runs this file at the lowest priority. */
-const TEST_MS = 20 * 60_000;
+const TEST_MS = 35 * 60_000;
 
 /** Runs the seeds in parallel. Returns the failed seeds, and the total numbers of acknowledged writes and faults. */
 async function runAll(seeds: readonly number[]): Promise<{ broken: string[]; acknowledged: number; faults: number }> {

@@ -4,10 +4,10 @@ import { BaseSequencer } from "vitest/node";
 
 /**
  * These files of test/e2e run alone, in this order.
- * `tls` and `quickstart` could exceed their time limits while other tests load the machine.
+ * `handover`, `tls` and `quickstart` could exceed their time limits while other tests load the machine.
  * `rights` is last, because it checks the API requests of the whole run against the RBAC rules.
  */
-const ALONE = ["tls", "quickstart", "rights"];
+const ALONE = ["handover", "tls", "quickstart", "rights"];
 
 /** These files take longest. They begin first, so that the parallel test clusters finish at about the same time. */
 const LONG = [
