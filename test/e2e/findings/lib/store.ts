@@ -1,7 +1,8 @@
 /** Sets up the group for test/e2e/findings: a StatefulSet in which Redis does not start while the file HOLD exists. */
 import { expect } from "vitest";
-import { ANNOTATION, masterServiceName, REQUEST } from "../../../../model/names.ts";
+import { ANNOTATION, LABEL, masterServiceName, REQUEST } from "../../../../model/names.ts";
 import { type Group, WHOLE_MS } from "../../lib/group.ts";
+import { masters } from "../../lib/outage.ts";
 import type { Space } from "../../lib/scenario.ts";
 import { untilSettled } from "../../lib/settled.ts";
 import { waitUntil } from "../../lib/wait.ts";
@@ -73,11 +74,15 @@ export async function request({ k8s, namespace }: Group, kind: keyof typeof REQU
   await k8s.kubectl(["-n", namespace, "annotate", "--overwrite", "service", SERVICE, `${REQUEST[kind]}=${pod}`]);
 }
 
+/** Returns when the hand-over is complete: the former master is demoted, and a later round has labelled it. */
 export async function handOver(group: Group, pod: string): Promise<void> {
   await request(group, "handover", pod);
   await waitUntil(`${pod} to be the master`, 30_000, async () => {
     expect((await group.master()).name).toBe(pod);
     expect((await group.service()).metadata?.annotations).not.toHaveProperty([REQUEST.handover]);
+    expect(await masters(group)).toEqual([pod]);
+    const labelled = (await group.pods()).filter(({ metadata }) => metadata?.labels?.[LABEL.role] === "master");
+    expect(labelled.map(({ metadata }) => metadata?.name)).toEqual([pod]);
   });
 }
 
