@@ -169,7 +169,9 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   const convergeMs = CONVERGE_MS + 2 * (plan.shape.diskMs ?? 0) * plan.shape.replicas;
   watch.resetWellTime();
   const isHalted = (): boolean => group.halted !== undefined;
-  await world.run(mended + convergeMs, () => bad() || watch.wellMs >= CALM_MS);
+  // A hand-over may have begun since the last check of health. Its old master is still a master, but lacks the newest writes.
+  const hasOneMaster = (): boolean => group.running.filter(({ isMaster }) => isMaster).length === 1;
+  await world.run(mended + convergeMs, () => bad() || (watch.wellMs >= CALM_MS && hasOneMaster()));
   convergedMs = world.now - watch.wellMs - mended;
   const late = urgent();
   if (late !== undefined) return late;
