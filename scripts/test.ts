@@ -48,6 +48,7 @@ const STAGES: Readonly<Record<string, Stage>> = {
     run: program(["node_modules/@biomejs/biome/bin/biome", "check", "."]),
     core: "whole",
   },
+  shell: { what: "ShellCheck on new shell files", limitMinutes: 5, run: program(["scripts/shellcheck.ts"]) },
   types: {
     what: "the TypeScript compiler, for the program and for the page",
     limitMinutes: 5,
