@@ -23,7 +23,7 @@ export default defineConfig({
       {
         test: {
           name: "unit",
-          include: ["test/{unit,scenarios,simulation,cluster}/**/*.test.ts"],
+          include: ["test/{unit,scenarios,simulation}/**/*.test.ts"],
           exclude: [PROCESSES, SEEDS],
           testTimeout: 60_000,
         },

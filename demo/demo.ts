@@ -8,10 +8,10 @@ import { argv, exit, stderr } from "node:process";
 import { Command, Option } from "commander";
 import { isNotFound } from "../kube/error.ts";
 import { PATH } from "../kube/paths.ts";
-import { ClientFailed, ClientPod } from "../test/e2e/lib/client-pod.ts";
-import { Group } from "../test/e2e/lib/group.ts";
-import { EXAMPLES, type K8s, SYSTEM, signal } from "../test/e2e/lib/k8s.ts";
-import { messageOf, waitUntil } from "../test/e2e/lib/wait.ts";
+import { ClientFailed, ClientPod } from "../scripts/driver/client-pod.ts";
+import { Group } from "../scripts/driver/group.ts";
+import { EXAMPLES, type K8s, SYSTEM, signal } from "../scripts/driver/k8s.ts";
+import { messageOf, waitUntil } from "../scripts/driver/wait.ts";
 import { dockerCluster } from "./docker-cluster.ts";
 import { type Fault, observe } from "./fault.ts";
 import { fromCache, fromDownload, fromPackages, fromSource } from "./local-cluster.ts";
@@ -165,7 +165,7 @@ const killText = (k8s: K8s): string =>
   "cluster" in k8s.where ? "kill -9 of the master's process" : "SHUTDOWN NOSAVE on the master";
 
 /**
- * Kills the master. The demo can send signals only in a cluster of test/cluster. In any other cluster (--context, kind
+ * Kills the master. The demo can send signals only in a cluster of scripts/cluster. In any other cluster (--context, kind
  * or minikube), it uses SHUTDOWN NOSAVE instead.
  */
 async function kill(k8s: K8s, group: Group, master: { name: string; ip: string }): Promise<void> {

@@ -2,12 +2,12 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { env } from "node:process";
+import { dockerAnswers, projectImageName } from "../scripts/cluster/images/project.ts";
+import { CACHE, PROJECT } from "../scripts/cluster/paths.ts";
+import { run, succeeds } from "../scripts/cluster/process.ts";
+import { step } from "../scripts/cluster/progress.ts";
+import { connectK8s, install } from "../scripts/driver/k8s.ts";
 import { release } from "../scripts/release.ts";
-import { dockerAnswers, projectImageName } from "../test/cluster/images/project.ts";
-import { CACHE, PROJECT } from "../test/cluster/paths.ts";
-import { run, succeeds } from "../test/cluster/process.ts";
-import { step } from "../test/cluster/progress.ts";
-import { connectK8s, install } from "../test/e2e/lib/k8s.ts";
 import type { DemoCluster, Way } from "./ways.ts";
 
 type Tool = "kind" | "minikube";

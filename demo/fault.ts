@@ -1,9 +1,9 @@
 /** Causes one fault while clients write. Merges the clients' observations and the handlers' steps into one timeline. */
 import type { Timeline } from "../handlers/act/keep-timeline.ts";
-import type { Window } from "../test/client/writers.ts";
-import type { Expected, Group } from "../test/e2e/lib/group.ts";
-import { timelines } from "../test/e2e/lib/handlers-view.ts";
-import { waitUntil } from "../test/e2e/lib/wait.ts";
+import type { Expected, Group } from "../scripts/driver/group.ts";
+import { timelines } from "../scripts/driver/handlers-view.ts";
+import { waitUntil } from "../scripts/driver/wait.ts";
+import type { Window } from "../scripts/writer/writers.ts";
 import type { Moment } from "./output.ts";
 
 export interface Fault {

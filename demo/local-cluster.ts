@@ -1,20 +1,20 @@
 /**
- * Starts the demo's cluster with test/cluster. Each exported function returns a `Way`: a method to get a cluster
+ * Starts the demo's cluster with scripts/cluster. Each exported function returns a `Way`: a method to get a cluster
  * (ways.ts). The methods differ in where the Kubernetes binaries come from.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Binaries, buildBinaries, quickBinaries } from "../test/cluster/build/all.ts";
-import { installPackages } from "../test/cluster/build/debian.ts";
-import { kubernetesPath } from "../test/cluster/build/kubernetes.ts";
-import { buildPause } from "../test/cluster/build/node-tools.ts";
-import { downloadOfficial, officialPath, Unreachable } from "../test/cluster/build/official.ts";
-import { packagesObstacle } from "../test/cluster/build/packages.ts";
-import { buildProjectImages, down, up } from "../test/cluster/cluster.ts";
-import { CACHE } from "../test/cluster/paths.ts";
-import { succeeds } from "../test/cluster/process.ts";
-import { DEFAULT_KUBERNETES, kubernetesVersion, NEWEST_KUBERNETES } from "../test/cluster/versions.ts";
-import { connectK8s, installFromSources } from "../test/e2e/lib/k8s.ts";
+import { type Binaries, buildBinaries, quickBinaries } from "../scripts/cluster/build/all.ts";
+import { installPackages } from "../scripts/cluster/build/debian.ts";
+import { kubernetesPath } from "../scripts/cluster/build/kubernetes.ts";
+import { buildPause } from "../scripts/cluster/build/node-tools.ts";
+import { downloadOfficial, officialPath, Unreachable } from "../scripts/cluster/build/official.ts";
+import { packagesObstacle } from "../scripts/cluster/build/packages.ts";
+import { buildProjectImages, down, up } from "../scripts/cluster/cluster.ts";
+import { CACHE } from "../scripts/cluster/paths.ts";
+import { succeeds } from "../scripts/cluster/process.ts";
+import { DEFAULT_KUBERNETES, kubernetesVersion, NEWEST_KUBERNETES } from "../scripts/cluster/versions.ts";
+import { connectK8s, installFromSources } from "../scripts/driver/k8s.ts";
 import type { DemoCluster, Offer, Way } from "./ways.ts";
 
 type Origin = (version: string) => Promise<Binaries>;

@@ -1,7 +1,7 @@
 /** Runs the demo on a cluster that the user names with --context. */
-import { projectImageName } from "../test/cluster/cluster.ts";
-import { connectK8s, install, isInstalled, type K8s } from "../test/e2e/lib/k8s.ts";
-import { messageOf } from "../test/e2e/lib/wait.ts";
+import { projectImageName } from "../scripts/cluster/cluster.ts";
+import { connectK8s, install, isInstalled, type K8s } from "../scripts/driver/k8s.ts";
+import { messageOf } from "../scripts/driver/wait.ts";
 import { line } from "./output.ts";
 import type { DemoCluster, Way } from "./ways.ts";
 

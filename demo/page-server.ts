@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createPodProxy } from "../cli/dashboard-proxy.ts";
 import { startDashboard } from "../cli/dashboard-server.ts";
-import { type ClusterRef, connectK8s, SYSTEM } from "../test/e2e/lib/k8s.ts";
+import { type ClusterRef, connectK8s, SYSTEM } from "../scripts/driver/k8s.ts";
 
 const CHECK_MS = 5000;
 

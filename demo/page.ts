@@ -1,7 +1,7 @@
 /** Starts the server of the status page as a separate process, which keeps running after the demo has ended. */
 import { fork } from "node:child_process";
 import { join } from "node:path";
-import type { ClusterRef } from "../test/e2e/lib/k8s.ts";
+import type { ClusterRef } from "../scripts/driver/k8s.ts";
 
 /** Returns the address of the page, after the page has answered. The server ends when the namespace is removed. */
 export async function servePage(where: ClusterRef, namespace: string): Promise<string> {

@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { PROJECT } from "../test/cluster/paths.ts";
+import { PROJECT } from "../scripts/cluster/paths.ts";
 import { type Printed, terminalSvg } from "./terminal-svg.ts";
 
 const PICTURE = "docs/demo.svg";

@@ -1,5 +1,5 @@
 /** Chooses how the demo gets its cluster (docs/design/build.md). Each method, such as kind or --context, is a `Way`. */
-import type { K8s } from "../test/e2e/lib/k8s.ts";
+import type { K8s } from "../scripts/driver/k8s.ts";
 
 export interface DemoCluster {
   readonly k8s: K8s;

@@ -1,8 +1,8 @@
 /** Runs ShellCheck on the shell files that are newer than this check. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { installPackage } from "../test/cluster/build/debian.ts";
-import { run, runAttached } from "../test/cluster/process.ts";
+import { installPackage } from "./cluster/build/debian.ts";
+import { run, runAttached } from "./cluster/process.ts";
 import { ROOT } from "./stage-runners.ts";
 
 /** The files of this commit are not checked. */

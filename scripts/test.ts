@@ -7,7 +7,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { env } from "node:process";
 import { parseArgs } from "node:util";
-import { IMAGES } from "../test/e2e/lib/images.ts";
+import { IMAGES } from "./cluster/images/preloaded.ts";
 import { both, program, type Result, ROOT, type Run, seconds, vitest } from "./stage-runners.ts";
 
 interface Stage {
@@ -39,7 +39,7 @@ const CORE_IMAGE = "docker.io/library/redis:7";
 if (onlyCore) env.REDIS_HA_E2E_IMAGES = CORE_IMAGE;
 
 const buildParts = (images: readonly string[]): Run =>
-  program(["test/cluster/main.ts", "build", "--project", ...images.flatMap((image) => ["--image", image])], true);
+  program(["scripts/cluster/main.ts", "build", "--project", ...images.flatMap((image) => ["--image", image])], true);
 
 const STAGES: Readonly<Record<string, Stage>> = {
   lint: {

@@ -1,7 +1,7 @@
 /** The faults of the benchmark: how each one is caused and undone. */
 import { PATH } from "../../kube/paths.ts";
-import { heal, partition, poweroff, poweron } from "../../test/cluster/cluster.ts";
-import { signal } from "../../test/e2e/lib/k8s.ts";
+import { heal, partition, poweroff, poweron } from "../../scripts/cluster/cluster.ts";
+import { signal } from "../../scripts/driver/k8s.ts";
 import type { Stack } from "./stack.ts";
 
 export interface Victim {

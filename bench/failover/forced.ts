@@ -3,7 +3,7 @@
  * that each kill causes exactly one promotion: the new master's previous replication ID (`master_replid2`) must be the
  * ID of the killed master.
  */
-import { messageOf, say, waitUntil } from "../../test/e2e/lib/wait.ts";
+import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
 import { quantile } from "../quantile.ts";
 import { FAULTS } from "./faults.ts";
 import type { RedisHaStack } from "./redis-ha-stack.ts";

@@ -4,11 +4,11 @@
  */
 import { arch, availableParallelism, totalmem } from "node:os";
 import { parseArgs } from "node:util";
-import { chooseKubernetes } from "../../test/cluster/build/all.ts";
-import { down, up } from "../../test/cluster/cluster.ts";
-import { fullName } from "../../test/cluster/images/catalog.ts";
+import { chooseKubernetes } from "../../scripts/cluster/build/all.ts";
+import { down, up } from "../../scripts/cluster/cluster.ts";
+import { fullName } from "../../scripts/cluster/images/catalog.ts";
+import { messageOf, say } from "../../scripts/driver/wait.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
-import { messageOf, say } from "../../test/e2e/lib/wait.ts";
 import { FAULTS, type Fault } from "./faults.ts";
 import { force, forcedText } from "./forced.ts";
 import { continued, type Results, readResults, samplesOf, summarize, writeResults } from "./results.ts";

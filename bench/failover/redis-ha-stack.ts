@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import { ANNOTATION, masterName, REQUEST, SENTINEL_PORT } from "../../model/names.ts";
-import type { ClientPod, Where } from "../../test/e2e/lib/client-pod.ts";
-import { Group } from "../../test/e2e/lib/group.ts";
-import { EXAMPLES, type K8s } from "../../test/e2e/lib/k8s.ts";
-import { waitUntil } from "../../test/e2e/lib/wait.ts";
+import type { ClientPod, Where } from "../../scripts/driver/client-pod.ts";
+import { Group } from "../../scripts/driver/group.ts";
+import { EXAMPLES, type K8s } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import type { ClientPath, MasterSeen, Stack } from "./stack.ts";
 
 const STEPS_MS = 8000;

@@ -4,8 +4,8 @@
  * all sentinels.
  */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
-import type { Window } from "../../test/e2e/lib/client-pod.ts";
-import { say, waitUntil } from "../../test/e2e/lib/wait.ts";
+import type { Window } from "../../scripts/driver/client-pod.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import type { Fault, Victim } from "./faults.ts";
 import type { ClientPath, MasterSeen, Solution, Stack } from "./stack.ts";
 

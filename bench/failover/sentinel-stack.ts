@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
-import type { Answer, ClientPod, Target } from "../../test/e2e/lib/client-pod.ts";
-import { isReady } from "../../test/e2e/lib/group.ts";
-import type { K8s } from "../../test/e2e/lib/k8s.ts";
+import type { Answer, ClientPod, Target } from "../../scripts/driver/client-pod.ts";
+import { isReady } from "../../scripts/driver/group.ts";
+import type { K8s } from "../../scripts/driver/k8s.ts";
 import type { ClientPath, MasterSeen, Stack } from "./stack.ts";
 
 const MANIFEST = join(import.meta.dirname, "sentinel-stack", "manifest.yaml");

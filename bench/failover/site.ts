@@ -2,11 +2,11 @@
  * The cluster of the benchmark. redis-ha is installed, and the last node is reserved for the clients. Each tested group
  * with its clients (a `Stack`) has its own namespace.
  */
-import { heal, nodeNames } from "../../test/cluster/cluster.ts";
-import { ClientPod } from "../../test/e2e/lib/client-pod.ts";
+import { heal, nodeNames } from "../../scripts/cluster/cluster.ts";
+import { ClientPod } from "../../scripts/driver/client-pod.ts";
+import { connectK8s, installFromSources, type K8s } from "../../scripts/driver/k8s.ts";
+import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
 import { diagnose } from "../../test/e2e/lib/diagnose.ts";
-import { connectK8s, installFromSources, type K8s } from "../../test/e2e/lib/k8s.ts";
-import { messageOf, say, waitUntil } from "../../test/e2e/lib/wait.ts";
 import { RedisHaStack, type Variant } from "./redis-ha-stack.ts";
 import { SentinelStack } from "./sentinel-stack.ts";
 

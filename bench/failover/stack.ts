@@ -1,7 +1,7 @@
 /** A Stack is the setup that a benchmark measures: a Redis group, its high availability solution and its clients. */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
-import type { ClientPod, Where } from "../../test/e2e/lib/client-pod.ts";
-import type { K8s } from "../../test/e2e/lib/k8s.ts";
+import type { ClientPod, Where } from "../../scripts/driver/client-pod.ts";
+import type { K8s } from "../../scripts/driver/k8s.ts";
 
 /**
  * The solutions that the benchmark compares:
@@ -26,7 +26,7 @@ export interface MasterSeen {
 export interface Stack {
   readonly k8s: K8s;
   readonly namespace: string;
-  /** the name of the Kubernetes test cluster (test/cluster) */
+  /** the name of the Kubernetes test cluster (scripts/cluster) */
   readonly cluster: string;
   readonly paths: readonly ClientPath[];
   /** label selector of the redis pods */

@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { DIST, ROOT } from "../../scripts/bundle.ts";
+import { containerPid, load } from "../../scripts/cluster/cluster.ts";
+import { baseImages, build } from "../../scripts/cluster/images/project.ts";
+import { type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { say } from "../../scripts/driver/wait.ts";
 import { release } from "../../scripts/release.ts";
-import { containerPid, load } from "../../test/cluster/cluster.ts";
-import { baseImages, build } from "../../test/cluster/images/project.ts";
-import { type K8s, SYSTEM } from "../../test/e2e/lib/k8s.ts";
-import { say } from "../../test/e2e/lib/wait.ts";
 import { buildCommit } from "../earlier.ts";
 
 /** Installs the images and manifests of a commit into a cluster without redis-ha. Returns the folder of its sources. */
@@ -35,7 +35,7 @@ export async function installCommit(k8s: K8s, cluster: string, commit: string): 
   return context;
 }
 
-/** The commit's own Dockerfile, unless it needs a base image for which test/cluster has no stand-in. */
+/** The commit's own Dockerfile, unless it needs a base image for which scripts/cluster has no stand-in. */
 function dockerfileFor(context: string): string {
   const own = join(context, "docker/Dockerfile");
   const isBuildable = baseImages(readFileSync(own, "utf8")).every((image) => image.includes("/node:"));

@@ -1,5 +1,5 @@
 /** The definition of a fault of the fault matrix (bench/README.md). */
-import type { ClientPod } from "../../test/e2e/lib/client-pod.ts";
+import type { ClientPod } from "../../scripts/driver/client-pod.ts";
 import type { RedisHaStack } from "../failover/redis-ha-stack.ts";
 
 /** The group and the client that a fault acts on. `pod`, `node` and `ip` describe the master before the fault. */

@@ -3,7 +3,7 @@
  * files open, so that they stay readable after the kubelet deletes them with their pod.
  */
 import { closeSync, fstatSync, openSync, readSync, writeFileSync } from "node:fs";
-import { podLogs } from "../../test/cluster/cluster.ts";
+import { podLogs } from "../../scripts/cluster/cluster.ts";
 
 const LOOK_EVERY_MS = 200;
 

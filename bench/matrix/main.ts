@@ -6,13 +6,13 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { chooseKubernetes } from "../../test/cluster/build/all.ts";
-import { down, up } from "../../test/cluster/cluster.ts";
-import { fullName } from "../../test/cluster/images/catalog.ts";
-import { ClientPod } from "../../test/e2e/lib/client-pod.ts";
+import { chooseKubernetes } from "../../scripts/cluster/build/all.ts";
+import { down, up } from "../../scripts/cluster/cluster.ts";
+import { fullName } from "../../scripts/cluster/images/catalog.ts";
+import { ClientPod } from "../../scripts/driver/client-pod.ts";
+import { messageOf, say } from "../../scripts/driver/wait.ts";
 import { commit, withCommit } from "../../test/e2e/lib/commit.ts";
 import { untilSettled } from "../../test/e2e/lib/settled.ts";
-import { messageOf, say } from "../../test/e2e/lib/wait.ts";
 import { EXPECTED, type RedisHaStack } from "../failover/redis-ha-stack.ts";
 import { Site } from "../failover/site.ts";
 import type { Faults, MatrixFault } from "./fault.ts";

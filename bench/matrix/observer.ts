@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { PATH } from "../../kube/paths.ts";
 import type { EndpointSlice } from "../../kube/types.ts";
 import { masterServiceName, REDIS_PORT } from "../../model/names.ts";
-import { containerPid } from "../../test/cluster/cluster.ts";
+import { containerPid } from "../../scripts/cluster/cluster.ts";
 import type { RedisHaStack } from "../failover/redis-ha-stack.ts";
 import { type Change, overlapMs, type Span, spansOf } from "./spans.ts";
 

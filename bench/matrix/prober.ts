@@ -5,7 +5,7 @@
  */
 import { argv, stdin, stdout } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Connection } from "../../test/client/resp.ts";
+import { Connection } from "../../scripts/writer/resp.ts";
 
 const ANSWER_MS = 250;
 

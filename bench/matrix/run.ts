@@ -2,9 +2,9 @@
 import { loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
-import type { ClientPod } from "../../test/e2e/lib/client-pod.ts";
-import { SYSTEM } from "../../test/e2e/lib/k8s.ts";
-import { waitUntil } from "../../test/e2e/lib/wait.ts";
+import type { ClientPod } from "../../scripts/driver/client-pod.ts";
+import { SYSTEM } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { EXPECTED, type RedisHaStack } from "../failover/redis-ha-stack.ts";
 import { stepsSince } from "../failover/run.ts";
 import { converged } from "./converged.ts";

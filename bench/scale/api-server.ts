@@ -1,18 +1,18 @@
 /** Runs a real API server, etcd and the EndpointSlice controller. There are no kubelets and no scheduler. */
 import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Api, connectApi } from "../../test/cluster/api.ts";
-import { chooseKubernetes, kubernetesPrograms } from "../../test/cluster/build/all.ts";
-import { makeCertificates } from "../../test/cluster/certs.ts";
-import { makeCgroup } from "../../test/cluster/cgroups.ts";
-import { down, waitFor } from "../../test/cluster/cluster.ts";
-import { apiServerLog, startApiServer } from "../../test/cluster/controlplane.ts";
-import { startInside } from "../../test/cluster/daemons.ts";
-import { hostServer, innerServer, writeKubeconfig } from "../../test/cluster/kubeconfig.ts";
-import { type Layout, layoutOf, POD_NETWORK } from "../../test/cluster/layout.ts";
-import { makeNetwork } from "../../test/cluster/network.ts";
-import { run } from "../../test/cluster/process.ts";
-import { createRecord } from "../../test/cluster/state.ts";
+import { type Api, connectApi } from "../../scripts/cluster/api.ts";
+import { chooseKubernetes, kubernetesPrograms } from "../../scripts/cluster/build/all.ts";
+import { makeCertificates } from "../../scripts/cluster/certs.ts";
+import { makeCgroup } from "../../scripts/cluster/cgroups.ts";
+import { down, waitFor } from "../../scripts/cluster/cluster.ts";
+import { apiServerLog, startApiServer } from "../../scripts/cluster/controlplane.ts";
+import { startInside } from "../../scripts/cluster/daemons.ts";
+import { hostServer, innerServer, writeKubeconfig } from "../../scripts/cluster/kubeconfig.ts";
+import { type Layout, layoutOf, POD_NETWORK } from "../../scripts/cluster/layout.ts";
+import { makeNetwork } from "../../scripts/cluster/network.ts";
+import { run } from "../../scripts/cluster/process.ts";
+import { createRecord } from "../../scripts/cluster/state.ts";
 
 /** The folder with all objects of the API server. */
 export const etcdFolder = ({ controlPlane }: Layout): string => join(controlPlane.dir, "etcd");
@@ -20,7 +20,7 @@ export const etcdFolder = ({ controlPlane }: Layout): string => join(controlPlan
 /**
  * Starts the API server, etcd and the EndpointSlice controller. Routes all pod IPs to the control plane's loopback
  * interface, so that simulated Redis servers and sentinels can listen on these IPs. To clean up, call `down` of
- * test/cluster/cluster.ts.
+ * scripts/cluster/cluster.ts.
  * @param stored a copy of `etcdFolder` to start with
  */
 export async function startApi(name: string, stored?: string): Promise<{ layout: Layout; api: Api }> {

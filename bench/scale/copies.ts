@@ -5,8 +5,8 @@
 import { PATH } from "../../kube/paths.ts";
 import type { KubeList, Pod, Service } from "../../kube/types.ts";
 import { masterName } from "../../model/names.ts";
-import type { Api } from "../../test/cluster/api.ts";
-import { say } from "../../test/cluster/progress.ts";
+import type { Api } from "../../scripts/cluster/api.ts";
+import { say } from "../../scripts/cluster/progress.ts";
 import type { GroupPlan } from "./model-group.ts";
 import { createObject, NAMESPACE, podIp, writeStatus } from "./objects.ts";
 

@@ -1,9 +1,9 @@
 /** Reads the CPU times of processes and containers from the kernel. All times are in ms. */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { processesIn } from "../../test/cluster/cgroups.ts";
-import type { Machine } from "../../test/cluster/layout.ts";
-import { commandOf } from "../../test/cluster/process.ts";
+import { processesIn } from "../../scripts/cluster/cgroups.ts";
+import type { Machine } from "../../scripts/cluster/layout.ts";
+import { commandOf } from "../../scripts/cluster/process.ts";
 
 /** The unit of the CPU times in /proc/PID/stat. */
 const TICK_MS = 10;

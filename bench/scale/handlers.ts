@@ -7,10 +7,10 @@ import { ADMIN_PORT } from "../../model/names.ts";
 import { PAGE_PATH } from "../../page/server/page-paths.ts";
 import { MESSAGE, type Overview } from "../../page/wire.ts";
 import { bundle } from "../../scripts/bundle.ts";
-import { waitFor } from "../../test/cluster/cluster.ts";
-import { insideMachine } from "../../test/cluster/daemons.ts";
-import { innerServer, writeKubeconfig } from "../../test/cluster/kubeconfig.ts";
-import type { Layout } from "../../test/cluster/layout.ts";
+import { waitFor } from "../../scripts/cluster/cluster.ts";
+import { insideMachine } from "../../scripts/cluster/daemons.ts";
+import { innerServer, writeKubeconfig } from "../../scripts/cluster/kubeconfig.ts";
+import type { Layout } from "../../scripts/cluster/layout.ts";
 import { manifestEnv } from "../webhook/servers.ts";
 import { processCpuMs } from "./cpu.ts";
 

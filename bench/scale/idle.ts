@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bundle } from "../../scripts/bundle.ts";
-import { auditLogFiles } from "../../test/cluster/controlplane.ts";
-import type { Layout } from "../../test/cluster/layout.ts";
-import { run } from "../../test/cluster/process.ts";
+import { auditLogFiles } from "../../scripts/cluster/controlplane.ts";
+import type { Layout } from "../../scripts/cluster/layout.ts";
+import { run } from "../../scripts/cluster/process.ts";
 import type { HandlersProcess } from "./handlers.ts";
 import { counted, type Results, spread, timed } from "./results.ts";
 

@@ -15,7 +15,7 @@ import {
   SYSTEM_NAMESPACE,
   secretName,
 } from "../../model/names.ts";
-import type { Api } from "../../test/cluster/api.ts";
+import type { Api } from "../../scripts/cluster/api.ts";
 import { injectPod } from "../../webhook/inject/pod.ts";
 import type { GroupPlan, ModelPod } from "./model-group.ts";
 

@@ -1,7 +1,7 @@
 /** CPU profiles of a Node process that runs with `--inspect`. Chrome's developer tools can show them. */
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
-import { waitFor } from "../../test/cluster/cluster.ts";
+import { waitFor } from "../../scripts/cluster/cluster.ts";
 
 /**
  * Starts a profile. The returned function ends the profile and writes the file.

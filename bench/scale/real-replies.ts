@@ -5,9 +5,9 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { waitFor } from "../../scripts/cluster/cluster.ts";
+import { Connection, type Reply } from "../../scripts/writer/resp.ts";
 import { Running } from "../../test/boot/running.ts";
-import { Connection, type Reply } from "../../test/client/resp.ts";
-import { waitFor } from "../../test/cluster/cluster.ts";
 import { serverBinary } from "../../test/servers/supported.ts";
 
 export interface RealReplies {

@@ -1,7 +1,7 @@
 /** Collects the results of a run. Prints and saves each result at once, so that a later failure does not lose it. */
 import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { say } from "../../test/cluster/progress.ts";
+import { say } from "../../scripts/cluster/progress.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
 import { circumstances, table } from "../markdown.ts";
 import { quantile } from "../quantile.ts";

@@ -5,7 +5,7 @@
 import { groupSummary } from "../../handlers/status/group-summary.ts";
 import { LABEL, masterName, masterServiceName } from "../../model/names.ts";
 import { ROUTINE } from "../../model/timing.ts";
-import type { Api } from "../../test/cluster/api.ts";
+import type { Api } from "../../scripts/cluster/api.ts";
 import { ApiServer } from "../../test/simulation/cluster/api.ts";
 import { EndpointController } from "../../test/simulation/cluster/controllers.ts";
 import { selectorOf } from "../../test/simulation/group.ts";

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { INJECTED, LABEL } from "../../model/names.ts";
-import { containerPid, delay, heal, partition, poweroff, poweron, signalDaemon } from "../../test/cluster/cluster.ts";
+import { containerPid, delay, heal, partition, poweroff, poweron, signalDaemon } from "../../scripts/cluster/cluster.ts";
 import { filter, unfilter } from "../../test/e2e/lib/firewall.ts";
 import { handlerPids } from "../matrix/faults/steps.ts";
 import type { Scene, SoakFault } from "./fault.ts";

@@ -6,10 +6,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
-import { ClientPod } from "../../test/e2e/lib/client-pod.ts";
-import { EXAMPLES } from "../../test/e2e/lib/k8s.ts";
+import { ClientPod } from "../../scripts/driver/client-pod.ts";
+import { EXAMPLES } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { makeNamespace } from "../../test/e2e/lib/namespace.ts";
-import { waitUntil } from "../../test/e2e/lib/wait.ts";
 import { RedisHaStack } from "../failover/redis-ha-stack.ts";
 import type { Site } from "../failover/site.ts";
 

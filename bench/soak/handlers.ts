@@ -5,8 +5,8 @@ import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { Pod } from "../../kube/types.ts";
 import { HANDLERS_LABELS, SYSTEM_NAMESPACE } from "../../model/names.ts";
-import { containerPid } from "../../test/cluster/cluster.ts";
-import type { K8s } from "../../test/e2e/lib/k8s.ts";
+import { containerPid } from "../../scripts/cluster/cluster.ts";
+import type { K8s } from "../../scripts/driver/k8s.ts";
 import type { Sample } from "./flat.ts";
 
 const CONTAINER = "redis-ha";

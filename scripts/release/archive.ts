@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { run } from "../../test/cluster/process.ts";
+import { run } from "../cluster/process.ts";
 
 /** A file in an archive. An entry without `content` is a folder. The default mode is 0644. */
 export interface Entry {

@@ -2,8 +2,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { VERSION } from "../../cli/version.ts";
-import { step } from "../../test/cluster/progress.ts";
 import { buildProgram, ROOT } from "../bundle.ts";
+import { step } from "../cluster/progress.ts";
 import { installText } from "../manifests.ts";
 import { release as writeProgramFiles } from "../release.ts";
 import { packChart } from "./chart.ts";

@@ -2,8 +2,8 @@
 import { copyFile, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { execPath } from "node:process";
-import { run } from "../../test/cluster/process.ts";
 import { PROGRAM } from "../bundle.ts";
+import { run } from "../cluster/process.ts";
 import { LICENSES } from "../release.ts";
 import { copyOf, EXECUTABLE, inTemporaryFolder, pack } from "./archive.ts";
 import { nodePackage, npmPackage } from "./inputs.ts";

@@ -1,7 +1,7 @@
 /** Publishes the files of a release on GitHub. The program gh reads the variables GH_TOKEN and GH_REPO. */
-import { installPackage } from "../../test/cluster/build/debian.ts";
-import { run } from "../../test/cluster/process.ts";
-import { step } from "../../test/cluster/progress.ts";
+import { installPackage } from "../cluster/build/debian.ts";
+import { run } from "../cluster/process.ts";
+import { step } from "../cluster/progress.ts";
 import { downloadsIn } from "./checksums.ts";
 import { FILE } from "./names.ts";
 import { readRelease } from "./read.ts";

@@ -4,9 +4,9 @@
  */
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { installPackage } from "../../test/cluster/build/debian.ts";
-import { run } from "../../test/cluster/process.ts";
 import { PROGRAM, ROOT } from "../bundle.ts";
+import { installPackage } from "../cluster/build/debian.ts";
+import { run } from "../cluster/process.ts";
 import { PROGRAM_FILES } from "../release.ts";
 import { copiesOf, copyOf, type Entry, EXECUTABLE, inTemporaryFolder, pack } from "./archive.ts";
 import { debianPackage, nodePackage } from "./inputs.ts";

@@ -3,9 +3,9 @@ import { hash } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import lock from "../../package-lock.json" with { type: "json" };
-import { cached } from "../../test/cluster/build/artifact.ts";
-import { debianMirror } from "../../test/cluster/build/debian.ts";
-import { run } from "../../test/cluster/process.ts";
+import { cached } from "../cluster/build/artifact.ts";
+import { debianMirror } from "../cluster/build/debian.ts";
+import { run } from "../cluster/process.ts";
 import pins from "./debian-packages.json" with { type: "json" };
 import { type Architecture, PLATFORM } from "./names.ts";
 

@@ -2,8 +2,8 @@
 import { resolve } from "node:path";
 import { env } from "node:process";
 import { Command } from "commander";
-import { say, step } from "../../test/cluster/progress.ts";
 import { ROOT } from "../bundle.ts";
+import { say, step } from "../cluster/progress.ts";
 import { PROGRAM_FILES, release as writeProgramFiles } from "../release.ts";
 import { type BuildOptions, buildRelease } from "./build.ts";
 import { checksumsOf } from "./checksums.ts";

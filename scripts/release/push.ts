@@ -2,9 +2,9 @@
 import { hash } from "node:crypto";
 import { join } from "node:path";
 import { env } from "node:process";
-import { installPackage } from "../../test/cluster/build/debian.ts";
-import { run } from "../../test/cluster/process.ts";
-import { step } from "../../test/cluster/progress.ts";
+import { installPackage } from "../cluster/build/debian.ts";
+import { run } from "../cluster/process.ts";
+import { step } from "../cluster/progress.ts";
 import { inTemporaryFolder } from "./archive.ts";
 import { layoutOf, NO_REGISTRY, PARTS, REPOSITORY, type Release } from "./names.ts";
 import { readRelease } from "./read.ts";

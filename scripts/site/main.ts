@@ -2,9 +2,9 @@
 import { cpSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
-import { run, runAttached } from "../../test/cluster/process.ts";
-import { step } from "../../test/cluster/progress.ts";
 import { ROOT } from "../bundle.ts";
+import { run, runAttached } from "../cluster/process.ts";
+import { step } from "../cluster/progress.ts";
 import { sidebarOf, sitePage, sitePath } from "./pages.ts";
 
 const SITE = join(ROOT, "site");

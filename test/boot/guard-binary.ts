@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { CACHE } from "../cluster/paths.ts";
+import { CACHE } from "../../scripts/cluster/paths.ts";
 
 const sources = join(import.meta.dirname, "../../docker");
 

@@ -1,7 +1,7 @@
 /** Redis 6.2 for the boot tests. Debian does not have it, so it comes from conda-forge. */
 import { join } from "node:path";
-import { condaObstacle, condaPrefix } from "../cluster/build/conda.ts";
-import { packagesOf, STAND_INS } from "../cluster/images/stand-ins.ts";
+import { condaObstacle, condaPrefix } from "../../scripts/cluster/build/conda.ts";
+import { packagesOf, STAND_INS } from "../../scripts/cluster/images/stand-ins.ts";
 import type { ServerBinary } from "../servers/install.ts";
 
 const REDIS_6 = STAND_INS["docker.io/library/redis:6.2"];

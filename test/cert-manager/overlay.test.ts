@@ -12,14 +12,14 @@ import { beforeAll, expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { MutatingWebhookConfiguration, Pod, Secret } from "../../kube/types.ts";
 import { LABEL } from "../../model/names.ts";
-import { buildCertManager, kubeconfigPath, nodeExec } from "../cluster/cluster.ts";
+import { buildCertManager, kubeconfigPath, nodeExec } from "../../scripts/cluster/cluster.ts";
+import { type K8s, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { plainPod, startAdmissions } from "../e2e/lib/admission-load.ts";
 import { withNamespace } from "../e2e/lib/admission-space.ts";
 import { webhookPods } from "../e2e/lib/installation.ts";
-import { type K8s, PROJECT, SYSTEM } from "../e2e/lib/k8s.ts";
 import { askedBy } from "../e2e/lib/rights.ts";
 import { test } from "../e2e/lib/scenario.ts";
-import { say, waitUntil } from "../e2e/lib/wait.ts";
 
 const OVERLAY = join(PROJECT, "manifests", "overlays", "cert-manager");
 const CERTIFICATE = `/apis/cert-manager.io/v1/namespaces/${SYSTEM}/certificates/redis-ha-webhook`;

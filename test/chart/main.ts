@@ -9,10 +9,10 @@ import { parseAllDocuments } from "yaml";
 import { manifests } from "../../cli/install/manifests.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { CHART } from "../../scripts/chart.ts";
+import { buildHelm } from "../../scripts/cluster/build/helm.ts";
+import { run } from "../../scripts/cluster/process.ts";
 import { comparable } from "../../scripts/comparable.ts";
 import { defaultImages, installObjects } from "../../scripts/manifests.ts";
-import { buildHelm } from "../cluster/build/helm.ts";
-import { run } from "../cluster/process.ts";
 import { onCluster } from "./on-cluster.ts";
 
 const { values } = parseArgs({ args: argv.slice(2), options: { cluster: { type: "string" } } });

@@ -1,17 +1,17 @@
 /**
- * Installs, upgrades and removes the chart on a real Kubernetes cluster (test/cluster). Throws at the first failed
+ * Installs, upgrades and removes the chart on a real Kubernetes cluster (scripts/cluster). Throws at the first failed
  * expectation.
  */
 import { join } from "node:path";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment } from "../../kube/types.ts";
-import { buildHelm } from "../cluster/build/helm.ts";
-import { buildProjectImages, down, kubeconfigPath, load, up } from "../cluster/cluster.ts";
-import { run } from "../cluster/process.ts";
-import { ClientPod } from "../e2e/lib/client-pod.ts";
-import { Group } from "../e2e/lib/group.ts";
-import { connectK8s, EXAMPLES, SYSTEM } from "../e2e/lib/k8s.ts";
-import { waitUntil } from "../e2e/lib/wait.ts";
+import { buildHelm } from "../../scripts/cluster/build/helm.ts";
+import { buildProjectImages, down, kubeconfigPath, load, up } from "../../scripts/cluster/cluster.ts";
+import { run } from "../../scripts/cluster/process.ts";
+import { ClientPod } from "../../scripts/driver/client-pod.ts";
+import { Group } from "../../scripts/driver/group.ts";
+import { connectK8s, EXAMPLES, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 
 const SPACE = "chart-test";
 const EXPECTED = { replicas: 2, sentinels: 3 };

@@ -10,11 +10,11 @@ import { FAULTS } from "../../bench/failover/faults.ts";
 import type { RedisHaStack } from "../../bench/failover/redis-ha-stack.ts";
 import { untilWhole } from "../../bench/failover/run.ts";
 import { Site } from "../../bench/failover/site.ts";
-import { chooseKubernetes } from "../cluster/build/all.ts";
-import { down, heal, nodeCommand, partition, up } from "../cluster/cluster.ts";
-import { fullName } from "../cluster/images/catalog.ts";
-import { DNS_SERVICE_ADDRESS } from "../cluster/layout.ts";
-import { waitUntil } from "../e2e/lib/wait.ts";
+import { chooseKubernetes } from "../../scripts/cluster/build/all.ts";
+import { down, heal, nodeCommand, partition, up } from "../../scripts/cluster/cluster.ts";
+import { fullName } from "../../scripts/cluster/images/catalog.ts";
+import { DNS_SERVICE_ADDRESS } from "../../scripts/cluster/layout.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { type Environment, writersIn } from "./environment.ts";
 
 const NODES = 4;

@@ -1,5 +1,5 @@
 /** The environment in which the clients run: a real cluster, or two servers on this machine behind a relay. */
-import type { Target } from "../client/resp.ts";
+import type { Target } from "../../scripts/writer/resp.ts";
 
 export interface Environment {
   readonly kind: "cluster" | "local";

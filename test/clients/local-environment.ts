@@ -8,8 +8,8 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Connection } from "../client/resp.ts";
-import { messageOf, waitUntil } from "../e2e/lib/wait.ts";
+import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
+import { Connection } from "../../scripts/writer/resp.ts";
 import { serverBinaries } from "../servers/install.ts";
 import { type Environment, writersIn } from "./environment.ts";
 

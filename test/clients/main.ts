@@ -3,7 +3,7 @@
  * builds the programs. `--docs` only writes docs/clients from the results in --json.
  */
 import { parseArgs } from "node:util";
-import { messageOf, say } from "../e2e/lib/wait.ts";
+import { messageOf, say } from "../../scripts/driver/wait.ts";
 import { writeDocs } from "./docs.ts";
 import type { Environment } from "./environment.ts";
 import { build, CONFIGS, type Config, PROGRAMS, programOf } from "./programs.ts";

@@ -1,7 +1,7 @@
 /** A running client program and its output. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import type { Target } from "../client/resp.ts";
+import type { Target } from "../../scripts/writer/resp.ts";
 import { isAck, type Line, parseLine } from "./contract.ts";
 import type { Config } from "./programs.ts";
 

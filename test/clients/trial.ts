@@ -1,6 +1,6 @@
 /** Measures several clients during one fault. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf, say } from "../e2e/lib/wait.ts";
+import { messageOf, say } from "../../scripts/driver/wait.ts";
 import type { Environment } from "./environment.ts";
 import { type Measured, measure } from "./measure.ts";
 import { CONFIGS, type Config, programOf } from "./programs.ts";

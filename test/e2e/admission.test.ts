@@ -1,10 +1,10 @@
 import { describe, expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
+import type { K8s } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { scaleRedisHa } from "./lib/installation.ts";
-import type { K8s } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 interface PodOptions {
   readonly name: string;

@@ -10,17 +10,17 @@ import type { Pod } from "../../kube/types.ts";
 import { ANNOTATION, LABEL, REDIS_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { POD_NAME_LABEL } from "../../model/stateful-set.ts";
+import { kubectlCommand } from "../../scripts/cluster/operate.ts";
+import { run } from "../../scripts/cluster/process.ts";
+import type { Target } from "../../scripts/driver/client-pod.ts";
+import { isReady } from "../../scripts/driver/group.ts";
+import type { K8s } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import type { JsonObject } from "../../webhook/json.ts";
 import { CELLS, type Cell, CLAIM_SPEC, plainWorkload, replicates, titleOf } from "../adoption-table.ts";
-import { kubectlCommand } from "../cluster/operate.ts";
-import { run } from "../cluster/process.ts";
-import type { Target } from "./lib/client-pod.ts";
 import { script } from "./lib/data.ts";
 import { waitForEvent } from "./lib/events.ts";
-import { isReady } from "./lib/group.ts";
-import type { K8s } from "./lib/k8s.ts";
 import { type Space, test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const ALL = env.REDIS_HA_ADOPTION === "all";
 const ALWAYS = [
@@ -94,7 +94,7 @@ class Plain {
   /** Runs printed commands in a shell, as a user who copies them does. */
   async runPrinted(commands: string): Promise<void> {
     expect(commands).toMatch(/^\s*kubectl /);
-    if (!("cluster" in this.#k8s.where)) throw new Error("this test needs a cluster of test/cluster");
+    if (!("cluster" in this.#k8s.where)) throw new Error("this test needs a cluster of scripts/cluster");
     const kubectl = await kubectlCommand([], { name: this.#k8s.where.cluster });
     const PATH = `${dirname(kubectl.command)}:${env.PATH}`;
     await run("sh", ["-ec", commands], { env: { ...kubectl.env, PATH, PASSWORD }, timeoutMs: STEP_MS });

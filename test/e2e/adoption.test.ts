@@ -7,13 +7,13 @@ import { PATH } from "../../kube/paths.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { LABEL, PREFIX, REDIS_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { gapText, servedGapMs, type Target } from "./lib/client-pod.ts";
+import { gapText, servedGapMs, type Target } from "../../scripts/driver/client-pod.ts";
+import { Group, isReady, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { signal } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { script } from "./lib/data.ts";
 import { waitForEvent } from "./lib/events.ts";
-import { Group, isReady, WHOLE_MS } from "./lib/group.ts";
-import { signal } from "./lib/k8s.ts";
 import { type Space, test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const KEYS = 20_000;
 const SEED = `for i = 1, ${KEYS} do redis.call('set', 'seed:' .. i, i) end`;

@@ -8,13 +8,13 @@ import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import { MARK, masterServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { SYSTEM, signal } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { countOf, seed } from "./lib/data.ts";
 import { eventsSoFar, waitForEvent } from "./lib/events.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { leader, untilWell } from "./lib/handlers.ts";
-import { SYSTEM, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const TEST_MS = 240_000;

@@ -9,12 +9,12 @@ import type { CoreEvent } from "../../kube/types.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import { REASON, type Reason, WARNING } from "../../model/reasons.ts";
 import { SENTINELS } from "../../model/timing.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { eventsSoFar, waitForEvent } from "./lib/events.ts";
-import { WHOLE_MS } from "./lib/group.ts";
 import { test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const STALL_MS = 200_000;
 const IMAGE = "docker.io/library/redis:7";

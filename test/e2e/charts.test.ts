@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { env } from "node:process";
 import { afterAll, beforeAll, describe } from "vitest";
 import { PATH } from "../../kube/paths.ts";
-import { PROJECT } from "./lib/k8s.ts";
+import { PROJECT } from "../../scripts/driver/k8s.ts";
 import { test } from "./lib/scenario.ts";
 import { CHART_MS, chartOf, tryChart } from "./lib/try-chart.ts";
 

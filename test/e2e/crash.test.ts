@@ -8,15 +8,15 @@ import { env } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect } from "vitest";
 import { REASON } from "../../model/reasons.ts";
+import { type Group, isReady, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES, type K8s, SYSTEM, signal } from "../../scripts/driver/k8s.ts";
+import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
 import { sayRow } from "./lib/crash-row.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import { type Group, isReady, WHOLE_MS } from "./lib/group.ts";
 import { allHandlerPods, leader, leadingProcess, podOf } from "./lib/handlers.ts";
-import { EXAMPLES, type K8s, SYSTEM, signal } from "./lib/k8s.ts";
 import { newestTimeline } from "./lib/newest-timeline.ts";
 import { test } from "./lib/scenario.ts";
 import { type Breakpoint, type Moment, stopAt } from "./lib/stop-at.ts";
-import { messageOf, say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const ALL = env.REDIS_HA_CRASH === "all";

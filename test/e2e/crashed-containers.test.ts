@@ -2,11 +2,11 @@
  * All Redis containers crash and keep their emptyDir. The server with the oldest data restarts long before the others.
  */
 import { expect } from "vitest";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { signal } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { countOf, seed } from "./lib/data.ts";
-import { WHOLE_MS } from "./lib/group.ts";
-import { signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const THREE = { replicas: 2, sentinels: 3 };
 const KEYS = 1000;

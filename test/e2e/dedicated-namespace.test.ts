@@ -5,11 +5,11 @@
  */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
+import type { K8s } from "../../scripts/driver/k8s.ts";
+import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
 import { dedicate } from "./lib/dedicated.ts";
-import type { K8s } from "./lib/k8s.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";
-import { messageOf, waitUntil } from "./lib/wait.ts";
 import { createProbes } from "./lib/webhook-reach.ts";
 
 const ADMITTED = "admitted";

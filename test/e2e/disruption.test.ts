@@ -9,15 +9,15 @@ import { PATH } from "../../kube/paths.ts";
 import type { Node, Pod, PodDisruptionBudget } from "../../kube/types.ts";
 import { ANNOTATION, budgetName, LABEL, REDIS_PORT, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { type K8s, signal } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
-import { type K8s, signal } from "./lib/k8s.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { type Space, test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /**

@@ -10,15 +10,15 @@ import { EXIT } from "../../cli/exit.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { MutatingWebhookConfiguration, PatchOperation, Pod, Service } from "../../kube/types.ts";
 import { ANNOTATION, LABEL, MARK, POD_SECURITY, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES, type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { type CommandLine, commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
-import { WHOLE_MS } from "./lib/group.ts";
 import { scaleRedisHa } from "./lib/installation.ts";
-import { EXAMPLES, type K8s, SYSTEM } from "./lib/k8s.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
 import { type Space, test } from "./lib/scenario.ts";
 import { withoutSelectorWebhook } from "./lib/selector-webhook.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const DNS_SLICE = "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices/kube-dns";

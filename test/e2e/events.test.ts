@@ -7,13 +7,13 @@ import { PATH } from "../../kube/paths.ts";
 import type { NetworkPolicy, Secret } from "../../kube/types.ts";
 import { ANNOTATION, networkPolicyName, SECRET_KEY, secretName } from "../../model/names.ts";
 import { REASON, type Reason } from "../../model/reasons.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { signal } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { eventsSoFar, waitForEvent } from "./lib/events.ts";
 import { underFault } from "./lib/fault.ts";
-import { WHOLE_MS } from "./lib/group.ts";
-import { signal } from "./lib/k8s.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /** The handlers must restore the Secret within this time, in ms. They check the Secret every 30 s. */

@@ -2,13 +2,13 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
 import type { Timeline } from "../../model/timeline.ts";
+import type { Group } from "../../scripts/driver/group.ts";
+import { timelines } from "../../scripts/driver/handlers-view.ts";
+import { type K8s, signal } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import type { Group } from "./lib/group.ts";
-import { timelines } from "./lib/handlers-view.ts";
 import { metricOfEachReplica } from "./lib/installation.ts";
-import { type K8s, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /** The longest allowed gaps in writes, in ms. They allow for a busy machine; bench/failover measures exact gaps. */

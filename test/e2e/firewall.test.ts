@@ -2,16 +2,16 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { ANNOTATION, REDIS_PORT, REQUEST } from "../../model/names.ts";
-import { noticedIn, servedGapMs } from "./lib/client-pod.ts";
+import { noticedIn, servedGapMs } from "../../scripts/driver/client-pod.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { groupStatuses } from "../../scripts/driver/handlers-view.ts";
+import { type K8s, SYSTEM, signal } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { underFault } from "./lib/fault.ts";
 import { filter, unfilter } from "./lib/firewall.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
-import { groupStatuses } from "./lib/handlers-view.ts";
-import { type K8s, SYSTEM, signal } from "./lib/k8s.ts";
 import { newestTimeline } from "./lib/newest-timeline.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /** How long the firewall refuses the handlers, in ms. Longer than Sentinel's down-after (5 s). */

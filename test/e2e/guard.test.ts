@@ -4,15 +4,15 @@
  */
 import { expect } from "vitest";
 import { ANNOTATION, GUARD_PORT, masterName, SENTINEL_PORT } from "../../model/names.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { signal } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { underFault, verdict } from "./lib/fault.ts";
 import { filter, unfilter } from "./lib/firewall.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { guardLines, LONG_SCRIPT, untilArmed, untilPaused, untilReplaced, withoutPackets } from "./lib/guard.ts";
-import { signal } from "./lib/k8s.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { type Space, test } from "./lib/scenario.ts";
 import { untilSettled } from "./lib/settled.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const THREE = { replicas: 2, sentinels: 3 };
 const TEST_MS = 240_000;

@@ -1,12 +1,12 @@
 /** Runs the commands of the guides for quickstart, upgrade and removal. `npm run guides` runs all guides. */
 import { expect } from "vitest";
+import { say } from "../../scripts/driver/wait.ts";
 import { IN_EVERY_TEST } from "../guides/guides.ts";
 import { runGuide } from "../guides/run.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { makeNamespace, removeNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";
-import { say } from "./lib/wait.ts";
 
 test.for(IN_EVERY_TEST)("%s", { timeout: 300_000 }, async (file, { k8s }) => {
   const cluster = ownCluster();

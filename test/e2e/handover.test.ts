@@ -11,14 +11,14 @@ import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { ANNOTATION, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { gapText, servedGapMs } from "./lib/client-pod.ts";
+import { gapText, servedGapMs } from "../../scripts/driver/client-pod.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES, type K8s, signal } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { withoutHandlers } from "./lib/handlers.ts";
-import { EXAMPLES, type K8s, signal } from "./lib/k8s.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const ALL = env.REDIS_HA_HANDOVER === "all";
 /** The first test requests ROUNDS hand-overs, and causes ROUNDS - 1 more by deleting the master's pod. */

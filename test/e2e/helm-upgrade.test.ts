@@ -6,11 +6,11 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment } from "../../kube/types.ts";
 import { LABEL, MANAGED_BY } from "../../model/names.ts";
-import { WHOLE_MS } from "./lib/group.ts";
-import { PROJECT } from "./lib/k8s.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { PROJECT } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { test } from "./lib/scenario.ts";
 import { chartOf, helmIn } from "./lib/try-chart.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const NAME = "shop-redis";
 const EXPECTED = { replicas: 2, sentinels: 3 };

@@ -2,8 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { statSync } from "node:fs";
 import { expect, test } from "vitest";
-import { buildProjectImages } from "../cluster/cluster.ts";
-import { say } from "./lib/wait.ts";
+import { buildProjectImages } from "../../scripts/cluster/cluster.ts";
+import { say } from "../../scripts/driver/wait.ts";
 
 /** The largest allowed size of each image, in MiB. Node.js takes up most of the image `redis-ha`. */
 const LIMIT_MIB: Readonly<Record<string, number>> = { "redis-ha": 160, "redis-ha-boot": 1 };

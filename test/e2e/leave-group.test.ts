@@ -6,11 +6,11 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { LABEL, REDIS_PORT } from "../../model/names.ts";
-import type { Target } from "./lib/client-pod.ts";
-import { Group, isReady, WHOLE_MS } from "./lib/group.ts";
+import type { Target } from "../../scripts/driver/client-pod.ts";
+import { Group, isReady, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
 import { scaleRedisHa } from "./lib/installation.ts";
 import { test } from "./lib/scenario.ts";
-import { messageOf, waitUntil } from "./lib/wait.ts";
 
 const PLAIN = `
 apiVersion: apps/v1

@@ -12,17 +12,17 @@ import { PATH } from "../../kube/paths.ts";
 import type { KubeObject, MutatingWebhookConfiguration, Node } from "../../kube/types.ts";
 import { ANNOTATION, DEPLOYMENT, LABEL, POD_SECURITY } from "../../model/names.ts";
 import { CHART } from "../../scripts/chart.ts";
-import { buildHelm } from "../cluster/build/helm.ts";
-import { kubeconfigPath } from "../cluster/cluster.ts";
-import { type RunResult, run } from "../cluster/process.ts";
+import { buildHelm } from "../../scripts/cluster/build/helm.ts";
+import { kubeconfigPath } from "../../scripts/cluster/cluster.ts";
+import { type RunResult, run } from "../../scripts/cluster/process.ts";
+import { type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { withNamespace } from "./lib/admission-space.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { filter, unfilter } from "./lib/firewall.ts";
 import { webhookPods } from "./lib/installation.ts";
-import { type K8s, SYSTEM } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 import { podWith, tryCreate } from "./lib/webhook-reach.ts";
 
 async function install(...flags: string[]): Promise<void> {

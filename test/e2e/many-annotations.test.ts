@@ -6,10 +6,10 @@
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { ANNOTATION } from "../../model/names.ts";
+import { messageOf } from "../../scripts/driver/wait.ts";
 import { plainPod } from "./lib/admission-load.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";
-import { messageOf } from "./lib/wait.ts";
 
 test("with over 1000 annotations, only the annotation `cluster` sends a pod to the webhook", async ({ k8s }) => {
   await inOtherNamespace(k8s, async (namespace) => {

@@ -5,13 +5,13 @@ import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { eventsSoFar } from "./lib/events.ts";
 import { underFault, verdict } from "./lib/fault.ts";
-import { WHOLE_MS } from "./lib/group.ts";
 import { metricSum } from "./lib/installation.ts";
 import { test } from "./lib/scenario.ts";
 import { withoutSelectorWebhook } from "./lib/selector-webhook.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 

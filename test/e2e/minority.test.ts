@@ -1,11 +1,11 @@
 /** In a group of five pods, the node with the master and one replica is cut off (docs/design/partitions.md, simulator seed 750268). */
 import { expect } from "vitest";
 import { ANNOTATION, REDIS_PORT } from "../../model/names.ts";
-import { heal, nodeExec, nodeNames, partition } from "../cluster/cluster.ts";
+import { heal, nodeExec, nodeNames, partition } from "../../scripts/cluster/cluster.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { ownCluster } from "./lib/clusters.ts";
-import { WHOLE_MS } from "./lib/group.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const FIVE = { replicas: 4, sentinels: 5 };
 

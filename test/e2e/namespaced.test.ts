@@ -6,14 +6,14 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Secret } from "../../kube/types.ts";
 import { DEPLOYMENT, LABEL } from "../../model/names.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES, type K8s, PROJECT, signal } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { plainPod } from "./lib/admission-load.ts";
 import { withNamespace } from "./lib/admission-space.ts";
-import { WHOLE_MS } from "./lib/group.ts";
 import { scaleRedisHa } from "./lib/installation.ts";
-import { EXAMPLES, type K8s, PROJECT, signal } from "./lib/k8s.ts";
 import { askedBy, grantedBy, unusedOf } from "./lib/rights.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const ANNOTATED = { "redis-ha.io/cluster": "cache" };

@@ -7,16 +7,16 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { ANNOTATION, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { heal, partition, signalDaemon } from "../cluster/cluster.ts";
-import { ClientPod } from "./lib/client-pod.ts";
+import { heal, partition, signalDaemon } from "../../scripts/cluster/cluster.ts";
+import { ClientPod } from "../../scripts/driver/client-pod.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { type K8s, signal } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { verdict } from "./lib/fault.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
-import { type K8s, signal } from "./lib/k8s.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { type Space, test } from "./lib/scenario.ts";
 import { untilSettled } from "./lib/settled.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /** Old connections must be closed within this time after new connections reach the new master, in ms. */

@@ -6,13 +6,13 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { createPodProxy } from "../../cli/dashboard-proxy.ts";
 import { startDashboard } from "../../cli/dashboard-server.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES, SYSTEM, signal } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { accessibilityProblems } from "../page/axe.ts";
 import { openBrowser } from "../page/browser.ts";
 import { arrowAtRest, openPage, PHONE } from "../page/open.ts";
-import { WHOLE_MS } from "./lib/group.ts";
-import { EXAMPLES, SYSTEM, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const SEEN_MS = 30_000;

@@ -2,11 +2,11 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { MARK, REDIS_PORT, secretName } from "../../model/names.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES, signal } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import { WHOLE_MS } from "./lib/group.ts";
-import { EXAMPLES, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const NEW = "another-one-123";

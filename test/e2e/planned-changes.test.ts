@@ -6,12 +6,12 @@ import { env } from "node:process";
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { REQUEST } from "../../model/names.ts";
-import type { HoldersOptions } from "../client/holders.ts";
-import { gapText } from "./lib/client-pod.ts";
+import { gapText } from "../../scripts/driver/client-pod.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
+import type { HoldersOptions } from "../../scripts/writer/holders.ts";
 import { verdict } from "./lib/fault.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const ALL = env.REDIS_HA_HANDOVER === "all";
 const EXPECTED = { replicas: 2, sentinels: 3 };

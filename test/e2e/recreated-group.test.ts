@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect } from "vitest";
-import { EXAMPLES } from "./lib/k8s.ts";
+import { EXAMPLES } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 test("a group that was removed completely can be created again under the same name", async ({ k8s, space }) => {
   const group = space.group();

@@ -4,15 +4,15 @@
  */
 import { expect } from "vitest";
 import { ANNOTATION } from "../../model/names.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { signal } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { countOf, seed } from "./lib/data.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { withoutHandlers } from "./lib/handlers.ts";
-import { signal } from "./lib/k8s.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { type Space, test } from "./lib/scenario.ts";
 import { untilSettled } from "./lib/settled.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = 50_000;

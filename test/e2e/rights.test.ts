@@ -5,10 +5,10 @@
  */
 import { expect, test } from "vitest";
 import { DEPLOYMENT } from "../../model/names.ts";
+import { SYSTEM } from "../../scripts/driver/k8s.ts";
+import { say } from "../../scripts/driver/wait.ts";
 import { allClusters } from "./lib/clusters.ts";
-import { SYSTEM } from "./lib/k8s.ts";
 import { askedBy, grantedBy, unusedOf } from "./lib/rights.ts";
-import { say } from "./lib/wait.ts";
 
 test.for([
   // The test ignores denied requests for the rights in `unbound`: a namespace can lack their RoleBinding for a while.

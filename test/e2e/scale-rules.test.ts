@@ -3,10 +3,10 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment } from "../../kube/types.ts";
 import { ANNOTATION } from "../../model/names.ts";
+import type { K8s } from "../../scripts/driver/k8s.ts";
+import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
 import { withNamespace } from "./lib/admission-space.ts";
-import type { K8s } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { messageOf, waitUntil } from "./lib/wait.ts";
 
 const GROUP = { [ANNOTATION.cluster]: "cache" };
 

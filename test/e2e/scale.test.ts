@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { expect } from "vitest";
-import { gapText, servedGapMs } from "./lib/client-pod.ts";
+import { gapText, servedGapMs } from "../../scripts/driver/client-pod.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { verdict } from "./lib/fault.ts";
-import { WHOLE_MS } from "./lib/group.ts";
-import { EXAMPLES } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 /** The longest allowed gap in writes, in ms. Scaling down may remove the master's pod, which needs a hand-over. */
 const GAP_MS = 3000;

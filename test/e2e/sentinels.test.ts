@@ -5,12 +5,12 @@
 import { join } from "node:path";
 import { expect } from "vitest";
 import { LABEL, masterName, SENTINEL_PORT } from "../../model/names.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES, signal } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { withoutHandlers } from "./lib/handlers.ts";
-import { EXAMPLES, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /** After this time, in ms, CKQUORUM must be ok on all sentinels, and no sentinel may list a dead peer. */

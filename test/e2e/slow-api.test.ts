@@ -5,12 +5,12 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
+import { EXAMPLES, signal } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import { EXAMPLES, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
 import { untilSettled } from "./lib/settled.ts";
 import { deadWebhook, refusedOf } from "./lib/slow-api.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /** The minimum time for which the API server refuses requests after the master's death, in ms. */

@@ -1,5 +1,5 @@
 /**
- * Groups on the stand-ins for today's official images (test/cluster/images/stand-ins.ts). `npm run test:images`
+ * Groups on the stand-ins for today's official images (scripts/cluster/images/stand-ins.ts). `npm run test:images`
  * (REDIS_HA_IMAGES=all) also takes each image through its faults, and counts the zombies on BusyBox.
  */
 import { env } from "node:process";
@@ -7,19 +7,19 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { V1Container, V1PodSpec } from "@kubernetes/client-node";
 import { beforeAll, describe, expect } from "vitest";
 import { ANNOTATION, REQUEST } from "../../model/names.ts";
-import { condaObstacle } from "../cluster/build/conda.ts";
-import { load } from "../cluster/cluster.ts";
-import { packagesOf, STAND_INS } from "../cluster/images/stand-ins.ts";
+import { condaObstacle } from "../../scripts/cluster/build/conda.ts";
+import { load } from "../../scripts/cluster/cluster.ts";
+import { packagesOf, STAND_INS } from "../../scripts/cluster/images/stand-ins.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { signal } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { filter, unfilter } from "./lib/firewall.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
 import { untilArmed } from "./lib/guard.ts";
-import { signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
 import { untilSettled } from "./lib/settled.ts";
 import { makeDayAuthority, makeTlsSecret, TLS_SECRET } from "./lib/tls.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const ALL = env.REDIS_HA_IMAGES === "all";
 const THREE = { replicas: 2, sentinels: 3 };

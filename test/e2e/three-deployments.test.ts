@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { describe, expect } from "vitest";
 import { LABEL } from "../../model/names.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
-import { EXAMPLES } from "./lib/k8s.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const FOLDER = join(EXAMPLES, "three-deployments");
 const EXPECTED = { replicas: 2, sentinels: 3 };

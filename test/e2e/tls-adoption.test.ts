@@ -3,9 +3,9 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { ANNOTATION, REDIS_PORT } from "../../model/names.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { test } from "./lib/scenario.ts";
 import { makeDayAuthority, makeTlsSecret, TLS_SECRET, TLS_SERVICE } from "./lib/tls.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const PLAIN = `
 apiVersion: apps/v1

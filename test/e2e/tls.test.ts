@@ -8,14 +8,14 @@ import { expect } from "vitest";
 import type { PemPair } from "../../certs/authority.ts";
 import { REDIS_PORT, REQUEST, SENTINEL_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { noticedIn } from "./lib/client-pod.ts";
+import { noticedIn } from "../../scripts/driver/client-pod.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES, type K8s, signal } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
-import { EXAMPLES, type K8s, signal } from "./lib/k8s.ts";
 import { type Space, test } from "./lib/scenario.ts";
 import { makeDayAuthority, makeTlsSecret, renewTlsSecret, TLS_SERVICE } from "./lib/tls.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const ALL = env.REDIS_HA_TLS === "all";
 const EXPECTED = { replicas: 2, sentinels: 3 };

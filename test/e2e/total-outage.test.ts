@@ -7,15 +7,15 @@ import { describe, expect } from "vitest";
 import { EXIT } from "../../cli/exit.ts";
 import { MARK, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
+import { type Group, isReady, WHOLE_MS } from "../../scripts/driver/group.ts";
+import type { K8s } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { countOf, seed } from "./lib/data.ts";
 import { waitForEvent } from "./lib/events.ts";
-import { type Group, isReady, WHOLE_MS } from "./lib/group.ts";
-import type { K8s } from "./lib/k8s.ts";
 import { EXPECTED, goneFrom, groupWithStaleReplica, KEYS, manifest, masters, type Outage, outage } from "./lib/outage.ts";
 import { test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 const TEST_MS = 240_000;
 

@@ -3,12 +3,12 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { ANNOTATION, masterServiceName, USERS_FILE } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
+import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES, signal } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import { type Group, WHOLE_MS } from "./lib/group.ts";
-import { EXAMPLES, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const ROLLED_OUT_MS = 180_000;

@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { describe, expect } from "vitest";
 import { ANNOTATION, SENTINEL_PORT, sentinelServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { PAUSE_IMAGE } from "../cluster/versions.ts";
+import { PAUSE_IMAGE } from "../../scripts/cluster/versions.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { EXAMPLES, signal } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
-import { WHOLE_MS } from "./lib/group.ts";
-import { EXAMPLES, signal } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 const CLUSTER = `${ANNOTATION.cluster}: cache`;
 const EXPECTED = { replicas: 2, sentinels: 3 };

@@ -7,14 +7,14 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment, Pod } from "../../kube/types.ts";
 import { LABEL } from "../../model/names.ts";
-import { WEBHOOK_CALLER } from "../cluster/certs.ts";
-import { certificateFiles, nodeExec } from "../cluster/cluster.ts";
+import { WEBHOOK_CALLER } from "../../scripts/cluster/certs.ts";
+import { certificateFiles, nodeExec } from "../../scripts/cluster/cluster.ts";
+import { install, type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { plainPod } from "./lib/admission-load.ts";
 import { withNamespace } from "./lib/admission-space.ts";
 import { webhookPods } from "./lib/installation.ts";
-import { install, type K8s, SYSTEM } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { waitUntil } from "./lib/wait.ts";
 
 /** The Kubernetes CA signs the certificates of all components, so the webhook must also check the caller's name. */
 const FLAGS = ["serve", "--no-handlers", "--client-ca=/client-ca/ca.crt", `--client-names=${WEBHOOK_CALLER}`];

@@ -6,13 +6,13 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { CoreEvent, Deployment, KubeList, Node, Pod } from "../../kube/types.ts";
 import { LABEL } from "../../model/names.ts";
-import { nodeNames, poweroff, poweron } from "../cluster/cluster.ts";
+import { nodeNames, poweroff, poweron } from "../../scripts/cluster/cluster.ts";
+import type { K8s } from "../../scripts/driver/k8s.ts";
+import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
 import { plainPod } from "./lib/admission-load.ts";
 import { withNamespace } from "./lib/admission-space.ts";
 import { metricOfEachReplica, scaleRedisHa } from "./lib/installation.ts";
-import type { K8s } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { messageOf, waitUntil } from "./lib/wait.ts";
 
 const ANNOTATED = { "redis-ha.io/cluster": "cache" };
 

@@ -5,9 +5,9 @@
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
-import { WHOLE_MS } from "./lib/group.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
 import { test } from "./lib/scenario.ts";
-import { messageOf, waitUntil } from "./lib/wait.ts";
 
 const EXPECTED = { replicas: 1, sentinels: 2 };
 /** A user ID as OpenShift assigns it to a namespace; no image has a name for it. */

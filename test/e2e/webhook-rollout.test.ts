@@ -8,12 +8,12 @@ import { PATH } from "../../kube/paths.ts";
 import type { CoreEvent, Deployment, Lease } from "../../kube/types.ts";
 import { DEPLOYMENT, HANDLERS_ACCOUNT, LEASE } from "../../model/names.ts";
 import { LEADERSHIP } from "../../model/timing.ts";
+import { install, type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { startAdmissions } from "./lib/admission-load.ts";
 import { withNamespace } from "./lib/admission-space.ts";
 import { webhookPods } from "./lib/installation.ts";
-import { install, type K8s, SYSTEM } from "./lib/k8s.ts";
 import { test } from "./lib/scenario.ts";
-import { say, waitUntil } from "./lib/wait.ts";
 
 /**
  * How many times the test corrupts the Secret with the webhook's certificates. With two webhook replicas, one replica

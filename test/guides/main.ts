@@ -1,14 +1,14 @@
 /**
  * `npm run guides` runs the command blocks of all guides on a new cluster, and then removes the cluster.
- * `-- --cluster NAME` uses a running cluster of test/cluster. `--only docs/quickstart.md` runs one guide.
+ * `-- --cluster NAME` uses a running cluster of scripts/cluster. `--only docs/quickstart.md` runs one guide.
  */
 import { argv } from "node:process";
 import { parseArgs } from "node:util";
-import { down, up } from "../cluster/cluster.ts";
-import { listClusters } from "../cluster/state.ts";
-import { connectK8s, installFromSources, type K8s } from "../e2e/lib/k8s.ts";
+import { down, up } from "../../scripts/cluster/cluster.ts";
+import { listClusters } from "../../scripts/cluster/state.ts";
+import { connectK8s, installFromSources, type K8s } from "../../scripts/driver/k8s.ts";
+import { messageOf } from "../../scripts/driver/wait.ts";
 import { makeNamespace, removeNamespace } from "../e2e/lib/namespace.ts";
-import { messageOf } from "../e2e/lib/wait.ts";
 import { GUIDES } from "./guides.ts";
 import { runGuide } from "./run.ts";
 

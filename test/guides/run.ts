@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { env, execPath } from "node:process";
 import { bundle } from "../../scripts/bundle.ts";
-import { kubectlCommand } from "../cluster/operate.ts";
-import { type RunResult, run } from "../cluster/process.ts";
-import { messageOf, say, waitUntil } from "../e2e/lib/wait.ts";
+import { kubectlCommand } from "../../scripts/cluster/operate.ts";
+import { type RunResult, run } from "../../scripts/cluster/process.ts";
+import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
 import { type Block, blocksOf, missingLine, withWords } from "./blocks.ts";
 
 const ROOT = join(import.meta.dirname, "..", "..");

@@ -8,14 +8,14 @@ import { env } from "node:process";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { installCommit } from "../../bench/failover/versions.ts";
 import { PATH } from "../../kube/paths.ts";
-import { ClientPod } from "../e2e/lib/client-pod.ts";
+import { ClientPod } from "../../scripts/driver/client-pod.ts";
+import { Group, WHOLE_MS } from "../../scripts/driver/group.ts";
+import { installFromSources } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { countOf, seed } from "../e2e/lib/data.ts";
 import { diagnose } from "../e2e/lib/diagnose.ts";
 import { underFault, verdict } from "../e2e/lib/fault.ts";
-import { Group, WHOLE_MS } from "../e2e/lib/group.ts";
-import { installFromSources } from "../e2e/lib/k8s.ts";
 import { makeNamespace, removeNamespace } from "../e2e/lib/namespace.ts";
-import { say, waitUntil } from "../e2e/lib/wait.ts";
 import { emptyCluster, type OwnCluster } from "./lib/own-cluster.ts";
 
 const RELEASE = env.REDIS_HA_UPGRADE_FROM ?? "860816ff";

@@ -6,8 +6,8 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
-import { buildPromtool } from "../cluster/build/promtool.ts";
-import { run } from "../cluster/process.ts";
+import { buildPromtool } from "../../scripts/cluster/build/promtool.ts";
+import { run } from "../../scripts/cluster/process.ts";
 import { exposition } from "./exposition.ts";
 import { recordedTests } from "./recorded.ts";
 import { RULE_FILE, type Rule, ruleGroups } from "./rules.ts";

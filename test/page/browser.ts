@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { env } from "node:process";
 import { type Browser, chromium } from "playwright-core";
-import { installPackage } from "../cluster/build/debian.ts";
+import { installPackage } from "../../scripts/cluster/build/debian.ts";
 
 /** The Debian package, and the path of its program. */
 const DEBIAN = { name: "chromium", file: "/usr/bin/chromium" } as const;

@@ -1,7 +1,7 @@
 /** Reads executables for macOS and Windows with LLVM, because they cannot run here. */
 import { readFileSync } from "node:fs";
-import { installPackage } from "../cluster/build/debian.ts";
-import { run } from "../cluster/process.ts";
+import { installPackage } from "../../scripts/cluster/build/debian.ts";
+import { run } from "../../scripts/cluster/process.ts";
 
 /**
  * Returns what llvm-objdump prints about the headers. Throws if the positions and sizes in the headers do not fit the

@@ -3,8 +3,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { installPackage } from "../cluster/build/debian.ts";
-import { waitFor } from "../cluster/process.ts";
+import { installPackage } from "../../scripts/cluster/build/debian.ts";
+import { waitFor } from "../../scripts/cluster/process.ts";
 import { freePort } from "../unit/handlers/server.ts";
 
 export const USER = "tester";

@@ -7,6 +7,10 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { VERSION } from "../../cli/version.ts";
 import { ROOT } from "../../scripts/bundle.ts";
+import { goBuild } from "../../scripts/cluster/build/go.ts";
+import { buildHelm } from "../../scripts/cluster/build/helm.ts";
+import { buildProjectImages, projectImageName } from "../../scripts/cluster/images/project.ts";
+import { type RunResult, run } from "../../scripts/cluster/process.ts";
 import { sha256Of } from "../../scripts/release/checksums.ts";
 import { signatureOf } from "../../scripts/release/macho.ts";
 import {
@@ -21,10 +25,6 @@ import {
   SYSTEMS,
   type System,
 } from "../../scripts/release/names.ts";
-import { goBuild } from "../cluster/build/go.ts";
-import { buildHelm } from "../cluster/build/helm.ts";
-import { buildProjectImages, projectImageName } from "../cluster/images/project.ts";
-import { type RunResult, run } from "../cluster/process.ts";
 import { headersOf, signedParts } from "./foreign.ts";
 import { PASSWORD, type Registry, startRegistry, USER } from "./registry.ts";
 import { isNative, runIn, type Unpacked, unpack } from "./unpack.ts";

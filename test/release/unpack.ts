@@ -2,9 +2,9 @@
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync } from "node:fs";
 import { machine } from "node:os";
 import { join } from "node:path";
+import { installPackage } from "../../scripts/cluster/build/debian.ts";
+import { run } from "../../scripts/cluster/process.ts";
 import { type Architecture, PLATFORM } from "../../scripts/release/names.ts";
-import { installPackage } from "../cluster/build/debian.ts";
-import { run } from "../cluster/process.ts";
 import { PASSWORD, USER } from "./registry.ts";
 
 export interface Unpacked {

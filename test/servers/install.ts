@@ -7,7 +7,7 @@ import { chmod, mkdir, readdir, rename, rm, stat, writeFile } from "node:fs/prom
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { withLock } from "../cluster/lock.ts";
+import { withLock } from "../../scripts/cluster/lock.ts";
 
 const run = promisify(execFile);
 

@@ -3,9 +3,9 @@
  * master (docs/guard.md) pauses writes.
  */
 import { loadavg } from "node:os";
-import { limitWrites } from "../../../test/cluster/containers.ts";
+import { limitWrites } from "../../../scripts/cluster/containers.ts";
+import { say, waitUntil } from "../../../scripts/driver/wait.ts";
 import { guardLines, LONG_SCRIPT, untilArmed } from "../../../test/e2e/lib/guard.ts";
-import { say, waitUntil } from "../../../test/e2e/lib/wait.ts";
 import type { Faults, MatrixFault, Scene } from "../fault.ts";
 import { nameOf, seconds, victimPid } from "./steps.ts";
 

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { REDIS_PORT } from "../../../model/names.ts";
-import { giveNext, signalDaemon } from "../../../test/cluster/cluster.ts";
-import { SYSTEM } from "../../../test/e2e/lib/k8s.ts";
-import { waitUntil } from "../../../test/e2e/lib/wait.ts";
+import { giveNext, signalDaemon } from "../../../scripts/cluster/cluster.ts";
+import { SYSTEM } from "../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import type { Faults, MatrixFault, Scene } from "../fault.ts";
 import { handlerPids, kill, ofBenchmark, seconds, untilAnotherMaster, victimPid } from "./steps.ts";
 

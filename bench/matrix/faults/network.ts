@@ -1,5 +1,5 @@
 /** Faults of the network and of whole nodes. */
-import { delay, heal, partition, poweroff, poweron } from "../../../test/cluster/cluster.ts";
+import { delay, heal, partition, poweroff, poweron } from "../../../scripts/cluster/cluster.ts";
 import { filter, unfilter } from "../../../test/e2e/lib/firewall.ts";
 import type { Faults, MatrixFault, Scene } from "../fault.ts";
 import { others, seconds, untilAnotherMaster } from "./steps.ts";

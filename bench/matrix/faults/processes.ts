@@ -3,10 +3,10 @@ import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { masterServiceName, REQUEST } from "../../../model/names.ts";
 import { GUARD } from "../../../model/timing.ts";
-import { limitMemory, oomKills } from "../../../test/cluster/cluster.ts";
+import { limitMemory, oomKills } from "../../../scripts/cluster/cluster.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { leader } from "../../../test/e2e/lib/handlers.ts";
 import { stopAt } from "../../../test/e2e/lib/stop-at.ts";
-import { waitUntil } from "../../../test/e2e/lib/wait.ts";
 import type { Faults, MatrixFault, Scene } from "../fault.ts";
 import { kill, nameOf, ofBenchmark, others, seconds, sentinelPid, signalRedis, untilAnotherMaster, victimPid } from "./steps.ts";
 

@@ -4,9 +4,9 @@ import { PATH } from "../../../kube/paths.ts";
 import { withLabels } from "../../../kube/selector.ts";
 import type { Lease, Pod } from "../../../kube/types.ts";
 import { HANDLERS_LABELS, INJECTED } from "../../../model/names.ts";
-import { containerPid } from "../../../test/cluster/cluster.ts";
-import { SYSTEM, signal } from "../../../test/e2e/lib/k8s.ts";
-import { waitUntil } from "../../../test/e2e/lib/wait.ts";
+import { containerPid } from "../../../scripts/cluster/cluster.ts";
+import { SYSTEM, signal } from "../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { FAULTS } from "../../failover/faults.ts";
 import type { Allowed, MatrixFault, Scene } from "../fault.ts";
 

@@ -3,10 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { PATH } from "../../../kube/paths.ts";
 import type { CoreEvent, Lease, Pod } from "../../../kube/types.ts";
 import { LEASE } from "../../../model/names.ts";
-import { say } from "../../../test/cluster/progress.ts";
-import { isReady } from "../../../test/e2e/lib/group.ts";
+import { say } from "../../../scripts/cluster/progress.ts";
+import { isReady } from "../../../scripts/driver/group.ts";
+import { type K8s, SYSTEM } from "../../../scripts/driver/k8s.ts";
 import { metricSum } from "../../../test/e2e/lib/installation.ts";
-import { type K8s, SYSTEM } from "../../../test/e2e/lib/k8s.ts";
 import { counted, type Results } from "../results.ts";
 import { createGroup, PODS } from "./workloads.ts";
 

@@ -1,8 +1,8 @@
 /** npm run bench:scale:real -- [--groups 20] [--json FILE]: see ../README.md */
 import { parseArgs } from "node:util";
-import { down, up, waitFor } from "../../../test/cluster/cluster.ts";
-import { step } from "../../../test/cluster/progress.ts";
-import { connectK8s, installFromSources } from "../../../test/e2e/lib/k8s.ts";
+import { down, up, waitFor } from "../../../scripts/cluster/cluster.ts";
+import { step } from "../../../scripts/cluster/progress.ts";
+import { connectK8s, installFromSources } from "../../../scripts/driver/k8s.ts";
 import { Results } from "../results.ts";
 import { measureCreation } from "./creation.ts";
 import { measureHandlers, measurePods } from "./idle.ts";

@@ -2,8 +2,8 @@
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { ANNOTATION, masterServiceName, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
-import { waitFor } from "../../../test/cluster/cluster.ts";
-import type { K8s } from "../../../test/e2e/lib/k8s.ts";
+import { waitFor } from "../../../scripts/cluster/cluster.ts";
+import type { K8s } from "../../../scripts/driver/k8s.ts";
 
 export const CLUSTER = "scale";
 export const IMAGE = "docker.io/library/redis:8";

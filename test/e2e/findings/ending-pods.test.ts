@@ -1,10 +1,10 @@
 /** A group of three is scaled to one pod, and the two deleted pods keep running. */
 import { expect } from "vitest";
 import { REASON } from "../../../model/reasons.ts";
+import type { Group } from "../../../scripts/driver/group.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { eventsSoFar, waitForEvent } from "../lib/events.ts";
-import type { Group } from "../lib/group.ts";
 import { type Space, test } from "../lib/scenario.ts";
-import { waitUntil } from "../lib/wait.ts";
 import { info, monitored, podNamed, redis, SENTINEL } from "./lib/ask.ts";
 import { signalAll, untilConfigured } from "./lib/faults.ts";
 import { A, B, C, SERVICE, startStore } from "./lib/store.ts";

@@ -4,11 +4,11 @@
  */
 import { expect } from "vitest";
 import { IN_SYNC_GATE } from "../../../model/names.ts";
-import type { Group } from "../lib/group.ts";
+import type { Group } from "../../../scripts/driver/group.ts";
+import { groupStatuses } from "../../../scripts/driver/handlers-view.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { withoutHandlers } from "../lib/handlers.ts";
-import { groupStatuses } from "../lib/handlers-view.ts";
 import { type Space, test } from "../lib/scenario.ts";
-import { waitUntil } from "../lib/wait.ts";
 import { ipOf, monitored, parameter, podNamed, redis } from "./lib/ask.ts";
 import { allExcept, drop, untilConfigured } from "./lib/faults.ts";
 import { A, B, C, startStore, untilWhole } from "./lib/store.ts";

@@ -2,10 +2,10 @@
 import { expect } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import { ANNOTATION, MARK, secretName } from "../../../model/names.ts";
-import type { Group } from "../lib/group.ts";
+import type { Group } from "../../../scripts/driver/group.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { withoutHandlers } from "../lib/handlers.ts";
 import { type Space, test } from "../lib/scenario.ts";
-import { waitUntil } from "../lib/wait.ts";
 import { info, monitored, parameter, SENTINEL, SENTINEL_FILE } from "./lib/ask.ts";
 import { crash, drop, handlerAddresses, letStart, restart, shell, signalAll } from "./lib/faults.ts";
 import { expectKept, untilWaiting, write } from "./lib/recovery.ts";

@@ -2,11 +2,11 @@
 import { expect } from "vitest";
 import { ANNOTATION, MARK } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { script } from "../lib/data.ts";
 import { withoutHandlers } from "../lib/handlers.ts";
 import { masters } from "../lib/outage.ts";
 import { test } from "../lib/scenario.ts";
-import { waitUntil } from "../lib/wait.ts";
 import { info, ipOf, keysOf, monitored, redis, SENTINEL } from "./lib/ask.ts";
 import { crash, letStart, shell, signalAll, untilConfigured } from "./lib/faults.ts";
 import { expectChosenBy, expectKept, expectStale, KEYS, save, untilWaiting, write } from "./lib/recovery.ts";

@@ -5,9 +5,9 @@
 import { expect } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
-import type { Group } from "../lib/group.ts";
+import type { Group } from "../../../scripts/driver/group.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { test } from "../lib/scenario.ts";
-import { waitUntil } from "../lib/wait.ts";
 import { info, ipOf, podNamed } from "./lib/ask.ts";
 import { crash, drop, letStart } from "./lib/faults.ts";
 import { expectChosenBy, expectKept, expectStale, save, untilWaiting, write } from "./lib/recovery.ts";

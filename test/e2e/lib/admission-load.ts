@@ -7,7 +7,7 @@ import { Agent, request } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 import { PATH } from "../../../kube/paths.ts";
 import { LABEL } from "../../../model/names.ts";
-import { accessOf, type K8s } from "./k8s.ts";
+import { accessOf, type K8s } from "../../../scripts/driver/k8s.ts";
 
 export interface AdmissionResult {
   readonly sent: number;

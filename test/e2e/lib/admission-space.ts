@@ -1,7 +1,7 @@
 /** Runs a test in a temporary namespace that has no client pod. Use it for tests that need only the webhook. */
 import { randomBytes } from "node:crypto";
-import type { K8s } from "./k8s.ts";
-import { waitUntil } from "./wait.ts";
+import type { K8s } from "../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 export async function withNamespace(
   k8s: K8s,

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { env, execPath } from "node:process";
 import { DIST, PROGRAM } from "../../../scripts/bundle.ts";
-import { kubeconfigPath } from "../../cluster/cluster.ts";
-import { type RunResult, run } from "../../cluster/process.ts";
+import { kubeconfigPath } from "../../../scripts/cluster/cluster.ts";
+import { type RunResult, run } from "../../../scripts/cluster/process.ts";
 
 const TIMEOUT_MS = 150_000;
 

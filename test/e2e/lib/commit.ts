@@ -1,6 +1,6 @@
 /** Identifies the Git commit on which a measurement ran. */
 import { spawnSync } from "node:child_process";
-import { PROJECT } from "../../cluster/paths.ts";
+import { PROJECT } from "../../../scripts/cluster/paths.ts";
 
 const UNKNOWN = "unknown";
 /** The files whose changes make a commit "dirty". *.md and *.json are left out, because measurements write to them. */

@@ -3,8 +3,8 @@
  * To print only these rows: `npm run test:crash 2>&1 | grep -o '| .*'`
  */
 import { loadavg } from "node:os";
-import type { Verdict, Window } from "./client-pod.ts";
-import { say } from "./wait.ts";
+import type { Verdict, Window } from "../../../scripts/driver/client-pod.ts";
+import { say } from "../../../scripts/driver/wait.ts";
 
 export interface CrashCost {
   readonly what: string;

@@ -2,9 +2,9 @@
  * Writes many keys at once, and later counts how many still exist. These keys are separate from those of the test
  * client's writers (client-pod.ts).
  */
-import type { ClientPod, Target } from "./client-pod.ts";
-import type { Group } from "./group.ts";
-import { waitUntil } from "./wait.ts";
+import type { ClientPod, Target } from "../../../scripts/driver/client-pod.ts";
+import type { Group } from "../../../scripts/driver/group.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 const BATCH = 5000;
 /** Time limit for a Lua script that reads or writes many keys, in ms. */

@@ -3,8 +3,8 @@
  * namespace can use (docs/security.md).
  */
 import { expect } from "vitest";
-import type { K8s } from "./k8s.ts";
-import { waitUntil } from "./wait.ts";
+import type { K8s } from "../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { podWith, tryCreate } from "./webhook-reach.ts";
 
 /** Labels the namespace, allows these Secrets, and waits until the API server refuses a pod with another Secret. */

@@ -2,8 +2,8 @@
 import { PATH } from "../../../kube/paths.ts";
 import type { CoreEvent } from "../../../kube/types.ts";
 import type { Reason } from "../../../model/reasons.ts";
-import type { K8s } from "./k8s.ts";
-import { waitUntil } from "./wait.ts";
+import type { K8s } from "../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 export interface EventSeen {
   readonly reason: string;

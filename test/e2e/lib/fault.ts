@@ -1,8 +1,8 @@
 /** Injects a fault while clients write through the master Service, and measures the outage that they see. */
 
-import { gapText, servedGapMs, type Verdict, type Window } from "./client-pod.ts";
-import { type Expected, type Group, WHOLE_MS } from "./group.ts";
-import { say, waitUntil } from "./wait.ts";
+import { gapText, servedGapMs, type Verdict, type Window } from "../../../scripts/driver/client-pod.ts";
+import { type Expected, type Group, WHOLE_MS } from "../../../scripts/driver/group.ts";
+import { say, waitUntil } from "../../../scripts/driver/wait.ts";
 
 /**
  * The maximum number of writes that a kill of the master may lose. Replication is asynchronous, so the master

@@ -4,8 +4,8 @@
  */
 import { join } from "node:path";
 import { aroundAll, expect } from "vitest";
-import { withLock } from "../../cluster/lock.ts";
-import { CACHE } from "../../cluster/paths.ts";
+import { withLock } from "../../../scripts/cluster/lock.ts";
+import { CACHE } from "../../../scripts/cluster/paths.ts";
 import { allClusters } from "./clusters.ts";
 import { runsAlone } from "./file-order.ts";
 

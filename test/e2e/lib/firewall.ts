@@ -1,9 +1,9 @@
 /**
- * Blocks traffic between pods with nftables rules on a node. Works only in clusters that test/cluster has created. All
+ * Blocks traffic between pods with nftables rules on a node. Works only in clusters that scripts/cluster has created. All
  * rules are in one table, so one command removes them.
  */
-import { nodeExec } from "../../cluster/cluster.ts";
-import type { K8s } from "./k8s.ts";
+import { nodeExec } from "../../../scripts/cluster/cluster.ts";
+import type { K8s } from "../../../scripts/driver/k8s.ts";
 
 const TABLE = "redis-ha-fault";
 /** With this priority the rules run before those of kube-proxy. */
@@ -32,6 +32,6 @@ export async function unfilter(k8s: K8s, node: string): Promise<void> {
 }
 
 function clusterOf({ where }: K8s): string {
-  if (!("cluster" in where)) throw new Error("packets can be filtered only in a cluster of test/cluster");
+  if (!("cluster" in where)) throw new Error("packets can be filtered only in a cluster of scripts/cluster");
   return where.cluster;
 }

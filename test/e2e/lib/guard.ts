@@ -1,8 +1,8 @@
 /** Reads the state of the guards from the logs of the pods, and cuts a master off. */
 import { expect } from "vitest";
+import { type Group, WHOLE_MS } from "../../../scripts/driver/group.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { filter, unfilter } from "./firewall.ts";
-import { type Group, WHOLE_MS } from "./group.ts";
-import { waitUntil } from "./wait.ts";
 
 /** Keeps a server busy for 9 s, and replies 1. */
 export const LONG_SCRIPT = [

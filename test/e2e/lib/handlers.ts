@@ -5,8 +5,8 @@ import { PATH } from "../../../kube/paths.ts";
 import { withLabels } from "../../../kube/selector.ts";
 import type { Deployment, Lease, Pod } from "../../../kube/types.ts";
 import { DEPLOYMENT, HANDLERS_LABELS, LEASE } from "../../../model/names.ts";
-import { type K8s, SYSTEM } from "./k8s.ts";
-import { waitUntil } from "./wait.ts";
+import { type K8s, SYSTEM } from "../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 const STOP_TIMEOUT_MS = 60_000;
 /**

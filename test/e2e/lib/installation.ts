@@ -4,9 +4,9 @@ import { handlerPods } from "../../../cli/handlers.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { DEPLOYMENT } from "../../../model/names.ts";
-import { isReady } from "./group.ts";
-import { type K8s, SYSTEM } from "./k8s.ts";
-import { waitUntil } from "./wait.ts";
+import { isReady } from "../../../scripts/driver/group.ts";
+import { type K8s, SYSTEM } from "../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 const OWN = "app.kubernetes.io/name=redis-ha";
 

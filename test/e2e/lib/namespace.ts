@@ -1,8 +1,8 @@
 /** Creates and quickly removes namespaces for tests. */
 import { randomBytes } from "node:crypto";
 import { PATH } from "../../../kube/paths.ts";
-import type { K8s } from "./k8s.ts";
-import { waitUntil } from "./wait.ts";
+import type { K8s } from "../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 /** Creates a namespace, waits until pods can be created in it, and returns its name. */
 export async function makeNamespace(k8s: K8s): Promise<string> {

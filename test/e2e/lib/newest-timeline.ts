@@ -1,7 +1,7 @@
 /** Reads the timeline in which the handlers recorded the steps of the last change of master. */
 import type { Timeline } from "../../../model/timeline.ts";
-import type { Group } from "./group.ts";
-import { waitUntil } from "./wait.ts";
+import type { Group } from "../../../scripts/driver/group.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 /** Waits until the newest timeline describes the change to the current master, and returns that timeline. */
 export async function newestTimeline(group: Group): Promise<Timeline | undefined> {

@@ -4,11 +4,11 @@
  */
 import { expect } from "vitest";
 import { REQUEST } from "../../../model/names.ts";
+import { type Group, WHOLE_MS } from "../../../scripts/driver/group.ts";
+import { type K8s, signal } from "../../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../../scripts/driver/wait.ts";
 import { seed } from "./data.ts";
-import { type Group, WHOLE_MS } from "./group.ts";
-import { type K8s, signal } from "./k8s.ts";
 import type { Space } from "./scenario.ts";
-import { say, waitUntil } from "./wait.ts";
 
 export const EXPECTED = { replicas: 2, sentinels: 3 };
 export const KEYS = 10_000;

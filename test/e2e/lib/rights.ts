@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { parseAllDocuments } from "yaml";
 import { HANDLERS_ACCOUNT } from "../../../model/names.ts";
-import { auditLogPaths } from "../../cluster/cluster.ts";
-import { PROJECT } from "./k8s.ts";
+import { auditLogPaths } from "../../../scripts/cluster/cluster.ts";
+import { PROJECT } from "../../../scripts/driver/k8s.ts";
 
 export interface Asked {
   /** maps each used right ("verb group/resource") to the number of allowed requests */

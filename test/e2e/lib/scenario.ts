@@ -5,13 +5,13 @@
 import { join } from "node:path";
 import { env } from "node:process";
 import { test as base } from "vitest";
-import { ClientPod } from "./client-pod.ts";
+import { ClientPod } from "../../../scripts/driver/client-pod.ts";
+import { Group, WHOLE_MS } from "../../../scripts/driver/group.ts";
+import { connectK8s, EXAMPLES, type K8s } from "../../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../../scripts/driver/wait.ts";
 import { ownCluster } from "./clusters.ts";
 import { diagnose } from "./diagnose.ts";
-import { Group, WHOLE_MS } from "./group.ts";
-import { connectK8s, EXAMPLES, type K8s } from "./k8s.ts";
 import { makeNamespace, removeNamespace } from "./namespace.ts";
-import { say, waitUntil } from "./wait.ts";
 
 export interface Space {
   readonly namespace: string;

@@ -2,8 +2,8 @@
 import { PATH } from "../../../kube/paths.ts";
 import type { Service } from "../../../kube/types.ts";
 import { LABEL } from "../../../model/names.ts";
-import type { K8s } from "./k8s.ts";
-import { waitUntil } from "./wait.ts";
+import type { K8s } from "../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 /**
  * Disables the webhook for the namespace while `work` runs, so that the webhook does not undo selector changes. Pods

@@ -1,6 +1,6 @@
 /** Waits until the sentinels of a group can detect a fault. A sentinel in TILT mode does not act on faults. */
-import type { Expected, Group } from "./group.ts";
-import { waitUntil } from "./wait.ts";
+import type { Expected, Group } from "../../../scripts/driver/group.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 /** The total time limit for a group to become whole and for its sentinels to leave TILT mode, in ms. */
 const SETTLED_MS = 120_000;

@@ -3,9 +3,9 @@ import { env } from "node:process";
 import type { TestProject } from "vitest/node";
 import { PATH } from "../../../kube/paths.ts";
 import type { Node } from "../../../kube/types.ts";
-import { buildProjectImages, down, load, type ProjectImage } from "../../cluster/cluster.ts";
-import { step } from "../../cluster/progress.ts";
-import { connectK8s, installFromSources, type K8s } from "./k8s.ts";
+import { buildProjectImages, down, load, type ProjectImage } from "../../../scripts/cluster/cluster.ts";
+import { step } from "../../../scripts/cluster/progress.ts";
+import { connectK8s, installFromSources, type K8s } from "../../../scripts/driver/k8s.ts";
 import { NODE_IMAGES, startCluster } from "./start-cluster.ts";
 
 /**

@@ -4,10 +4,10 @@
  */
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
-import { ClientPod } from "./client-pod.ts";
+import { ClientPod } from "../../../scripts/driver/client-pod.ts";
+import { type K8s, SYSTEM, signal } from "../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { metricSum } from "./installation.ts";
-import { type K8s, SYSTEM, signal } from "./k8s.ts";
-import { waitUntil } from "./wait.ts";
 
 /** The service account of the handlers. */
 const ACCOUNT = "redis-ha";

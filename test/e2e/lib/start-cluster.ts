@@ -1,9 +1,9 @@
 /** Starts a cluster as all tests want it. */
 import { env } from "node:process";
-import { type Binaries, buildBinaries } from "../../cluster/build/all.ts";
-import { downloadCrun } from "../../cluster/build/crun.ts";
-import { up } from "../../cluster/cluster.ts";
-import { IMAGES } from "./images.ts";
+import { type Binaries, buildBinaries } from "../../../scripts/cluster/build/all.ts";
+import { downloadCrun } from "../../../scripts/cluster/build/crun.ts";
+import { up } from "../../../scripts/cluster/cluster.ts";
+import { IMAGES } from "../../../scripts/cluster/images/preloaded.ts";
 
 /** The server images on the nodes. REDIS_HA_E2E_IMAGES names fewer, for a run that does not need all. */
 export const NODE_IMAGES: readonly string[] = env.REDIS_HA_E2E_IMAGES?.split(",") ?? IMAGES;

@@ -1,12 +1,12 @@
 /**
  * Sets a debugger breakpoint that pauses the handlers' process in one pod at a step of a failover or a hand-over. The
- * test can then kill or resume the process. Works only in clusters that test/cluster has created.
+ * test can then kill or resume the process. Works only in clusters that scripts/cluster has created.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { containerPid } from "../../cluster/cluster.ts";
-import { type K8s, SYSTEM } from "./k8s.ts";
+import { containerPid } from "../../../scripts/cluster/cluster.ts";
+import { type K8s, SYSTEM } from "../../../scripts/driver/k8s.ts";
 
 export interface Moment {
   readonly kind: "failover" | "handover";
@@ -28,7 +28,7 @@ const ARM_MS = 20_000;
 
 /** Resolves when the breakpoint is set. */
 export async function stopAt(k8s: K8s, pod: string, moment: Moment): Promise<Breakpoint> {
-  if (!("cluster" in k8s.where)) throw new Error("processes can be stopped only in a cluster of test/cluster");
+  if (!("cluster" in k8s.where)) throw new Error("processes can be stopped only in a cluster of scripts/cluster");
   const pid = await containerPid(SYSTEM, pod, "redis-ha", { name: k8s.where.cluster });
   // SIGUSR1 opens Node's inspector.
   process.kill(pid, "SIGUSR1");

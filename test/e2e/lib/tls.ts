@@ -5,7 +5,7 @@
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { masterServiceName, TLS_FILES, tlsHostNames } from "../../../model/names.ts";
-import type { K8s } from "./k8s.ts";
+import type { K8s } from "../../../scripts/driver/k8s.ts";
 
 const DAY_MS = 86_400_000;
 /** The name of the TLS Secret in manifests/examples/tls.yaml. */

@@ -6,15 +6,15 @@ import { cp, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { env } from "node:process";
 import { expect } from "vitest";
-import { buildHelm } from "../../cluster/build/helm.ts";
-import { kubeconfigPath } from "../../cluster/cluster.ts";
-import { run } from "../../cluster/process.ts";
+import { buildHelm } from "../../../scripts/cluster/build/helm.ts";
+import { kubeconfigPath } from "../../../scripts/cluster/cluster.ts";
+import { run } from "../../../scripts/cluster/process.ts";
+import { type Group, WHOLE_MS } from "../../../scripts/driver/group.ts";
+import { type K8s, signal } from "../../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../../scripts/driver/wait.ts";
 import { ownCluster } from "./clusters.ts";
 import { KILL_LOST, underFault, verdict } from "./fault.ts";
-import { type Group, WHOLE_MS } from "./group.ts";
-import { type K8s, signal } from "./k8s.ts";
 import type { Space } from "./scenario.ts";
-import { say, waitUntil } from "./wait.ts";
 
 export interface Chart {
   readonly name: string;

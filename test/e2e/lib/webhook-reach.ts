@@ -2,8 +2,8 @@
 import { expect } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import { ANNOTATION, LABEL, MARK } from "../../../model/names.ts";
-import type { K8s } from "./k8s.ts";
-import { messageOf, waitUntil } from "./wait.ts";
+import type { K8s } from "../../../scripts/driver/k8s.ts";
+import { messageOf, waitUntil } from "../../../scripts/driver/wait.ts";
 
 /** Timeout in ms for a changed policy, webhook, binding or label to reach the API server's caches. */
 const IN_FORCE_MS = 30_000;

@@ -1,7 +1,7 @@
 /** The tests of this folder install redis-ha themselves, so each file starts a cluster without it. */
 import { env } from "node:process";
-import { down } from "../../cluster/cluster.ts";
-import { connectK8s, type K8s } from "../../e2e/lib/k8s.ts";
+import { down } from "../../../scripts/cluster/cluster.ts";
+import { connectK8s, type K8s } from "../../../scripts/driver/k8s.ts";
 import { startCluster } from "../../e2e/lib/start-cluster.ts";
 
 export interface OwnCluster {

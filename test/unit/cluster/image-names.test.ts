@@ -1,6 +1,6 @@
 /** Tests that short image names, as on the command line, expand to full names. */
 import { expect, test } from "vitest";
-import { fullName } from "../../cluster/images/catalog.ts";
+import { fullName } from "../../../scripts/cluster/images/catalog.ts";
 
 test.each([
   ["redis:7", "docker.io/library/redis:7"],

@@ -11,12 +11,12 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { afterAll, beforeEach, expect, test, vi } from "vitest";
 import { portOf } from "../../../cli/listen.ts";
-import { ARCHITECTURE as ARCH, CNI_PLUGINS, CONTAINERD, COREDNS, ETCD, RUNC } from "../../cluster/versions.ts";
+import { ARCHITECTURE as ARCH, CNI_PLUGINS, CONTAINERD, COREDNS, ETCD, RUNC } from "../../../scripts/cluster/versions.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-download-"));
 vi.stubEnv("XDG_CACHE_HOME", folder);
 vi.stubEnv("no_proxy", "127.0.0.1");
-const { downloadOfficial, Unreachable } = await import("../../cluster/build/official.ts");
+const { downloadOfficial, Unreachable } = await import("../../../scripts/cluster/build/official.ts");
 
 const KUBERNETES = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kubelet", "kubectl"];
 const RUNC_FILE = `/opencontainers/runc/releases/download/v${RUNC}/runc.${ARCH}`;

@@ -8,9 +8,9 @@ import { execPath, versions } from "node:process";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import manifest from "../../../package.json" with { type: "json" };
+import { baseImages } from "../../../scripts/cluster/images/project.ts";
 import { defaultImages } from "../../../scripts/manifests.ts";
 import nodes from "../../../scripts/release/node-packages.json" with { type: "json" };
-import { baseImages } from "../../cluster/images/project.ts";
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
 const dockerfile = read("docker/Dockerfile");

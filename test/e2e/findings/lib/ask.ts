@@ -2,8 +2,8 @@
 import { PATH } from "../../../../kube/paths.ts";
 import type { Pod } from "../../../../kube/types.ts";
 import { INJECTED, masterName, SENTINEL_PORT } from "../../../../model/names.ts";
-import type { Group } from "../../lib/group.ts";
-import { waitUntil } from "../../lib/wait.ts";
+import type { Group } from "../../../../scripts/driver/group.ts";
+import { waitUntil } from "../../../../scripts/driver/wait.ts";
 
 export const SENTINEL = INJECTED.sentinelContainer;
 export const SENTINEL_FILE = `${INJECTED.mountPath}/sentinel/sentinel.conf`;

@@ -1,12 +1,12 @@
 /** Faults of single containers and pods. */
 import { expect } from "vitest";
 import { handlerPods } from "../../../../cli/handlers.ts";
-import { containerPid } from "../../../cluster/cluster.ts";
-import { run } from "../../../cluster/process.ts";
+import { containerPid } from "../../../../scripts/cluster/cluster.ts";
+import { run } from "../../../../scripts/cluster/process.ts";
+import type { Group } from "../../../../scripts/driver/group.ts";
+import { type K8s, SYSTEM } from "../../../../scripts/driver/k8s.ts";
+import { waitUntil } from "../../../../scripts/driver/wait.ts";
 import { ownCluster } from "../../lib/clusters.ts";
-import type { Group } from "../../lib/group.ts";
-import { type K8s, SYSTEM } from "../../lib/k8s.ts";
-import { waitUntil } from "../../lib/wait.ts";
 import { parameter, podNamed, redis, SENTINEL } from "./ask.ts";
 import { HOLD } from "./store.ts";
 

@@ -1,11 +1,11 @@
 /** Helpers that write and check test data, and that follow the recovery of a group through its Events. */
 import { expect } from "vitest";
 import type { Reason } from "../../../../model/reasons.ts";
+import type { Group } from "../../../../scripts/driver/group.ts";
+import { waitUntil } from "../../../../scripts/driver/wait.ts";
 import { countOf, seed } from "../../lib/data.ts";
 import { eventsSoFar, waitForEvent } from "../../lib/events.ts";
-import type { Group } from "../../lib/group.ts";
 import { masters } from "../../lib/outage.ts";
-import { waitUntil } from "../../lib/wait.ts";
 import { keysOf, redis } from "./ask.ts";
 import { SERVICE } from "./store.ts";
 

@@ -1,11 +1,11 @@
 /** Sets up the group for test/e2e/findings: a StatefulSet in which Redis does not start while the file HOLD exists. */
 import { expect } from "vitest";
 import { ANNOTATION, LABEL, masterServiceName, REQUEST } from "../../../../model/names.ts";
-import { type Group, WHOLE_MS } from "../../lib/group.ts";
+import { type Group, WHOLE_MS } from "../../../../scripts/driver/group.ts";
+import { waitUntil } from "../../../../scripts/driver/wait.ts";
 import { masters } from "../../lib/outage.ts";
 import type { Space } from "../../lib/scenario.ts";
 import { untilSettled } from "../../lib/settled.ts";
-import { waitUntil } from "../../lib/wait.ts";
 
 /** The pod names. Pod `A` is the master when a test begins. */
 export const [A, B, C] = ["store-0", "store-1", "store-2"] as const;

@@ -1,5 +1,5 @@
 /**
- * Exports the functions of test/cluster that the demo, the tests and the benchmarks use. Their option `name` selects
+ * Exports the functions of scripts/cluster that the demo, the tests and the benchmarks use. Their option `name` selects
  * the cluster; the default is "redis-ha". If a function needs a cluster that is not running, its error says what to do.
  */
 export { addressInUse, giveNext } from "./addresses.ts";

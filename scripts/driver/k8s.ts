@@ -1,15 +1,15 @@
 /**
- * Connects tests and the demo to a Kubernetes cluster. The tool in test/cluster can create that cluster, or the user
+ * Connects tests and the demo to a Kubernetes cluster. The tool in scripts/cluster can create that cluster, or the user
  * can supply a kubeconfig context.
  */
 import { basename, join } from "node:path";
-import type { Access } from "../../../kube/access.ts";
-import { connectKube, type Kube } from "../../../kube/client.ts";
-import { isNotFound } from "../../../kube/error.ts";
-import { kubeconfigAccess, kubeconfigFiles } from "../../../kube/kubeconfig.ts";
-import { PATH } from "../../../kube/paths.ts";
-import type { Deployment } from "../../../kube/types.ts";
-import { DEPLOYMENT } from "../../../model/names.ts";
+import type { Access } from "../../kube/access.ts";
+import { connectKube, type Kube } from "../../kube/client.ts";
+import { isNotFound } from "../../kube/error.ts";
+import { kubeconfigAccess, kubeconfigFiles } from "../../kube/kubeconfig.ts";
+import { PATH } from "../../kube/paths.ts";
+import type { Deployment } from "../../kube/types.ts";
+import { DEPLOYMENT } from "../../model/names.ts";
 import {
   buildProjectImages,
   kubectl as clusterKubectl,
@@ -17,15 +17,15 @@ import {
   kubeconfigPath,
   load,
   type ProjectImage,
-} from "../../cluster/cluster.ts";
-import { type RunOptions, type RunResult, run } from "../../cluster/process.ts";
+} from "../cluster/cluster.ts";
+import { type RunOptions, type RunResult, run } from "../cluster/process.ts";
 
-export const PROJECT = join(import.meta.dirname, "..", "..", "..");
+export const PROJECT = join(import.meta.dirname, "..", "..");
 export const SYSTEM = "redis-ha-system";
 export const EXAMPLES = join(PROJECT, "manifests", "examples");
 const OVERLAY = join(PROJECT, "manifests", "overlays", "default");
 
-/** Identifies a cluster: by name if test/cluster created it, otherwise by its kubeconfig context. */
+/** Identifies a cluster: by name if scripts/cluster created it, otherwise by its kubeconfig context. */
 export type ClusterRef = { readonly cluster: string } | { readonly context: string };
 
 export interface K8s {
@@ -122,9 +122,9 @@ async function deployment(k8s: K8s): Promise<Deployment | undefined> {
 
 /**
  * Sends a signal to the main process of a container. For example, SIGKILL imitates the kernel's out-of-memory killer.
- * @throws Error if the tool in test/cluster did not create the cluster
+ * @throws Error if the tool in scripts/cluster did not create the cluster
  */
 export async function signal(k8s: K8s, namespace: string, pod: string, container: string, name: NodeJS.Signals): Promise<void> {
-  if (!("cluster" in k8s.where)) throw new Error("processes can be signalled only in a cluster of test/cluster");
+  if (!("cluster" in k8s.where)) throw new Error("processes can be signalled only in a cluster of scripts/cluster");
   process.kill(await containerPid(namespace, pod, container, { name: k8s.where.cluster }), name);
 }

@@ -1,19 +1,19 @@
 /**
- * Runs the test client (test/client) as a pod. Requests go through the API server, so the client works in any cluster.
+ * Runs the test client (scripts/writer) as a pod. Requests go through the API server, so the client works in any cluster.
  */
 import { join } from "node:path";
 import { buildSync } from "esbuild";
-import { PATH } from "../../../kube/paths.ts";
-import type { Held } from "../../client/holders.ts";
-import type { Where } from "../../client/locate.ts";
-import type { Target } from "../../client/resp.ts";
-import type { Verdict, Window } from "../../client/writers.ts";
+import { PATH } from "../../kube/paths.ts";
+import type { Held } from "../writer/holders.ts";
+import type { Where } from "../writer/locate.ts";
+import type { Target } from "../writer/resp.ts";
+import type { Verdict, Window } from "../writer/writers.ts";
 import { type K8s, PROJECT, serverImage } from "./k8s.ts";
 import { waitUntil } from "./wait.ts";
 
 export type { Held, Target, Verdict, Where, Window };
 
-const MAIN = join(PROJECT, "test", "client", "main.ts");
+const MAIN = join(PROJECT, "scripts", "writer", "main.ts");
 const PORT = 8099;
 const START_MS = 60_000;
 const CALM_MS = 2000;
@@ -140,7 +140,7 @@ export class ClientPod {
   }
 
   /**
-   * Keeps idle, reading and subscribed connections open, and reconnects them if they close (test/client/holders.ts).
+   * Keeps idle, reading and subscribed connections open, and reconnects them if they close (scripts/writer/holders.ts).
    * @param each the number of connections of each kind
    */
   async startHolders(where: Where, each: number): Promise<void> {

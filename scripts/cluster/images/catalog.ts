@@ -67,7 +67,7 @@ const CATALOG: Readonly<Record<string, Recipe>> = {
   busybox: base("busybox:1.35", ["busybox:latest"], makeBusyboxImage, "from Debian's busybox-static"),
 };
 
-/** Lists the images that test/cluster can build, each by its first tag. */
+/** Lists the images that scripts/cluster can build, each by its first tag. */
 export function allImages(): string[] {
   return Object.values(CATALOG).flatMap((recipe) => recipe.tags.slice(0, 1));
 }

@@ -50,7 +50,7 @@ function imageJson(config: ImageConfig, layerDigest: string): object {
     created,
     config,
     rootfs: { type: "layers", diff_ids: [`sha256:${layerDigest}`] },
-    history: [{ created, created_by: "redis-ha test/cluster" }],
+    history: [{ created, created_by: "redis-ha scripts/cluster" }],
   };
 }
 

@@ -13,7 +13,7 @@ export const STATE = "/var/lib/redis-ha-cluster";
 export const PROJECT: string = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
 /** The source folder of the tool that runs the test clusters. */
-export const SOURCES: string = join(PROJECT, "test", "cluster");
+export const SOURCES: string = join(PROJECT, "scripts", "cluster");
 
 /** The folder of build logs. They stay after a failure. */
 export const BUILD_LOGS: string = join(CACHE, "logs");

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { stagingModules } from "./build/kubernetes.ts";
-import { fullName } from "./images/catalog.ts";
-import { baseImages } from "./images/project.ts";
-import { layoutOf, machineOf, nodeOf } from "./layout.ts";
-import { mountsBelow } from "./mounts.ts";
-import { checkName } from "./state.ts";
-import { kubernetesVersion } from "./versions.ts";
-import { volumeFor } from "./volumes.ts";
+import { stagingModules } from "../../../scripts/cluster/build/kubernetes.ts";
+import { fullName } from "../../../scripts/cluster/images/catalog.ts";
+import { baseImages } from "../../../scripts/cluster/images/project.ts";
+import { layoutOf, machineOf, nodeOf } from "../../../scripts/cluster/layout.ts";
+import { mountsBelow } from "../../../scripts/cluster/mounts.ts";
+import { checkName } from "../../../scripts/cluster/state.ts";
+import { kubernetesVersion } from "../../../scripts/cluster/versions.ts";
+import { volumeFor } from "../../../scripts/cluster/volumes.ts";
 
 test("two clusters share no folder, control group or device of the host, and each node has its own addresses", () => {
   const [one, other] = [layoutOf("one", 0, 2), layoutOf("other", 1, 2)];

@@ -1,4 +1,4 @@
-/** The versions of everything that test/cluster builds or installs. */
+/** The versions of everything that scripts/cluster builds or installs. */
 
 /** Maps each minor version of Kubernetes to a full version. */
 export const KUBERNETES: Readonly<Record<string, string>> = {
@@ -70,7 +70,7 @@ export function kubernetesVersion(wanted: string): string {
   const version = minor !== undefined && minor in KUBERNETES ? wanted : KUBERNETES[wanted];
   if (version === undefined) {
     throw new Error(
-      `Kubernetes ${wanted} is not known here; choose one of ${Object.keys(KUBERNETES).join(", ")} (test/cluster/versions.ts)`,
+      `Kubernetes ${wanted} is not known here; choose one of ${Object.keys(KUBERNETES).join(", ")} (scripts/cluster/versions.ts)`,
     );
   }
   return version;

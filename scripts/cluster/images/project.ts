@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { DIST } from "../../../scripts/bundle.ts";
-import { defaultImages } from "../../../scripts/manifests.ts";
-import { bootImage, serverImage } from "../../../scripts/release/images.ts";
-import { writeImage } from "../../../scripts/release/oci.ts";
-import { release } from "../../../scripts/release.ts";
+import { DIST } from "../../bundle.ts";
+import { defaultImages } from "../../manifests.ts";
+import { bootImage, serverImage } from "../../release/images.ts";
+import { writeImage } from "../../release/oci.ts";
+import { release } from "../../release.ts";
 import { cached } from "../build/artifact.ts";
 import { installPackages } from "../build/debian.ts";
 import { withLock } from "../lock.ts";
@@ -88,7 +88,7 @@ export async function dockerAnswers(): Promise<boolean> {
 }
 
 /**
- * Removes the pinned digests from a Dockerfile. test/cluster builds its own substitutes for the base images, and their
+ * Removes the pinned digests from a Dockerfile. scripts/cluster builds its own substitutes for the base images, and their
  * digests would not match.
  */
 export const withoutDigests = (dockerfile: string): string => dockerfile.replaceAll(/@sha256:[0-9a-f]{64}/g, "");

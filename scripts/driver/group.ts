@@ -2,8 +2,8 @@
  * Inspects a group through its Kubernetes objects, its Redis servers and its sentinels. This file sends no requests to
  * the handlers.
  */
-import { PATH } from "../../../kube/paths.ts";
-import type { Pod, Secret, Service } from "../../../kube/types.ts";
+import { PATH } from "../../kube/paths.ts";
+import type { Pod, Secret, Service } from "../../kube/types.ts";
 import {
   LABEL,
   MARK,
@@ -13,8 +13,8 @@ import {
   SECRET_KEY,
   SENTINEL_PORT,
   secretName,
-} from "../../../model/names.ts";
-import { type Timeline, unpackTimelines } from "../../../model/timeline.ts";
+} from "../../model/names.ts";
+import { type Timeline, unpackTimelines } from "../../model/timeline.ts";
 import type { ClientPod, Target } from "./client-pod.ts";
 import {
   type Answered,

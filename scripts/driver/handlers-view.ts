@@ -3,10 +3,10 @@
  * group.ts, which does not rely on the handlers.
  */
 
-import { handlerPods } from "../../../cli/handlers.ts";
-import type { GroupId } from "../../../model/facts.ts";
-import type { GroupStatus, StatusAnswer } from "../../../model/status.ts";
-import type { Timeline } from "../../../model/timeline.ts";
+import { handlerPods } from "../../cli/handlers.ts";
+import type { GroupId } from "../../model/facts.ts";
+import type { GroupStatus, StatusAnswer } from "../../model/status.ts";
+import type { Timeline } from "../../model/timeline.ts";
 import { type K8s, SYSTEM } from "./k8s.ts";
 
 const ADMIN_PORT = 8080;

@@ -2,7 +2,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
-import { Writers } from "../../client/writers.ts";
+import { Writers } from "../../../scripts/writer/writers.ts";
 
 /** How long a stall lasts, in ms. */
 const PAUSE_MS = 500;

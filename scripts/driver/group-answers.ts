@@ -1,5 +1,5 @@
 /** Parses the replies of a group's Redis servers and sentinels, and checks whether the group is usable and healthy. */
-import { LABEL, REDIS_PORT } from "../../../model/names.ts";
+import { LABEL, REDIS_PORT } from "../../model/names.ts";
 import type { Answer } from "./client-pod.ts";
 
 /** The answers of one Redis server. */
