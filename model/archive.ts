@@ -17,7 +17,7 @@ export const PLAYER = { ip: "127.0.0.1", port: ARCHIVER_PORT } as const;
 export const REPLAY_ID_PREFIX = "0a0c0417e0";
 export const isReplayId = (replid: string): boolean => replid.startsWith(REPLAY_ID_PREFIX);
 
-const SOURCES = ["archive", "from", "file"] as const;
+export const SOURCES = ["archive", "from", "file"] as const;
 /** The annotation `archive`, the annotation `from`, or the file that the archiver has received. */
 export type PlaySource = (typeof SOURCES)[number];
 
