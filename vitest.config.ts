@@ -62,7 +62,7 @@ export default defineConfig({
       },
       "test/boot/vitest.config.ts",
       {
-        // Run it with `npm run test:cert-manager`. It is not part of `npm test`: building cert-manager takes minutes.
+        // Run it with `npm run suite -- cert-manager`. It is not part of `npm test`: building cert-manager takes minutes.
         test: {
           name: "cert-manager",
           include: ["test/cert-manager/**/*.test.ts"],
@@ -71,7 +71,7 @@ export default defineConfig({
         },
       },
       {
-        // Run it with `npm run test:release`. It is not part of `npm test`: it builds several whole releases.
+        // Run it with `npm run suite -- release`. It is not part of `npm test`: it builds several whole releases.
         test: {
           name: "release",
           include: ["test/release/**/*.test.ts"],

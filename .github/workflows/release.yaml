@@ -23,11 +23,11 @@ jobs:
           --downloads "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
         env:
           REGISTRY: ${{ vars.REGISTRY }}
-      - run: npm run release:push -- dist/release
+      - run: npm run release -- push dist/release
         env:
           REGISTRY_USER: ${{ vars.REGISTRY_USER }}
           REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
-      - run: npm run release:github -- dist/release
+      - run: npm run release -- github dist/release
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}

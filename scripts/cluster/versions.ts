@@ -39,9 +39,9 @@ export const ETCD = "3.7.0";
 export const RUNTIME_SUITE = "forky";
 /** The architecture of this machine, as Go and OCI name it. */
 export const ARCHITECTURE = process.arch === "arm64" ? "arm64" : "amd64";
-/** Built only for `npm run test:cert-manager`. */
+/** Built only for `npm run suite -- cert-manager`. */
 export const CERT_MANAGER = "1.21.2";
-/** The version of Prometheus' Go module: 0.316.0 is Prometheus 3.16.0. Only for `npm run test:monitoring`. */
+/** The version of Prometheus' Go module: 0.316.0 is Prometheus 3.16.0. Only for `npm run suite -- monitoring`. */
 export const PROMETHEUS = "0.316.0";
 /** Maps each major version of Helm to a full version that conda-forge has. */
 export const HELM = { 3: "3.19.0", 4: "4.2.0" } as const;

@@ -1,6 +1,6 @@
-/** The entry point of `npm run release`, `npm run release:push` and `npm run release:github` (docs/release.md). */
+/** The entry point of `npm run release -- [build | push | github]` (docs/release.md). */
 import { resolve } from "node:path";
-import { env } from "node:process";
+import { argv, env } from "node:process";
 import { Command } from "commander";
 import { ROOT } from "../bundle.ts";
 import { say, step } from "../cluster/progress.ts";
@@ -30,6 +30,7 @@ const program = new Command("release");
 
 program
   .command("build")
+  .addHelpText("after", "\nTo publish a release, see `npm run release -- push --help` and `npm run release -- github --help`.")
   .description("build a release; without --out, only the files in dist/ that docker/Dockerfile needs")
   .option("--out <folder>", "a new or empty folder for all parts of the release", absolute)
   .option("--registry <host/path>", "the registry from which clusters will pull", parseRegistry, NO_REGISTRY)
@@ -63,7 +64,10 @@ program
   .argument("<folder>", "the folder of the release", absolute)
   .action(async (folder: string) => console.log(await publishOnGitHub(folder)));
 
-await program.parseAsync().catch((error: unknown) => {
+// Commander's `isDefault` would not show the options of `build` for `--help`.
+const given = argv.slice(2);
+const namesCommand = program.commands.some((command) => command.name() === given[0]);
+await program.parseAsync(namesCommand ? given : ["build", ...given], { from: "user" }).catch((error: unknown) => {
   console.error(`error: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
 });

@@ -6,6 +6,7 @@ import { ROOT } from "../bundle.ts";
 import { run, runAttached } from "../cluster/process.ts";
 import { step } from "../cluster/progress.ts";
 import { sidebarOf, sitePage, sitePath } from "./pages.ts";
+import { writePolicyTables } from "./policy-tables.ts";
 
 const SITE = join(ROOT, "site");
 const WORK = join(SITE, "dist");
@@ -16,6 +17,7 @@ interface Flags {
   readonly base: string;
   readonly sources?: string;
   readonly serve?: boolean;
+  readonly policies?: boolean;
 }
 
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
@@ -61,7 +63,8 @@ await new Command("docs")
   .option("--base <path>", "the path of the site on its server", (path) => join("/", path, "/"), "/")
   .option("--sources <url>", "where links to source files lead, for example https://git.example.org/redis-ha/blob/main")
   .option("--serve", "serve the site afterwards")
-  .action(build)
+  .option("--policies", "build no site, and only write the tables of policies in docs/architecture.md")
+  .action(async (flags: Flags) => (flags.policies === true ? writePolicyTables() : await build(flags)))
   .parseAsync()
   .catch((error: unknown) => {
     console.error(`error: ${error instanceof Error ? error.message : String(error)}`);

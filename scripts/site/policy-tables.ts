@@ -22,7 +22,7 @@ const TABLES: Readonly<Record<string, readonly [Row, ...Row[]]>> = {
 export function withPolicyTables(page: string): string {
   const blocks = page.split("\n\n");
   for (const [name, [head, ...rows]] of Object.entries(TABLES)) {
-    const marker = `<!-- Made by \`npm run docs:policies\` from ${name}. -->`;
+    const marker = `<!-- Made by \`npm run docs -- --policies\` from ${name}. -->`;
     const at = blocks.indexOf(marker);
     if (at < 0 || !blocks[at + 1]?.startsWith("|")) throw new Error(`docs/architecture.md has no table below ${marker}`);
     blocks[at + 1] = table(head, rows);
@@ -30,4 +30,4 @@ export function withPolicyTables(page: string): string {
   return blocks.join("\n\n");
 }
 
-if (import.meta.main) writeFileSync(PAGE, withPolicyTables(readFileSync(PAGE, "utf8")));
+export const writePolicyTables = (): void => writeFileSync(PAGE, withPolicyTables(readFileSync(PAGE, "utf8")));

@@ -1,6 +1,6 @@
 /**
  * Tests the kustomize overlay `cert-manager` with the real cert-manager. Admission requests must succeed even while the
- * certificate is renewed under load. Run the test with `npm run test:cert-manager`.
+ * certificate is renewed under load. Run the test with `npm run suite -- cert-manager`.
  */
 import { spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";

@@ -1,5 +1,5 @@
 /**
- * `npm run test:chart [-- --cluster NAME]` tests the Helm chart. The chart must be valid, render the same objects as
+ * `npm run suite -- own-chart [--cluster NAME]` tests the Helm chart. The chart must be valid, render the same objects as
  * kustomize, and refuse wrong values.
  * With `--cluster`, the test also installs, upgrades and removes the chart on a real cluster with a Redis group.
  */

@@ -1,6 +1,6 @@
 /**
  * Tests small imitations of well-known Redis and Valkey charts, and the real charts with the values in docs/charts. Run
- * with `npm run test:charts` (REDIS_HA_CHARTS=all). REDIS_HA_CHARTS_FROM is the folder with the real charts. Name each
+ * with `npm run suite -- charts` (REDIS_HA_CHARTS=all). REDIS_HA_CHARTS_FROM is the folder with the real charts. Name each
  * chart's folder like its values file, and run `helm dependency build` in it.
  */
 import { mkdtemp, rm, writeFile } from "node:fs/promises";

@@ -1,7 +1,7 @@
 /**
  * Kills or stops the leader (the handlers pod with the Lease) before or during a failover or a hand-over. The other
  * handlers pod must complete or revert the change, using only the state of Kubernetes, Redis and Sentinel. By default
- * the test interrupts a few steps. `npm run test:crash` (REDIS_HA_CRASH=all) interrupts every step.
+ * the test interrupts a few steps. `npm run suite -- crash` (REDIS_HA_CRASH=all) interrupts every step.
  */
 import { join } from "node:path";
 import { env } from "node:process";

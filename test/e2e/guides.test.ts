@@ -1,4 +1,4 @@
-/** Runs the commands of the guides for quickstart, upgrade and removal. `npm run guides` runs all guides. */
+/** Runs the commands of the guides for quickstart, upgrade and removal. `npm run suite -- guides` runs all guides. */
 import { expect } from "vitest";
 import { say } from "../../scripts/driver/wait.ts";
 import { IN_EVERY_TEST } from "../guides/guides.ts";

@@ -1,5 +1,5 @@
 /**
- * Tests hand-overs that are caused by a request, a pod deletion, a cordon or a drain. `npm run test:handover`
+ * Tests hand-overs that are caused by a request, a pod deletion, a cordon or a drain. `npm run suite -- handover`
  * (REDIS_HA_HANDOVER=all) also tests roll-outs of whole workloads, promotions by Sentinel's public commands, and a
  * hand-over without handlers.
  */

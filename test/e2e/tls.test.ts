@@ -1,5 +1,5 @@
 /**
- * A group with TLS and a server certificate for the names of the Service. `npm run test:tls` (REDIS_HA_TLS=all) also
+ * A group with TLS and a server certificate for the names of the Service. `npm run suite -- tls` (REDIS_HA_TLS=all) also
  * tests a renewal under another CA, for which the sentinels restart one after the other.
  */
 import { join } from "node:path";

@@ -21,7 +21,7 @@ export const GUIDES = [
   "docs/upgrade.md",
 ] as const;
 
-/** The guides that `npm test` runs. The other guides take minutes, so only `npm run guides` runs them. */
+/** The guides that `npm test` runs. The other guides take minutes, so only `npm run suite -- guides` runs them. */
 export const IN_EVERY_TEST = ["docs/quickstart.md", "docs/upgrade.md"] as const;
 
 /** Pages for developers that are not run as guides. Their commands take hours, or other tests already run them. */

@@ -1,5 +1,5 @@
 /**
- * `npm run guides` runs the command blocks of all guides on a new cluster, and then removes the cluster.
+ * `npm run suite -- guides` runs the command blocks of all guides on a new cluster, and then removes the cluster.
  * `-- --cluster NAME` uses a running cluster of scripts/cluster. `--only docs/quickstart.md` runs one guide.
  */
 import { argv } from "node:process";

@@ -1,6 +1,6 @@
 /**
  * Each mutant is a source patch that breaks one safety rule ("law") on purpose. The simulator must detect every mutant
- * (`npm run simulate:mutants`).
+ * (`npm run suite -- mutants`).
  */
 import { change, type Mutant } from "./mutant.ts";
 import { MUTANTS_OF_KINDS } from "./mutants-of-kinds.ts";

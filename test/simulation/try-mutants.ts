@@ -1,6 +1,6 @@
 /**
  * Mutation testing: runs seeds until each mutant (mutant.ts) is detected, and prints the results as tables.
- * Usage: `npm run simulate:mutants -- [--seeds N] [--others N] [--jobs N] [--only PART_OF_NAME]`
+ * Usage: `npm run suite -- mutants [--seeds N] [--others N] [--jobs N] [--only PART_OF_NAME]`
  */
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";

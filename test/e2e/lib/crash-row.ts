@@ -1,6 +1,6 @@
 /**
  * Reports how a crash of the handlers' leader affected clients, as a row of a Markdown table.
- * To print only these rows: `npm run test:crash 2>&1 | grep -o '| .*'`
+ * To print only these rows: `npm run suite -- crash 2>&1 | grep -o '| .*'`
  */
 import { loadavg } from "node:os";
 import type { Verdict, Window } from "../../../scripts/driver/client-pod.ts";

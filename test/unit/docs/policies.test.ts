@@ -6,7 +6,7 @@ import { PAGE, withPolicyTables } from "../../../scripts/site/policy-tables.ts";
 const page = readFileSync(PAGE, "utf8");
 
 test("the tables of policies are current", () => {
-  expect(page, "run `npm run docs:policies`").toBe(withPolicyTables(page));
+  expect(page, "run `npm run docs -- --policies`").toBe(withPolicyTables(page));
 });
 
 test("the script restores a missing row in each table", () => {

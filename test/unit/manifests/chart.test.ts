@@ -1,5 +1,5 @@
 /**
- * The Helm chart is generated from manifests/base. `npm run test:chart` checks that helm renders the same objects as
+ * The Helm chart is generated from manifests/base. `npm run suite -- own-chart` checks that helm renders the same objects as
  * kustomize. With a cluster, that command also installs the chart.
  */
 import { readFileSync } from "node:fs";

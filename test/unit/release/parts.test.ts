@@ -1,4 +1,4 @@
-/** Unit tests of the release scripts. `npm run test:release` tests a whole release. */
+/** Unit tests of the release scripts. `npm run suite -- release` tests a whole release. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

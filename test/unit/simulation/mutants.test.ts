@@ -1,6 +1,6 @@
 /**
  * A mutant is a deliberate bug, inserted by search and replace, that the simulator must find. Most mutants run only by
- * hand (`npm run simulate:mutants`), so they could become outdated unnoticed. This test checks that each search text
+ * hand (`npm run suite -- mutants`), so they could become outdated unnoticed. This test checks that each search text
  * still occurs exactly once in its source file.
  */
 import { readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Tests the webhook with mutated and malformed requests. For a longer run, use `npm run fuzz:webhook`. */
+/** Tests the webhook with mutated and malformed requests. For a longer run, use `npm run suite -- fuzz`. */
 import type { AddressInfo } from "node:net";
 import fc from "fast-check";
 import { Registry } from "prom-client";

@@ -1,5 +1,5 @@
 /**
- * The long fuzz test: npm run fuzz:webhook [-- RUNS]. It checks 100,000 mutated AdmissionReviews in this process, and
+ * The long fuzz test: npm run suite -- fuzz [RUNS]. It checks 100,000 mutated AdmissionReviews in this process, and
  * then sends raw bytes over TLS. It exits with an error if a check fails. To repeat a run, set SEED to the printed
  * seed.
  */

@@ -1,0 +1,81 @@
+/** `npm run suite -- NAME [ARGUMENTS]` runs one of the long test suites that `npm test` runs only in part, or not at all. */
+import { join } from "node:path";
+import { argv, env, execArgv, execPath } from "node:process";
+import { Command } from "commander";
+import { ROOT } from "./bundle.ts";
+import { runAttached } from "./cluster/process.ts";
+
+interface Suite {
+  readonly what: string;
+  /** a script of this repository, and its arguments */
+  readonly command: readonly [string, ...string[]];
+  readonly variables?: Readonly<Record<string, string>>;
+}
+
+const vitest = (project: string, ...files: string[]): Suite["command"] => [
+  "node_modules/vitest/vitest.mjs",
+  "run",
+  `--project=${project}`,
+  "--reporter=verbose",
+  ...files,
+];
+
+export const SUITES: Readonly<Record<string, Suite>> = {
+  crash: {
+    what: "kill or stop the leading handler at each step of a failover and a hand-over",
+    command: vitest("cluster", "test/e2e/crash.test.ts"),
+    variables: { REDIS_HA_CRASH: "all" },
+  },
+  handover: {
+    what: "every kind of hand-over, also by Sentinel's commands and without handlers",
+    command: vitest("cluster", "test/e2e/handover.test.ts"),
+    variables: { REDIS_HA_HANDOVER: "all" },
+  },
+  tls: {
+    what: "groups with TLS, and a change of the CA under load",
+    command: vitest("cluster", "test/e2e/tls.test.ts"),
+    variables: { REDIS_HA_TLS: "all" },
+  },
+  charts: {
+    what: "Helm charts of Redis and Valkey with the annotations",
+    command: vitest("cluster", "test/e2e/charts.test.ts"),
+    variables: { REDIS_HA_CHARTS: "all" },
+  },
+  images: {
+    what: "groups on all stand-ins for the official images",
+    command: vitest("cluster", "test/e2e/stand-ins.test.ts"),
+    variables: { REDIS_HA_IMAGES: "all" },
+  },
+  findings: { what: "faults that the simulator found, on the real cluster", command: vitest("cluster", "test/e2e/findings") },
+  "cert-manager": { what: "the overlay with the real cert-manager, and a renewal under load", command: vitest("cert-manager") },
+  release: { what: "a whole release, from its build to a running group", command: vitest("release") },
+  guides: { what: "every command of the guides", command: ["test/guides/main.ts"] },
+  "own-chart": { what: "the Helm chart of redis-ha", command: ["test/chart/main.ts"] },
+  monitoring: { what: "the alert rules, with promtool", command: ["test/monitoring/main.ts"] },
+  fuzz: { what: "100,000 mutated reviews, then raw bytes over TLS", command: ["test/unit/webhook/fuzz/run.ts"] },
+  mutants: { what: "break one rule at a time, until the simulator finds it", command: ["test/simulation/try-mutants.ts"] },
+};
+
+if (import.meta.main) {
+  const program = new Command("npm run suite --")
+    .description("Runs one long test suite. Further arguments go to the suite.")
+    .enablePositionalOptions()
+    .helpCommand(false)
+    .showHelpAfterError();
+  for (const [name, { what, command, variables }] of Object.entries(SUITES)) {
+    const [script, ...own] = command;
+    program
+      .command(`${name} [arguments...]`)
+      .description(what)
+      .helpOption(false)
+      .allowUnknownOption()
+      .passThroughOptions()
+      .action(async (given: string[]) => {
+        process.exitCode = await runAttached(execPath, [...execArgv, join(ROOT, script), ...own, ...given], {
+          ...env,
+          ...variables,
+        });
+      });
+  }
+  await program.parseAsync(argv);
+}
