@@ -2,21 +2,12 @@ import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync } from "node
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { SOURCES } from "../paths.ts";
-import { COREDNS } from "../versions.ts";
+import { COREDNS, KUBERNETES_COMMANDS } from "../versions.ts";
 import { cached, sourceHash } from "./artifact.ts";
 import { go, goBuild } from "./go.ts";
 
 /** The commands that the binary contains. */
-const COMMANDS = [
-  "coredns",
-  "etcd",
-  "kube-apiserver",
-  "kube-controller-manager",
-  "kube-scheduler",
-  "kube-proxy",
-  "kubelet",
-  "kubectl",
-];
+const COMMANDS = ["coredns", "etcd", ...KUBERNETES_COMMANDS];
 
 const MAIN = join(SOURCES, "go", "kubernetes", "main.go");
 

@@ -5,6 +5,7 @@ import { run } from "../process.ts";
 import { writeArchive } from "./archive.ts";
 import { disableProtectedMode } from "./protected-mode.ts";
 import { debianRootfs } from "./rootfs.ts";
+import { serverConfig } from "./stand-ins.ts";
 
 export type Server = { flavour: "redis" | "valkey"; suite: string };
 
@@ -29,15 +30,7 @@ export async function makeServerImage(server: Server, tags: readonly string[], t
   const script = join(root, "usr/local/bin/docker-entrypoint.sh");
   writeFileSync(script, entrypoint.replaceAll("@SERVER@", `${flavour}-server`).replaceAll("@USER@", flavour));
   chmodSync(script, 0o755);
-  const config = {
-    Env: ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
-    Entrypoint: ["docker-entrypoint.sh"],
-    Cmd: [`${flavour}-server`],
-    WorkingDir: "/data",
-    ExposedPorts: { "6379/tcp": {} },
-    Volumes: { "/data": {} },
-  };
-  await writeArchive(root, tags, config, target, log);
+  await writeArchive(root, tags, serverConfig({ flavour, volume: true }), target, log);
 }
 
 /** Gives the server's user the ID that it has in the official images. Debian's package assigns the next free ID. */

@@ -8,7 +8,7 @@ import { type CondaPackages, condaPrefix } from "../build/conda.ts";
 import { downloadFromSuite } from "../build/debian.ts";
 import { SOURCES } from "../paths.ts";
 import { run } from "../process.ts";
-import { writeArchive } from "./archive.ts";
+import { type ImageConfig, writeArchive } from "./archive.ts";
 import { patchProtectedMode } from "./protected-mode.ts";
 
 export interface StandIn {
@@ -63,16 +63,18 @@ export async function makeStandIn(standIn: StandIn, tag: string, base: string, t
   chmodSync(data, flavour === "valkey" ? 0o1777 : 0o755);
   const script = readFileSync(entrypointFile(standIn.entrypoint), "utf8").replaceAll("@FLAVOUR@", flavour);
   writeFileSync(join(root, BIN, "docker-entrypoint.sh"), script, { mode: 0o755 });
-  const config = {
-    Env: ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
-    Entrypoint: ["docker-entrypoint.sh"],
-    Cmd: [`${flavour}-server`],
-    WorkingDir: "/data",
-    ExposedPorts: { "6379/tcp": {} },
-    ...(standIn.volume ? { Volumes: { "/data": {} } } : {}),
-  };
-  await writeArchive(root, [tag], config, target, log);
+  await writeArchive(root, [tag], serverConfig(standIn), target, log);
 }
+
+/** The configuration of an official image of Redis or Valkey. */
+export const serverConfig = ({ flavour, volume }: Pick<StandIn, "flavour" | "volume">): ImageConfig => ({
+  Env: ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
+  Entrypoint: ["docker-entrypoint.sh"],
+  Cmd: [`${flavour}-server`],
+  WorkingDir: "/data",
+  ExposedPorts: { "6379/tcp": {} },
+  ...(volume ? { Volumes: { "/data": {} } } : {}),
+});
 
 /** Replaces Debian's Redis with the stand-in's server and tools. Returns the paths of the new programs in `root`. */
 async function replaceServer(root: string, standIn: StandIn, log: string): Promise<string[]> {
