@@ -4,13 +4,14 @@ import { expect, onTestFinished, test } from "vitest";
 import { serverBinary } from "../servers/supported.ts";
 import { Handlers } from "./handlers.ts";
 import { PASSWORD, Sandbox } from "./sandbox.ts";
-import { until, untilKey } from "./wait.ts";
+import { until } from "./wait.ts";
+import { Writer } from "./writer.ts";
 
 test.skipIf(!existsSync("/proc/net/if_inet6")).each([
   ["redis 7.0", "dash"],
   ["valkey 9.", "ash"],
 ] as const)(
-  "%s with %s: a group starts, and fails over without a lost write",
+  "%s with %s: a group starts, and fails over under load without losing a confirmed write",
   async (name, shell) => {
     const sandbox = await Sandbox.make(await serverBinary(name), shell, PASSWORD, { ipv6: true });
     onTestFinished(() => sandbox.close());
@@ -31,13 +32,18 @@ test.skipIf(!existsSync("/proc/net/if_inet6")).each([
     };
     await until("both replicas", async () => await follow(master.ip, 2), 30_000);
     await until("all sentinels", async () => (await master.monitored())["num-other-sentinels"] === "2", 30_000);
-    await until("a write", async () => (await master.call("set", "key", "value"))[0] === "OK");
-    await untilKey(replicas, "key");
+    const writer = new Writer(() => handlers.master?.ip, PASSWORD);
+    onTestFinished(() => writer.stop());
+    await until("confirmed writes", async () => writer.confirmed.length >= 20, 30_000);
 
     master.redis.kill();
     const next = await until("another master", async () => (handlers.master === master ? undefined : handlers.master), 30_000);
-    expect(await next.call("get", "key")).toEqual(["value"]);
     await until("the other replica", async () => await follow(next.ip, 1), 30_000);
+    const before = writer.confirmed.length;
+    await until("confirmed writes on the new master", async () => writer.confirmed.length > before, 30_000);
+    await writer.stop();
+    const [found] = await next.call("exists", ...writer.confirmed);
+    expect(writer.confirmed.length - Number(found), "lost writes").toBe(0);
   },
   120_000,
 );

@@ -47,7 +47,7 @@ async function expectConfined(k8s: K8s, own: string, other: string): Promise<voi
     "auth can-i create events",
   ]) {
     expect(await as(own, command), command).toBe("allowed");
-    expect(await as(other, command), command).not.toBe("allowed");
+    expect(await as(other, command), command).toMatch(command.startsWith("auth can-i") ? /^no\b/m : /forbidden/);
   }
   expect(await as(SYSTEM, `get lease ${handlersName(other)}`)).toContain("forbidden");
   // The admission policies also limit this account.

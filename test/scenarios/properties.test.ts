@@ -11,20 +11,28 @@ import type { Action, Plan } from "../../model/plan.ts";
 import { facts, memory } from "./arbitrary.ts";
 import { lostMaster, memoryOfLoss } from "./lost-master.ts";
 import { besideOthers, memoryOfOthers } from "./other-applications.ts";
+import { type Cases, claimBesideUnread, masterApart, outageWithCrash } from "./rare-cases.ts";
 
 /** The default number of runs is low to keep the test quick. Set PROPERTY_RUNS=20000 for a more thorough search. */
 const RUNS = { numRuns: Number(process.env.PROPERTY_RUNS ?? 600) };
 
-function always(check: (plan: Plan, given: GroupFacts, before: Memory) => void): void {
-  const both = fc.oneof(
-    { weight: 2, arbitrary: fc.tuple(facts, memory) },
-    { weight: 1, arbitrary: fc.tuple(besideOthers, memoryOfOthers) },
-    { weight: 1, arbitrary: fc.tuple(lostMaster, memoryOfLoss) },
-  );
-  fc.assert(
-    fc.property(both, ([given, before]) => check(decide(given, before), given, before)),
-    RUNS,
-  );
+const MOST_BATCHES = 20;
+
+const ANY: Cases = fc.oneof(
+  { weight: 2, arbitrary: fc.tuple(facts, memory) },
+  { weight: 1, arbitrary: fc.tuple(besideOthers, memoryOfOthers) },
+  { weight: 1, arbitrary: fc.tuple(lostMaster, memoryOfLoss) },
+);
+
+/**
+ * Most rules apply only to some facts. So this searches on until a case reaches an assertion, and fails if none does.
+ * @param rare more cases, for a rule that arbitrary facts seldom reach
+ */
+function always(check: (plan: Plan, given: GroupFacts, before: Memory) => void, rare?: Cases): void {
+  const cases = rare === undefined ? ANY : fc.oneof(ANY, rare);
+  const property = fc.property(cases, ([given, before]) => check(decide(given, before), given, before));
+  for (let batch = 0; batch < MOST_BATCHES && expect.getState().assertionCalls === 0; batch += 1) fc.assert(property, RUNS);
+  expect.hasAssertions();
 }
 
 /** The pods that an action changes in Redis, Sentinel or Kubernetes, including the `voters` of `sentinel-failover`. */
@@ -176,7 +184,7 @@ describe("no facts lead to a plan that", () => {
       for (const action of plan.actions)
         if (action.kind === "promote" && action.cause === "recovery" && saves(action.candidates[0]))
           expect(crashed.filter((one) => up(one) === undefined)).toEqual([]);
-    });
+    }, outageWithCrash);
   });
 
   test("bootstraps with an empty server while an outsider may be unknown", () => {
@@ -184,7 +192,7 @@ describe("no facts lead to a plan that", () => {
       if (given.outsidersUnread !== true) return;
       for (const action of plan.actions)
         if (action.kind === "promote" && action.cause === "bootstrap") expect(up(action.candidates[0])?.keys).toBeGreaterThan(0);
-    });
+    }, claimBesideUnread);
   });
 
   test("recovers or bootstraps while a server is loading its data", () => {
@@ -290,7 +298,7 @@ describe("no facts lead to a plan that", () => {
         const followed = up(action.member)?.master;
         expect(followed && memberAt(given, followed)?.redis?.state).not.toBe("timeout");
       }
-    });
+    }, masterApart);
   });
 
   test("attaches a replica while the PINGs of most sentinels to the confirmed master are unanswered", () => {
@@ -300,7 +308,7 @@ describe("no facts lead to a plan that", () => {
       const sentinels = livingSentinels(given).map(({ sentinel }) => (sentinel?.state === "up" ? sentinel.master : undefined));
       const apart = sentinels.filter((seen) => sameAddress(seen?.address, found.address) && (seen?.unansweredMs ?? 0) > 1000);
       if (apart.length > sentinels.length / 2) expect(plan.actions.map(({ kind }) => kind)).not.toContain("attach");
-    });
+    }, masterApart);
   });
 
   test("changes a server after a change of master, by the facts from before that change", () => {

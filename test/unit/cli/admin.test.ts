@@ -48,7 +48,12 @@ test("a client that sends more than ten requests at once is disconnected", async
     answers += data.toString();
   });
   greedy.on("error", () => undefined);
-  greedy.write("GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n".repeat(1000));
+  const request = "GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n";
+  greedy.write(request);
+  await once(greedy, "data");
+  expect(answers, "a single request is answered, and the connection stays").toMatch(/^HTTP\/1\.1 200 .*connection: keep-alive/is);
+  answers = "";
+  greedy.write(request.repeat(1000));
   await once(greedy, "close");
   expect(answers.match(/HTTP\/1\.1/g)?.length ?? 0).toBeLessThanOrEqual(10);
   await admin.close();
