@@ -1,5 +1,5 @@
 import { defineConfig } from "vitest/config";
-import { AloneLast } from "./test/e2e/lib/file-order.ts";
+import { AloneLast } from "./scripts/file-order.ts";
 
 /** Tests that simulate thousands of groups. They use all CPUs, so they run as a separate project. */
 const SEEDS = "test/simulation/{seeds,growth}.test.ts";

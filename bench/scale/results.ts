@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { say } from "../../scripts/cluster/progress.ts";
+import { circumstances, table } from "../../scripts/markdown.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
-import { circumstances, table } from "../markdown.ts";
 import { quantile } from "../quantile.ts";
 
 /** One result: a single number, or several named numbers. */

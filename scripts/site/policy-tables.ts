@@ -1,7 +1,7 @@
 /** Writes the two tables of policies in docs/architecture.md from handlers/policies/order.ts. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { table } from "../../bench/markdown.ts";
 import { MASTER_POLICIES, UPKEEP_POLICIES } from "../../handlers/policies/order.ts";
+import { table } from "../markdown.ts";
 
 export const PAGE = new URL("../../docs/architecture.md", import.meta.url);
 

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { aroundAll, expect } from "vitest";
 import { withLock } from "../../../scripts/cluster/lock.ts";
 import { CACHE } from "../../../scripts/cluster/paths.ts";
+import { runsAlone } from "../../../scripts/file-order.ts";
 import { allClusters } from "./clusters.ts";
-import { runsAlone } from "./file-order.ts";
 
 /** The maximum time that a test file waits for the test files that run in other clusters, in ms. */
 const WAIT_MS = 1_800_000;
