@@ -1,7 +1,7 @@
 /** Reads certificates and says which parts of a Secret are usable, and until when. */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { isDerCertificate, whyCostly } from "./costs.ts";
+import { isDerCertificate, whyCostly } from "./checks/costs.ts";
 
 /** The PEM values in the certificate Secret. Any of them may be missing or invalid. */
 export interface Material {

@@ -1,7 +1,7 @@
 /** Builds the `redis-ha` command line from its subcommands. */
 import { Command } from "commander";
 import { commandFirst, globalOptions } from "./global-flags.ts";
-import { serveCommand } from "./serve-command.ts";
+import { serveCommand } from "./serve/serve-command.ts";
 import { VERSION } from "./version.ts";
 
 /** The name in the help, also when the program runs as the kubectl plugin `kubectl-redis_ha`. */

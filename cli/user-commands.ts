@@ -4,7 +4,7 @@ import { historyCommand } from "./change/history-command.ts";
 import { promoteCommand } from "./change/promote-command.ts";
 import { switchoverCommand } from "./change/switchover-command.ts";
 import { completionCommand } from "./completion.ts";
-import { dashboardCommand } from "./dashboard-command.ts";
+import { dashboardCommand } from "./dashboard/dashboard-command.ts";
 import { doctorCommand } from "./doctor/doctor-command.ts";
 import { explainCommand } from "./inject/explain-command.ts";
 import { injectCommand, uninjectCommand } from "./inject/inject-command.ts";

@@ -3,8 +3,8 @@
  * or cannot be read.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { createPodProxy } from "../cli/dashboard-proxy.ts";
-import { startDashboard } from "../cli/dashboard-server.ts";
+import { createPodProxy } from "../cli/dashboard/dashboard-proxy.ts";
+import { startDashboard } from "../cli/dashboard/dashboard-server.ts";
 import { type ClusterRef, connectK8s, SYSTEM } from "../scripts/driver/k8s.ts";
 
 const CHECK_MS = 5000;

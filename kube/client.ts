@@ -6,12 +6,12 @@
 
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseJson } from "../model/long-values.ts";
+import { parseJson } from "../model/limits/long-values.ts";
 import { type Access, inClusterAccess } from "./access.ts";
-import { ByteBudget } from "./byte-budget.ts";
 import { errorFromAnswer } from "./error.ts";
-import { fewAtOnce, type Wait } from "./few-at-once.ts";
-import { LARGE, largeReadsInTurns } from "./large-reads.ts";
+import { ByteBudget } from "./limits/byte-budget.ts";
+import { fewAtOnce, type Wait } from "./limits/few-at-once.ts";
+import { LARGE, largeReadsInTurns } from "./limits/large-reads.ts";
 import { DEPTH, parseList, parseObject } from "./parse.ts";
 import { type LineStream, streamLines } from "./stream.ts";
 import { createTransport, type RawRequest, type RawResponse } from "./transport.ts";

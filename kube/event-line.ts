@@ -3,7 +3,7 @@
  * byte budget. Processing the whole line would be slow, and would delay all other namespaces on the same stream.
  */
 import { AnswerText, MAX_BYTES } from "./answer-text.ts";
-import type { ByteBudget } from "./byte-budget.ts";
+import type { ByteBudget } from "./limits/byte-budget.ts";
 import { DEPTH } from "./parse.ts";
 
 /** The event's type and the object's name and namespace are within this many bytes of the start of a line. */

@@ -1,6 +1,6 @@
 import type { Kube, Query, RequestOptions } from "./client.ts";
 import { KubeError, TOO_LARGE } from "./error.ts";
-import { trim } from "./trim.ts";
+import { trim } from "./limits/trim.ts";
 import type { KubeList, KubeObject } from "./types.ts";
 
 /** The maximum size of a page. It does not apply to a request for a single object (`limit` is 1). */

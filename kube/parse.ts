@@ -1,6 +1,6 @@
 /** Parses answers of the API server in short steps, so that a tenant's large objects do not delay a failover. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { parseJson, scan, withoutLongValues } from "../model/long-values.ts";
+import { parseJson, scan, withoutLongValues } from "../model/limits/long-values.ts";
 
 /**
  * The maximum number of JSON values to parse in one step. The webhook allows only 20,000 values in an object. This

@@ -2,9 +2,9 @@
 
 import type { IncomingMessage } from "node:http";
 import { text as readText } from "node:stream/consumers";
-import type { ByteBudget } from "./byte-budget.ts";
 import { errorFromAnswer, KubeError } from "./error.ts";
 import { EventLine } from "./event-line.ts";
+import type { ByteBudget } from "./limits/byte-budget.ts";
 import type { Transport } from "./transport.ts";
 
 export interface LineStream {

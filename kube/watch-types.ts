@@ -1,8 +1,8 @@
 /** The options of `watchObjects` (watch.ts), and the watch that it returns. */
 import type { Logger } from "../report/log.ts";
 import type { Kube } from "./client.ts";
-import type { PacedEvent } from "./event-pace.ts";
-import type { MemoryBudget } from "./memory-budget.ts";
+import type { PacedEvent } from "./limits/event-pace.ts";
+import type { MemoryBudget } from "./limits/memory-budget.ts";
 import type { Change, Store } from "./store.ts";
 import type { KubeObject } from "./types.ts";
 

@@ -9,12 +9,12 @@ import { MAX_NAME_LENGTH } from "../model/names.ts";
 import { logFault } from "../report/log.ts";
 import { type Query, queryString } from "./client.ts";
 import { isGone, KubeError } from "./error.ts";
-import { identityOf } from "./event-pace.ts";
+import { identityOf } from "./limits/event-pace.ts";
+import { trim } from "./limits/trim.ts";
 import { OutdatedObjects } from "./outdated.ts";
 import { pagesOf } from "./pages.ts";
 import { DEPTH, parseObject } from "./parse.ts";
 import { type Change, createStore, versionOf } from "./store.ts";
-import { trim } from "./trim.ts";
 import { type KubeList, type KubeObject, keyOf } from "./types.ts";
 import type { ObjectWatch, WatchOptions } from "./watch-types.ts";
 

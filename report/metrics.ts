@@ -1,5 +1,5 @@
 /**
- * The metrics of the process. webhook/metrics.ts and handlers/group-metrics.ts add more to the same registry. The names
+ * The metrics of the process. webhook/metrics.ts and handlers/status/group-metrics.ts add more to the same registry. The names
  * follow Prometheus' conventions: base units, _total for counters, timestamps in seconds.
  */
 

@@ -1,7 +1,7 @@
 /** The parts of the chart's templates for managed clusters (docs/production.md). scripts/chart.ts puts them in place. */
 import { POD_SECURITY_RULE } from "../cli/install/namespace-rules.ts";
 import { NODE_PORTS } from "../cli/install/webhook-network.ts";
-import { WEBHOOK_PORT } from "../cli/serve-command.ts";
+import { WEBHOOK_PORT } from "../cli/serve/serve-command.ts";
 import { ADMIN_PORT, POD_SECURITY, WEBHOOK_CONFIGURATION } from "../model/names.ts";
 
 const lines = (...all: string[]): string => `${all.join("\n")}\n`;

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { asYaml } from "../cli/install/manifests.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "../cli/install/namespace-rules.ts";
 import { separateAccount } from "../cli/install/separate-account.ts";
-import { WEBHOOK_PORT } from "../cli/serve-command.ts";
+import { WEBHOOK_PORT } from "../cli/serve/serve-command.ts";
 import { GROUPS_ROLE, HANDLERS_FOR, handlersAccount, SCALE_ROLE, SYSTEM_NAMESPACE } from "../model/names.ts";
 import { AKS_TERMS, FIND_AKS_TERMS, NETWORK_CHANGES, NETWORK_VARIABLES } from "./chart-managed.ts";
 import { refusalYaml } from "./components.ts";

@@ -1,6 +1,6 @@
 /** Connects a real socket to a simulated Redis or sentinel. Commands and replies use RESP2. */
 import { createServer, type Socket } from "node:net";
-import { ReplyReader } from "../../handlers/observe/reply-reader.ts";
+import { ReplyReader } from "../../handlers/redis/reply-reader.ts";
 import { type Answers, type Commands, ReplyError } from "../../test/simulation/servers/protocol.ts";
 import type { Server } from "../../test/simulation/servers/server.ts";
 import { End } from "../../test/simulation/world/network.ts";

@@ -1,6 +1,6 @@
 /** The checks that `redis-ha doctor` runs on the installation. Each check turns facts into findings. Pure. */
 import { authoritiesOf } from "../../certs/inspect.ts";
-import { parseJson } from "../../model/long-values.ts";
+import { parseJson } from "../../model/limits/long-values.ts";
 import { MARK, SCALE_WEBHOOK, SERVICES_WEBHOOK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import { duration } from "../terminal.ts";

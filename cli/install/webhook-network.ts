@@ -5,7 +5,7 @@
  */
 import type { Deployment, KubeObject, PatchOperation } from "../../kube/types.ts";
 import { ADMIN_PORT, DEPLOYMENT, POD_SECURITY } from "../../model/names.ts";
-import { WEBHOOK_PORT } from "../serve-command.ts";
+import { WEBHOOK_PORT } from "../serve/serve-command.ts";
 
 export interface WebhookNetwork {
   readonly port: number;

@@ -1,7 +1,7 @@
 /** Repeats a failed command a limited number of times, so that one late answer does no harm. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { TRANSFER } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
+import type { Link } from "../redis/link.ts";
 
 const TRIES = 4;
 

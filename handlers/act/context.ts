@@ -5,7 +5,7 @@ import type { Address, GroupFacts, GroupId, MemberFact } from "../../model/facts
 import type { Reason } from "../../model/reasons.ts";
 import type { Timeline } from "../../model/timeline.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
-import type { Link } from "../observe/link.ts";
+import type { Link } from "../redis/link.ts";
 import type { Endpoints } from "../service/endpoints-view.ts";
 
 export interface ActContext {

@@ -1,7 +1,7 @@
 /** Copies to a replica the settings that were changed on its master with CONFIG SET. */
 import type { CopySettingsAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { LinkError } from "../observe/calls.ts";
+import { LinkError } from "../redis/calls.ts";
 import { type ActContext, type ActResult, DONE, failed, redisLink, refused } from "./context.ts";
 
 export async function copySettings(context: ActContext, action: CopySettingsAction): Promise<ActResult> {

@@ -6,7 +6,7 @@ import type { Address, MemberFact } from "../../model/facts.ts";
 import { TLS_REPLICATION } from "../../model/names.ts";
 import type { CopyAction } from "../../model/plan.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
+import type { Link } from "../redis/link.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, type Server } from "./context.ts";
 import { lift } from "./hold.ts";
 import { untilEqual } from "./offsets.ts";
@@ -32,7 +32,7 @@ export async function copy(context: ActContext, action: CopyAction): Promise<Act
         return refused(source === undefined ? `redis-ha is not connected to ${action.from.ip}` : NOT_LEADING);
       await source.call(["REPLICAOF", "NO", "ONE"]);
     }
-    // Clear `masteruser`, because a plain server has only the user `default`. After the adoption, group/users.ts
+    // Clear `masteruser`, because a plain server has only the user `default`. After the adoption, secrets/users.ts
     // restores the setting.
     if (member?.settings.users !== undefined) await link.call(["CONFIG", "SET", "masteruser", ""]);
     await link.call(["CONFIG", "SET", "masterauth", withoutPassword ? "" : (context.links.password ?? "")]);

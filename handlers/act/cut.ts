@@ -7,7 +7,7 @@ import type { Address } from "../../model/facts.ts";
 import type { CutAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { ROUTING } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
+import type { Link } from "../redis/link.ts";
 import { askSlices, servedAddresses } from "../service/endpoints-view.ts";
 import { callWithRetry } from "./call-with-retry.ts";
 import { type ActContext, type ActResult, DONE } from "./context.ts";

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
+import type { Link } from "../redis/link.ts";
 import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
 
 /** Returns the command that pauses writes for `ms` milliseconds. */

@@ -8,7 +8,7 @@ import type { MemberFact } from "../../model/facts.ts";
 import type { HandoverAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import { LinkError } from "../observe/calls.ts";
+import { LinkError } from "../redis/calls.ts";
 import { type ActContext, messageOf, redisLink, sentinelLink, serverOf, serversOf } from "./context.ts";
 import { allEqual } from "./offsets.ts";
 import { othersThan, pointTo } from "./promote.ts";

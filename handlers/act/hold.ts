@@ -6,7 +6,7 @@ import type { Address } from "../../model/facts.ts";
 import { HELD, MAX_LAG } from "../../model/hold.ts";
 import { memberAt } from "../../model/members.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
+import type { Link } from "../redis/link.ts";
 import type { ActContext } from "./context.ts";
 import { pauseFor } from "./demote.ts";
 

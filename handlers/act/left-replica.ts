@@ -5,9 +5,9 @@
  */
 import type { Address } from "../../model/facts.ts";
 import { CONNECTION } from "../../model/timing.ts";
-import { parseAndChargeCpu } from "../observe/cpu-budget.ts";
-import { Link, type LinkOptions } from "../observe/link.ts";
+import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import { redisFact } from "../observe/replies.ts";
+import { Link, type LinkOptions } from "../redis/link.ts";
 import { lift } from "./hold.ts";
 
 /** The limits on the CPU time and the memory that replies from the servers of one namespace may use. */

@@ -7,9 +7,9 @@ import type { MemberFact } from "../../model/facts.ts";
 import type { Login } from "../../model/login.ts";
 import { lastAnswer } from "../../model/members.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
-import type { Link } from "../observe/link.ts";
-import { withParameters } from "../observe/parameters.ts";
 import { flatFields } from "../observe/replies.ts";
+import type { Link } from "../redis/link.ts";
+import { withParameters } from "../redis/parameters.ts";
 
 /** A password in the form in which `ACL GETUSER` shows it. */
 export const hashOf = (password: string): string => createHash("sha256").update(password).digest("hex");

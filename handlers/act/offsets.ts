@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
+import type { Link } from "../redis/link.ts";
 import { type ActContext, redisLink } from "./context.ts";
 import { type ReplicationField, replicationOf } from "./replication-info.ts";
 

@@ -9,8 +9,8 @@ import type { Address, MemberFact } from "../../model/facts.ts";
 import { memberAt, nameAt, ownRedis } from "../../model/members.ts";
 import type { PromoteAction } from "../../model/plan.ts";
 import { CONNECTION, FAILOVER } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
 import { isMasterRole, redisFact } from "../observe/replies.ts";
+import type { Link } from "../redis/link.ts";
 import { announceMaster, announceRecoveredMaster, remonitor } from "./announce.ts";
 import {
   type ActContext,

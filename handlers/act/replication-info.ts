@@ -3,8 +3,8 @@
  * memory budget counts it and an action may keep it during a long wait.
  */
 import { copyOf } from "../../model/short.ts";
-import type { Link } from "../observe/link.ts";
 import { infoFields } from "../observe/replies.ts";
+import type { Link } from "../redis/link.ts";
 
 const FIELDS = [
   "master_host",

@@ -5,8 +5,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../model/facts.ts";
 import { ROUTING, TRANSFER } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
 import { flatFields } from "../observe/replies.ts";
+import type { Link } from "../redis/link.ts";
 import { type ActContext, NOT_LEADING, type Server } from "./context.ts";
 import { cutLate, cutLater, killClients, untilRouted } from "./cut.ts";
 import { type Demotion, demote, isDemoted } from "./demote.ts";

@@ -5,7 +5,7 @@
 import type { MemberFact } from "../../model/facts.ts";
 import type { RouteAction } from "../../model/plan.ts";
 import { LEADERSHIP, ROUTING, TRANSFER } from "../../model/timing.ts";
-import type { Link } from "../observe/link.ts";
+import type { Link } from "../redis/link.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, type Server } from "./context.ts";
 import { untilRouted } from "./cut.ts";
 import { demote, isDemoted, PAUSE, pauseFor } from "./demote.ts";

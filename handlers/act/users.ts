@@ -1,6 +1,6 @@
 /** Gives a Redis or a Sentinel the users that policies/users.ts has chosen. */
 import { RULES, replicaPassword, USER, type Users } from "../../model/users.ts";
-import type { Link } from "../observe/link.ts";
+import type { Link } from "../redis/link.ts";
 import { hashOf } from "./logins.ts";
 
 export interface UsersStep {

@@ -7,7 +7,7 @@ import { steadyNow } from "../../model/clock.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON, type Reason, WARNING } from "../../model/reasons.ts";
 import { short } from "../../model/short.ts";
-import type { ReportKind } from "./output-budget.ts";
+import type { ReportKind } from "../limits/output-budget.ts";
 import type { GroupOptions } from "./source.ts";
 
 const BETWEEN = " ";

@@ -4,22 +4,22 @@ import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { messageOf } from "../act/context.ts";
-import type { UserCredential } from "../observe/redis-client.ts";
 import { budgetChanges } from "../owned/disruption-budget.ts";
 import { exposureChanges } from "../owned/exposure.ts";
 import { handlersPeers, networkPolicyChanges } from "../owned/network-policy.ts";
 import { Reconciler } from "../owned/reconcile.ts";
 import { GroupServices } from "../owned/services.ts";
+import type { UserCredential } from "../redis/redis-client.ts";
+import { GroupTls } from "../secrets/certificates.ts";
+import { GroupPasswords } from "../secrets/passwords.ts";
+import { GroupSecret } from "../secrets/secret.ts";
+import { SystemSecret } from "../secrets/system-secret.ts";
+import { GroupUsers } from "../secrets/users.ts";
 import { invalidSettingsNotice } from "../watch/valid-settings.ts";
 import { missingRight, refusedSecret, reportingRefusedSecrets } from "./missing-rights.ts";
 import type { GroupNotifier } from "./notifier.ts";
-import { GroupPasswords } from "./passwords.ts";
 import { refuseRequests } from "./refused-requests.ts";
-import { GroupSecret } from "./secret.ts";
 import type { GroupOptions } from "./source.ts";
-import { SystemSecret } from "./system-secret.ts";
-import { GroupTls } from "./tls.ts";
-import { GroupUsers } from "./users.ts";
 
 /**
  * Opens the NetworkPolicy to the whole namespace while a workload leaves redis-ha. The workload's new pods (outsiders)

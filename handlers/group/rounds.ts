@@ -7,8 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { steadyNow } from "../../model/clock.ts";
 import type { Plan } from "../../model/plan.ts";
 import { ROUTINE } from "../../model/timing.ts";
-import { Pace } from "./pace.ts";
-import type { Schedule } from "./schedule.ts";
+import { Pace } from "../limits/pace.ts";
+import type { Schedule } from "../limits/schedule.ts";
 
 export interface RoundsOptions {
   readonly schedule: Schedule;

@@ -10,18 +10,18 @@ import type { Timeline } from "../../model/timeline.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
 import type { Reporter } from "../../report/report.ts";
-import type { AddressState } from "../observe/address-owner.ts";
-import type { CpuBudget } from "../observe/cpu-budget.ts";
-import type { ReplyMemory } from "../observe/reply-memory.ts";
+import type { CertificateMemory } from "../limits/certificate-memory.ts";
+import type { CpuBudget } from "../limits/cpu-budget.ts";
+import type { OutputBudget } from "../limits/output-budget.ts";
+import type { ReplyMemory } from "../limits/reply-memory.ts";
+import type { Schedule } from "../limits/schedule.ts";
 import type { BudgetFacts } from "../owned/disruption-budget.ts";
 import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
+import type { AddressState } from "../redis/address-owner.ts";
 import type { Endpoints } from "../service/endpoints-view.ts";
 import type { NamespaceTls } from "../tls/namespace-tls.ts";
 import type { Rival } from "../watch/rivals.ts";
 import type { OutsiderPods } from "../watch/workloads.ts";
-import type { CertificateMemory } from "./certificate-memory.ts";
-import type { OutputBudget } from "./output-budget.ts";
-import type { Schedule } from "./schedule.ts";
 
 /** Gives a group's loop access to the data of the Kubernetes watches. */
 export interface GroupSource {

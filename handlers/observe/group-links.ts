@@ -2,17 +2,17 @@
 
 import { steadyNow } from "../../model/clock.ts";
 import type { Address, MemberFact, OutsiderFact, PodFact } from "../../model/facts.ts";
+import { sizeOf } from "../../model/limits/size.ts";
 import { sameAddress } from "../../model/members.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
-import { sizeOf } from "../../model/size.ts";
-import { type AddressState, listedOwner } from "./address-owner.ts";
-import type { TlsConnector } from "./charged-socket.ts";
-import { parseAndChargeCpu } from "./cpu-budget.ts";
-import { Link, type LinkOptions } from "./link.ts";
+import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
+import { type AddressState, listedOwner } from "../redis/address-owner.ts";
+import type { TlsConnector } from "../redis/charged-socket.ts";
+import { Link, type LinkOptions } from "../redis/link.ts";
+import type { Credential, UserCredential } from "../redis/redis-client.ts";
+import { listen, type SentinelEvent } from "../redis/sentinel-events.ts";
 import { downFact, type Member, mayAnswer, readRedis, readSentinel } from "./read-member.ts";
-import type { Credential, UserCredential } from "./redis-client.ts";
 import { flatFields, redisFact } from "./replies.ts";
-import { listen, type SentinelEvent } from "./sentinel-events.ts";
 import { SettingsReader } from "./settings-reader.ts";
 
 /** An outsider: a pod of the same workload that runs without redis-ha, as the API server describes it. */

@@ -3,13 +3,13 @@
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact, RedisFact, RedisUp, SentinelFact, ServerDown } from "../../model/facts.ts";
 import { GUARD_REPORT_PARAMETER } from "../../model/guard.ts";
+import { sizeOf } from "../../model/limits/size.ts";
 import { missedAnswer } from "../../model/members.ts";
 import { BOOT_REPORT_PARAMETER, TLS_REPLICATION } from "../../model/names.ts";
-import { sizeOf } from "../../model/size.ts";
-import { LinkError } from "./calls.ts";
-import { parseAndChargeCpu } from "./cpu-budget.ts";
-import type { Link } from "./link.ts";
-import { withParameters } from "./parameters.ts";
+import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
+import { LinkError } from "../redis/calls.ts";
+import type { Link } from "../redis/link.ts";
+import { withParameters } from "../redis/parameters.ts";
 import { redisFact, SAVING, sentinelFact } from "./replies.ts";
 import { ALL_SETTINGS, type SettingsReader } from "./settings-reader.ts";
 

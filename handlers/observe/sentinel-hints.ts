@@ -2,7 +2,7 @@
 import { steadyNow } from "../../model/clock.ts";
 import type { PromotionHint } from "../../model/facts.ts";
 import { FAILOVER } from "../../model/timing.ts";
-import { candidateOf, epochOf, type SentinelEvent } from "./sentinel-events.ts";
+import { candidateOf, epochOf, type SentinelEvent } from "../redis/sentinel-events.ts";
 
 export class SentinelHints {
   #hint: { address: PromotionHint["address"]; at: number } | undefined;

@@ -2,9 +2,9 @@
 
 import { steadyNow } from "../../model/clock.ts";
 import type { RedisUp } from "../../model/facts.ts";
+import { sizeOf } from "../../model/limits/size.ts";
 import { isShared } from "../../model/shared-settings.ts";
 import { copyOf } from "../../model/short.ts";
-import { sizeOf } from "../../model/size.ts";
 import { flatFields } from "./replies.ts";
 
 export const ALL_SETTINGS: readonly string[] = ["CONFIG", "GET", "*"];

@@ -1,6 +1,6 @@
 /**
  * Points the master Service at the confirmed master, before any other policy acts (law 4 in docs/principles.md).
- * Sentinel's `+switch-master` event does not move the Service directly. It only starts a round (handlers/group.ts).
+ * Sentinel's `+switch-master` event does not move the Service directly. It only starts a round (handlers/group/loop.ts).
  * This policy plans the move, and `writeRoute` (act/route-service.ts) patches the selector and the master record.
  */
 import { whyNotRouted } from "../../model/master-selector.ts";

@@ -8,7 +8,7 @@ import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { METADATA, pick } from "../../kube/pick.ts";
 import type { EndpointSlice } from "../../kube/types.ts";
-import { sizeOf } from "../../model/size.ts";
+import { sizeOf } from "../../model/limits/size.ts";
 
 /** How long to wait for each answer of the API server. */
 const ASK_MS = 1500;

@@ -3,7 +3,7 @@
 import type { Service } from "../../kube/types.ts";
 import type { GroupId, MasterRecord, ServiceFact } from "../../model/facts.ts";
 import { withoutInvisible } from "../../model/invisible.ts";
-import { parseJson } from "../../model/long-values.ts";
+import { parseJson } from "../../model/limits/long-values.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
 import { copyOf } from "../../model/short.ts";
 import { isTime } from "../../model/timeline.ts";

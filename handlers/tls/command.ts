@@ -5,7 +5,7 @@ export const TLS_ARGUMENT = "tls-process";
 
 /**
  * Node flags for the TLS process. They go into the environment, because a single executable takes no Node flags.
- * `--expose-gc` is for certs/garbage.ts.
+ * `--expose-gc` is for certs/checks/garbage.ts.
  */
 // The heap limit is high, so that the watchdog kills the process before Node crashes. After a crash, the handlers
 // suspend the namespace that was being served, even if another one filled the heap. After a kill for total memory use,

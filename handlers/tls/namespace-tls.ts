@@ -1,10 +1,10 @@
 /** Gives the groups of one namespace access to the TLS process, a child process of the handlers. */
 import type { Socket } from "node:net";
-import { MAX_BASE64, memoryOfPem } from "../../certs/costs.ts";
+import { MAX_BASE64, memoryOfPem } from "../../certs/checks/costs.ts";
 import type { InspectedCertificate } from "../../certs/group-certificate.ts";
 import { TLS_FILES } from "../../model/names.ts";
-import type { Peer, Receiver, TlsConnector } from "../observe/charged-socket.ts";
-import { CpuBudget } from "../observe/cpu-budget.ts";
+import { CpuBudget } from "../limits/cpu-budget.ts";
+import type { Peer, Receiver, TlsConnector } from "../redis/charged-socket.ts";
 import type { Identity, Inspect } from "./messages.ts";
 import { type ConnectionMemory, RemoteSocket } from "./remote-socket.ts";
 import type { TlsSupervisor } from "./supervisor.ts";

@@ -3,13 +3,13 @@
  * connection in the main process. It is a stream with the socket methods that ioredis uses.
  */
 import { Duplex } from "node:stream";
-import { MIN_WAIT_MS, type Receiver } from "../observe/charged-socket.ts";
-import { TLS_ERROR } from "../observe/connection-error.ts";
-import type { CpuBudget } from "../observe/cpu-budget.ts";
+import type { CpuBudget } from "../limits/cpu-budget.ts";
+import { MIN_WAIT_MS, type Receiver } from "../redis/charged-socket.ts";
+import { TLS_ERROR } from "../redis/connection-error.ts";
 import type { Answer, Command } from "./messages.ts";
 
 /**
- * The error for a connection whose TLS process is not available. `faultOf` (observe/connection-error.ts) counts it as a
+ * The error for a connection whose TLS process is not available. `faultOf` (redis/connection-error.ts) counts it as a
  * timeout. A close without an error would wrongly suggest that the server has ended.
  */
 const INTERRUPTED = { message: "the TLS process is not available", code: TLS_ERROR.process } as const;

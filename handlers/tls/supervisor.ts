@@ -3,8 +3,8 @@
  * the process fail, the supervisor suspends TLS for that namespace (docs/design/tls.md).
  */
 import { steadyNow } from "../../model/clock.ts";
+import { ConnectQueue } from "../limits/connect-queue.ts";
 import { tlsArguments } from "./command.ts";
-import { ConnectQueue } from "./connect-queue.ts";
 import { type ProcessFailure, TlsProcess } from "./tls-process.ts";
 
 /**

@@ -3,7 +3,7 @@ import type { Pod } from "../../kube/types.ts";
 import type { ObjectWatch } from "../../kube/watch.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { ADDRESS } from "../../model/timing.ts";
-import type { AddressState } from "../observe/address-owner.ts";
+import type { AddressState } from "../redis/address-owner.ts";
 import { hasEnded } from "./pod-fact.ts";
 
 /**

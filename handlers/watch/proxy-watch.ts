@@ -4,8 +4,8 @@
  */
 
 import type { Kube } from "../../kube/client.ts";
-import type { PacedEvent } from "../../kube/event-pace.ts";
-import type { MemoryBudget } from "../../kube/memory-budget.ts";
+import type { PacedEvent } from "../../kube/limits/event-pace.ts";
+import type { MemoryBudget } from "../../kube/limits/memory-budget.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { EndpointSlice } from "../../kube/types.ts";
 import { watchObjects } from "../../kube/watch.ts";

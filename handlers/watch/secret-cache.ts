@@ -2,7 +2,7 @@
 import type { Kube, RequestOptions } from "../../kube/client.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { ObjectWatch } from "../../kube/watch.ts";
-import { sizeOf } from "../../model/size.ts";
+import { sizeOf } from "../../model/limits/size.ts";
 
 const SECRET = /^\/api\/v1\/namespaces\/([^/]+)\/secrets\/([^/]+)$/;
 /** The maximum size of a cached Secret. A tenant can create Secrets of a megabyte each. */

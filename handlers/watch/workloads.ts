@@ -4,15 +4,15 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube, RequestOptions } from "../../kube/client.ts";
-import { fewAtOnce } from "../../kube/few-at-once.ts";
+import { fewAtOnce } from "../../kube/limits/few-at-once.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
 import type { Deployment, ObjectRef, Pod, ReplicaSet, Service } from "../../kube/types.ts";
 import { TABLE } from "../../model/annotation-table.ts";
 import { steadyNow } from "../../model/clock.ts";
+import { sizeOf } from "../../model/limits/size.ts";
 import { ANNOTATION, LABEL, MAX_NAME_LENGTH, REDIS_PORT } from "../../model/names.ts";
-import { sizeOf } from "../../model/size.ts";
 import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import { serviceFact } from "../service/service-fact.ts";

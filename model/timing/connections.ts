@@ -1,6 +1,6 @@
 /** Defines the time limits for connections to Redis and Sentinel, and for trusting the address of a pod. */
 
-/** Time limits for connections to Redis and Sentinel (handlers/observe). With TLS, some limits are longer. */
+/** Time limits for connections to Redis and Sentinel (handlers/redis). With TLS, some limits are longer. */
 export const CONNECTION = {
   /** A server that has not answered for this long counts as silent. A busy server can spend 100 ms in fork(). */
   answerMs: 300,

@@ -15,7 +15,7 @@ export const LEADERSHIP = {
   inheritMs: 60_000,
 } as const;
 
-/** Rounds that run on a timer (handlers/group/schedule.ts, docs/design/handlers.md). They find changes that cause no event. */
+/** Rounds that run on a timer (handlers/limits/schedule.ts, docs/design/handlers.md). They find changes that cause no event. */
 export const ROUTINE = {
   /** A round is due this long after the last one. */
   roundMs: 1000,

@@ -4,7 +4,7 @@
  * disconnects slow readers and limits the number of readers.
  */
 
-import type { GroupView } from "../../handlers/group.ts";
+import type { GroupView } from "../../handlers/group/loop.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { memoizeByVersion } from "../../model/derived.ts";
 import type { GroupId } from "../../model/facts.ts";
@@ -44,7 +44,7 @@ export interface Streams {
 
 /**
  * Limits the CPU use of results that cover all groups: a result that took 30 ms to compute is reused for 300 ms.
- * This applies to the overview here, and to the answers of the admin port (cli/admin.ts).
+ * This applies to the overview here, and to the answers of the admin port (cli/serve/admin.ts).
  */
 export const REUSE_FACTOR = 10;
 

@@ -3,8 +3,8 @@
  * scripts are real too. The API server is an in-memory fake.
  */
 
+import { Group } from "../../handlers/group/loop.ts";
 import type { GroupOptions, GroupSource } from "../../handlers/group/source.ts";
-import { Group } from "../../handlers/group.ts";
 import type { OutsiderPod } from "../../handlers/observe/group-links.ts";
 import { serviceFact } from "../../handlers/service/service-fact.ts";
 import { PATH } from "../../kube/paths.ts";

@@ -5,7 +5,7 @@
 import { createServer } from "node:net";
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";
-import { isClientFault } from "../../handlers/observe/client-fault.ts";
+import { isClientFault } from "../../handlers/redis/client-fault.ts";
 
 /** Returns the next uncaught exception, and hides it from Vitest. */
 function nextUncaught(): Promise<unknown> {

@@ -4,9 +4,9 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { Group, type GroupOptions } from "../../handlers/group/loop.ts";
 import type { GroupSource } from "../../handlers/group/source.ts";
-import { Group, type GroupOptions } from "../../handlers/group.ts";
-import { Link } from "../../handlers/observe/link.ts";
+import { Link } from "../../handlers/redis/link.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { silentLog } from "../../report/log.ts";
 import { createMetrics } from "../../report/metrics.ts";

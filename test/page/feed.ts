@@ -4,7 +4,7 @@
  */
 import { parseArgs } from "node:util";
 import fastify from "fastify";
-import type { GroupView } from "../../handlers/group.ts";
+import type { GroupView } from "../../handlers/group/loop.ts";
 import { REASON } from "../../model/reasons.ts";
 import { createNews } from "../../page/server/news.ts";
 import { servePage } from "../../page/server/routes.ts";

@@ -3,7 +3,7 @@
  * the real policies compute the plan. The time is an argument, so every run gives the same result.
  */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
-import type { GroupView } from "../../handlers/group.ts";
+import type { GroupView } from "../../handlers/group/loop.ts";
 import { decide } from "../../handlers/policies/decide.ts";
 import type { GroupFacts, MasterRecord } from "../../model/facts.ts";
 import { freshMemory, type Memory } from "../../model/memory.ts";

@@ -50,7 +50,7 @@ const ELECTION_MS = 15_000;
 const LOADING_SEEN_MS = 2500;
 /**
  * How long the handlers may take to notice a newly started server that has loaded its data, in ms. The value is just
- * above the 500 ms after which the handlers retry a refused connection (observe/retry-pause.ts).
+ * above the 500 ms after which the handlers retry a refused connection (redis/retry-pause.ts).
  */
 const START_SEEN_MS = 550;
 

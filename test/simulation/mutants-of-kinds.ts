@@ -60,7 +60,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     law: "a running group follows its password",
     needs: "password change",
     changes: [
-      change("handlers/group/secret.ts", "const stale = denied &&", "if (this.known) return true;\n const stale = denied &&"),
+      change("handlers/secrets/secret.ts", "const stale = denied &&", "if (this.known) return true;\n const stale = denied &&"),
     ],
   },
   {
@@ -69,13 +69,13 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     needs: "busy server",
     changes: [
       change(
-        "handlers/observe/silence-watch.ts",
+        "handlers/redis/silence-watch.ts",
         "this.#since = steadyNow();",
         "this.#since = this.#options.endpoint.silences > 2 ? 0 : steadyNow();",
       ),
       // Count only long silences, so that a slow network alone does not trigger this mutant.
       change(
-        "handlers/observe/silence-watch.ts",
+        "handlers/redis/silence-watch.ts",
         "() => this.#trySecond(), CONNECTION.trySecondAfterMs",
         "() => { const to = this.#options.endpoint; to.silences = (to.silences ?? 0) + 1; this.#trySecond(); }, CONNECTION.trySecondAfterMs",
       ),
@@ -116,7 +116,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     needs: "second group",
     changes: [
       change(
-        "handlers/group-source.ts",
+        "handlers/group/group-source.ts",
         "readonly Pod[] => indexes.podsOf(",
         "readonly Pod[] => [...pods.items().values()] ?? (",
       ),

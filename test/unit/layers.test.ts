@@ -75,8 +75,8 @@ test("handlers read the machine's clock only to compare it with times of objects
   expect(readers.sort()).toEqual([
     "handlers/act/keep-timeline.ts",
     "handlers/failed-creates.ts",
-    "handlers/group.ts",
-    "handlers/group/tls.ts",
+    "handlers/group/loop.ts",
+    "handlers/secrets/certificates.ts",
     "handlers/watch/workloads.ts",
   ]);
 });

@@ -3,10 +3,10 @@
  * (docs/design/tls.md). It listens on no port. It reads requests from stdin, and ends when stdin is closed.
  */
 import type { ConnectionOptions } from "node:tls";
-import { memoryOfPem } from "../../../certs/costs.ts";
-import { collectParsed } from "../../../certs/garbage.ts";
+import { memoryOfPem } from "../../../certs/checks/costs.ts";
+import { collectParsed } from "../../../certs/checks/garbage.ts";
 import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
-import { CpuBudget } from "../../observe/cpu-budget.ts";
+import { CpuBudget } from "../../limits/cpu-budget.ts";
 import { type Connect, type Identity, type Inspect, type Request, readMessages } from "../messages.ts";
 import { followCallbacks, report, runStep } from "./steps.ts";
 import { Connection } from "./tls-connection.ts";

@@ -1,7 +1,7 @@
 /** Runs one connection inside the TLS child process. Sends the decrypted bytes and any error to the handlers. */
 import type { ConnectionOptions } from "node:tls";
-import { MIN_WAIT_MS } from "../../observe/charged-socket.ts";
-import type { CpuBudget } from "../../observe/cpu-budget.ts";
+import type { CpuBudget } from "../../limits/cpu-budget.ts";
+import { MIN_WAIT_MS } from "../../redis/charged-socket.ts";
 import type { Command, Connect, Failure } from "../messages.ts";
 import { report } from "./steps.ts";
 import { type ChargedTlsSocket, connectChargedTls } from "./tls-socket.ts";

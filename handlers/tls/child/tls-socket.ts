@@ -1,8 +1,8 @@
 /** Opens TLS connections to a tenant's servers. This code runs in the TLS process, a child process of the handlers. */
 import { Duplex } from "node:stream";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
-import { HandshakeCheck } from "../../../certs/handshake-check.ts";
-import { connectCharged, KEEP_ALIVE_MS, type Peer, type Receiver } from "../../observe/charged-socket.ts";
+import { HandshakeCheck } from "../../../certs/checks/handshake-check.ts";
+import { connectCharged, KEEP_ALIVE_MS, type Peer, type Receiver } from "../../redis/charged-socket.ts";
 
 /**
  * A TLS socket whose CPU time is charged to a namespace. Reading pauses when the `Receiver` callback returns Infinity,

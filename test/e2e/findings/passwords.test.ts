@@ -16,7 +16,7 @@ const NEW = "another-one-123";
 const READ_MS = 60_000;
 /**
  * Timeout in ms for a reaction that must be immediate. It is half the interval of the periodic password check (LOOK_MS
- * in handlers/group/passwords.ts).
+ * in handlers/secrets/passwords.ts).
  */
 const AT_ONCE_MS = 5000;
 

@@ -1,4 +1,4 @@
-/** A fake of the package ioredis that uses the simulated network. It implements only what handlers/observe calls. */
+/** A fake of the package ioredis that uses the simulated network. It implements only what handlers/redis calls. */
 import { EventEmitter } from "node:events";
 import { End, type Network } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";

@@ -3,10 +3,10 @@ import { createPrivateKey, generateKeyPairSync, KeyObject, X509Certificate } fro
 import { createSecureContext, rootCertificates } from "node:tls";
 import { beforeAll, expect, test } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
-import { whyCostly } from "../../../certs/costs.ts";
+import { whyCostly } from "../../../certs/checks/costs.ts";
+import { readPrivateKey } from "../../../certs/checks/keys.ts";
 import { inspectGroupCertificate } from "../../../certs/group-certificate.ts";
 import { blocksOf, parseCertificate } from "../../../certs/inspect.ts";
-import { readPrivateKey } from "../../../certs/keys.ts";
 import { tlsHostNames } from "../../../model/names.ts";
 import { createAuthority } from "../webhook/certificate.ts";
 import { bareCertificate, crlPoints, ecPair, element, sequence, toPem } from "./bare-certificate.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect } from "node:net";
 import type { FastifyInstance } from "fastify";
 import { expect, test } from "vitest";
-import { cacheAnswer, createAdmin, mayBeRebound } from "../../../cli/admin.ts";
+import { cacheAnswer, createAdmin, mayBeRebound } from "../../../cli/serve/admin.ts";
 import { createNews } from "../../../page/server/news.ts";
 import type { PageSource } from "../../../page/server/server-sent-events.ts";
 import { createMetrics } from "../../../report/metrics.ts";

@@ -2,9 +2,9 @@
 import { createServer, request, type Server } from "node:http";
 import fastify, { type FastifyInstance } from "fastify";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { createPodProxy } from "../../../cli/dashboard-proxy.ts";
-import { type Dashboard, startDashboard } from "../../../cli/dashboard-server.ts";
-import { portOf } from "../../../cli/listen.ts";
+import { createPodProxy } from "../../../cli/dashboard/dashboard-proxy.ts";
+import { type Dashboard, startDashboard } from "../../../cli/dashboard/dashboard-server.ts";
+import { portOf } from "../../../cli/serve/listen.ts";
 import { connectKube, type Kube } from "../../../kube/client.ts";
 import { PAGE_FILES } from "../../../page/server/page-paths.ts";
 import { CONTENT_SECURITY_POLICY, servePage } from "../../../page/server/routes.ts";

@@ -1,8 +1,8 @@
 import { get } from "node:http";
 import { Agent, request } from "node:https";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type Running, serve } from "../../../cli/serve.ts";
-import { serveCommand } from "../../../cli/serve-command.ts";
+import { type Running, serve } from "../../../cli/serve/serve.ts";
+import { serveCommand } from "../../../cli/serve/serve-command.ts";
 import { VERSION } from "../../../cli/version.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { MutatingWebhookConfiguration } from "../../../kube/types.ts";

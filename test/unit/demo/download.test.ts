@@ -10,7 +10,7 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { afterAll, beforeEach, expect, test, vi } from "vitest";
-import { portOf } from "../../../cli/listen.ts";
+import { portOf } from "../../../cli/serve/listen.ts";
 import { ARCHITECTURE as ARCH, CNI_PLUGINS, CONTAINERD, COREDNS, ETCD, RUNC } from "../../../scripts/cluster/versions.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-download-"));

@@ -3,10 +3,10 @@
  * and must soon stop connecting to it.
  */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { type AddressState, mayConnect } from "../../../handlers/observe/address-owner.ts";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
-import type { Link } from "../../../handlers/observe/link.ts";
 import { isOutsider } from "../../../handlers/owned/abandoned-services.ts";
+import { type AddressState, mayConnect } from "../../../handlers/redis/address-owner.ts";
+import type { Link } from "../../../handlers/redis/link.ts";
 import { addressState } from "../../../handlers/watch/address-state.ts";
 import { outsiderOf } from "../../../handlers/watch/workloads.ts";
 import type { Pod } from "../../../kube/types.ts";

@@ -6,7 +6,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { adopt } from "../../../handlers/act/adopt.ts";
 import type { ActContext, ActResult } from "../../../handlers/act/context.ts";
 import { release } from "../../../handlers/act/release.ts";
-import { LinkError } from "../../../handlers/observe/calls.ts";
+import { LinkError } from "../../../handlers/redis/calls.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { GroupFacts, MemberFact, OutsiderFact, RedisUp } from "../../../model/facts.ts";

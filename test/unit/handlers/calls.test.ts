@@ -4,7 +4,7 @@
  */
 import type { Redis } from "ioredis";
 import { expect, test, vi } from "vitest";
-import { callAll, LinkError } from "../../../handlers/observe/calls.ts";
+import { callAll, LinkError } from "../../../handlers/redis/calls.ts";
 
 /** Sends one command to a server that answers with this error. */
 async function refused(command: readonly string[], message: string): Promise<Error> {

@@ -1,8 +1,8 @@
 /** Tests the rate limits for reconnects. Each namespace has one limit per LinkKind. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ATTEMPTS, ConnectPace } from "../../../handlers/observe/connect-pace.ts";
-import { CpuBudget } from "../../../handlers/observe/cpu-budget.ts";
-import { Link } from "../../../handlers/observe/link.ts";
+import { ATTEMPTS, ConnectPace } from "../../../handlers/limits/connect-pace.ts";
+import { CpuBudget } from "../../../handlers/limits/cpu-budget.ts";
+import { Link } from "../../../handlers/redis/link.ts";
 
 const NOW = 1_000_000;
 

@@ -4,8 +4,8 @@ import type { AddressInfo } from "node:net";
 import { createServer } from "node:tls";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
-import { CpuBudget } from "../../../handlers/observe/cpu-budget.ts";
-import { Link } from "../../../handlers/observe/link.ts";
+import { CpuBudget } from "../../../handlers/limits/cpu-budget.ts";
+import { Link } from "../../../handlers/redis/link.ts";
 import { connectChargedTls } from "../../../handlers/tls/child/tls-socket.ts";
 import { namespaceTls } from "./tls-process.ts";
 

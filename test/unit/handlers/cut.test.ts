@@ -5,7 +5,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { cutAfterRouting, disconnectAndUnpause, untilRouted } from "../../../handlers/act/cut.ts";
-import type { Link } from "../../../handlers/observe/link.ts";
+import type { Link } from "../../../handlers/redis/link.ts";
 import { EndpointsView } from "../../../handlers/service/endpoints-view.ts";
 import type { Kube } from "../../../kube/client.ts";
 import type { EndpointSlice } from "../../../kube/types.ts";

@@ -3,12 +3,12 @@
  * replies count too.
  */
 import { expect, onTestFinished, test, vi } from "vitest";
+import { ReplyMemory } from "../../../handlers/limits/reply-memory.ts";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
-import { Link } from "../../../handlers/observe/link.ts";
 import { sentinelFact } from "../../../handlers/observe/replies.ts";
-import { ReplyMemory } from "../../../handlers/observe/reply-memory.ts";
+import { Link } from "../../../handlers/redis/link.ts";
 import type { PodFact } from "../../../model/facts.ts";
-import { MemoryRoom } from "../../../model/memory-room.ts";
+import { MemoryRoom } from "../../../model/limits/memory-room.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 const USUAL = { settings: 150, peers: 9 };

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
-import { decrypt, encrypt } from "../../../handlers/group/kept-passwords.ts";
-import { readPassword } from "../../../handlers/owned/password-secret.ts";
+import { decrypt, encrypt } from "../../../handlers/secrets/kept-passwords.ts";
+import { readPassword } from "../../../handlers/secrets/password-secret.ts";
 import type { Kube } from "../../../kube/client.ts";
 
 const key = randomBytes(32);

@@ -3,10 +3,10 @@
  * budget no longer counts this data, so keeping it would bypass the budget.
  */
 import { expect, onTestFinished, test, vi } from "vitest";
+import { Group, type GroupOptions } from "../../../handlers/group/loop.ts";
 import { GroupObjects } from "../../../handlers/group/objects.ts";
 import { Outsiders } from "../../../handlers/group/outsiders.ts";
-import { Group, type GroupOptions } from "../../../handlers/group.ts";
-import { Link } from "../../../handlers/observe/link.ts";
+import { Link } from "../../../handlers/redis/link.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { silentLog } from "../../../report/log.ts";
 import { createMetrics } from "../../../report/metrics.ts";

@@ -7,7 +7,7 @@ import { connect as connectTls, createServer as createTlsServer } from "node:tls
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
-import { Link, type LinkState } from "../../../handlers/observe/link.ts";
+import { Link, type LinkState } from "../../../handlers/redis/link.ts";
 import { tlsOptions } from "../../../handlers/tls/child/tls-options.ts";
 import type { TlsClient } from "../../../handlers/tls/namespace-tls.ts";
 import { tlsHostNames } from "../../../model/names.ts";

@@ -2,8 +2,8 @@
 import { connect, createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeAll, expect, test } from "vitest";
-import { LinkError } from "../../../handlers/observe/calls.ts";
-import { Link, type LinkState } from "../../../handlers/observe/link.ts";
+import { LinkError } from "../../../handlers/redis/calls.ts";
+import { Link, type LinkState } from "../../../handlers/redis/link.ts";
 import { freePort, redisServer, startServer, type TestServer } from "./server.ts";
 
 let binary = "";

@@ -1,17 +1,17 @@
 /** Tests the memory budget for each namespace's cached Kubernetes objects, and what happens when it is exceeded. */
 import { expect, onTestFinished, test, vi } from "vitest";
+import { NamespaceBudgets } from "../../../handlers/limits/namespace-budgets.ts";
 import { startHandlers } from "../../../handlers/manager.ts";
-import { NamespaceBudgets } from "../../../handlers/namespace-budgets.ts";
 import { serviceSpecs } from "../../../handlers/owned/service-specs.ts";
 import { askSlices } from "../../../handlers/service/endpoints-view.ts";
 import { podFact } from "../../../handlers/watch/pod-fact.ts";
 import { usedOfPod, usedOfPolicy } from "../../../handlers/watch/used-fields.ts";
-import { MemoryBudget } from "../../../kube/memory-budget.ts";
+import { MemoryBudget } from "../../../kube/limits/memory-budget.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { KubeObject, NetworkPolicy, Pod } from "../../../kube/types.ts";
 import { watchObjects } from "../../../kube/watch.ts";
+import { sizeOf } from "../../../model/limits/size.ts";
 import { LABEL, MANAGED_BY } from "../../../model/names.ts";
-import { sizeOf } from "../../../model/size.ts";
 import { silentLog } from "../../../report/log.ts";
 import { createMetrics } from "../../../report/metrics.ts";
 import { startFakeApi } from "../kube/fake-api.ts";

@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { CarryOut } from "../../../handlers/group/carry-out.ts";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
-import { OUTPUT } from "../../../handlers/group/output-budget.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";
-import { NamespaceBudgets } from "../../../handlers/namespace-budgets.ts";
+import { NamespaceBudgets } from "../../../handlers/limits/namespace-budgets.ts";
+import { OUTPUT } from "../../../handlers/limits/output-budget.ts";
 import type { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { Action } from "../../../model/plan.ts";

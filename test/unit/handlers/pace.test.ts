@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Pace } from "../../../handlers/group/pace.ts";
+import { Pace } from "../../../handlers/limits/pace.ts";
 
 test("50 rounds follow each other without a wait; endless rounds are slowed down; after a break the limit starts again", () => {
   const pace = new Pace(0);

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { Redis } from "ioredis";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { promotePlainReplica } from "../../../handlers/act/left-replica.ts";
-import { CpuBudget } from "../../../handlers/observe/cpu-budget.ts";
+import { CpuBudget } from "../../../handlers/limits/cpu-budget.ts";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import type { Address, OutsiderFact } from "../../../model/facts.ts";
 import { expand } from "../../scenarios/expand.ts";

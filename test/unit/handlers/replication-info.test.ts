@@ -3,7 +3,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { replicationOf } from "../../../handlers/act/replication-info.ts";
-import type { Link } from "../../../handlers/observe/link.ts";
+import type { Link } from "../../../handlers/redis/link.ts";
 
 test("of thousands of lines, only the known fields stay, and long values are cut", async () => {
   const lines = Array.from({ length: 19_000 }, (_, at) => `master_host${at}:1`);

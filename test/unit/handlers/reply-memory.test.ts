@@ -2,10 +2,10 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { ReplyMemory } from "../../../handlers/limits/reply-memory.ts";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
-import { Link } from "../../../handlers/observe/link.ts";
-import { ReplyMemory } from "../../../handlers/observe/reply-memory.ts";
-import { type Holding, MemoryRoom } from "../../../model/memory-room.ts";
+import { Link } from "../../../handlers/redis/link.ts";
+import { type Holding, MemoryRoom } from "../../../model/limits/memory-room.ts";
 
 const LARGE = "x".repeat(900_000);
 const SOON = { timeout: 30_000 };

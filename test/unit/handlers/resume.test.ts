@@ -3,8 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { resume } from "../../../handlers/act/resume.ts";
-import { LinkError } from "../../../handlers/observe/calls.ts";
-import type { Link } from "../../../handlers/observe/link.ts";
+import { LinkError } from "../../../handlers/redis/calls.ts";
+import type { Link } from "../../../handlers/redis/link.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 const { members } = expand({

@@ -1,6 +1,6 @@
 /** Tests the backoff before the handlers reconnect to a Redis or Sentinel. */
 import { expect, test } from "vitest";
-import { RetryPause } from "../../../handlers/observe/retry-pause.ts";
+import { RetryPause } from "../../../handlers/redis/retry-pause.ts";
 
 test("redis-ha connects less and less often to a server that ends each connection after the TLS handshake", () => {
   const pause = new RetryPause();

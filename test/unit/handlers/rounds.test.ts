@@ -1,7 +1,7 @@
 /** Tests how the handlers schedule the rounds of one group's control loop among many other groups. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Rounds, type RoundsOptions } from "../../../handlers/group/rounds.ts";
-import { Schedule } from "../../../handlers/group/schedule.ts";
+import { Schedule } from "../../../handlers/limits/schedule.ts";
 import { ROUTINE } from "../../../model/timing.ts";
 
 beforeEach(() => void vi.useFakeTimers());

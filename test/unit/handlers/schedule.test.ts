@@ -1,6 +1,6 @@
 /** Tests how the handlers spread the periodic rounds of many groups over time. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Schedule, secretPeriodMs } from "../../../handlers/group/schedule.ts";
+import { Schedule, secretPeriodMs } from "../../../handlers/limits/schedule.ts";
 import { onCordon } from "../../../handlers/watch/cordons.ts";
 import { ROUTINE } from "../../../model/timing.ts";
 

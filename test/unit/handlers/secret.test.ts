@@ -1,10 +1,10 @@
 /** Tests which password a group uses when its Secret is created, changed or deleted. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
-import { GroupPasswords } from "../../../handlers/group/passwords.ts";
-import { GroupSecret } from "../../../handlers/group/secret.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import { GroupPasswords } from "../../../handlers/secrets/passwords.ts";
+import { GroupSecret } from "../../../handlers/secrets/secret.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Secret } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";

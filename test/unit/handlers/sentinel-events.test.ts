@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { candidateOf, epochOf } from "../../../handlers/observe/sentinel-events.ts";
+import { candidateOf, epochOf } from "../../../handlers/redis/sentinel-events.ts";
 
 test("the candidate of a failover, and its group", () => {
   expect(candidateOf("slave 10.0.0.2:6379 10.0.0.2 6379 @ shop.cache 10.0.0.1 6379")).toEqual({

@@ -5,7 +5,7 @@ import { afterEach, expect, test } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
 import { type GroupCertificate, inspectGroupCertificate } from "../../../certs/group-certificate.ts";
 import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
-import { ShownCertificates } from "../../../handlers/group/shown-certificates.ts";
+import { ShownCertificates } from "../../../handlers/secrets/shown-certificates.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { tlsHostNames } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";

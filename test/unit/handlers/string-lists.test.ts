@@ -1,7 +1,7 @@
 /** Tests which replies `stringLists` decodes, and which replies it leaves to ioredis. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { stringLists } from "../../../handlers/observe/string-lists.ts";
+import { stringLists } from "../../../handlers/redis/string-lists.ts";
 
 type Value = string | Value[];
 const encode = (value: Value): string =>

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
-import { Group, type GroupOptions } from "../../../handlers/group.ts";
+import { Group, type GroupOptions } from "../../../handlers/group/loop.ts";
 import { tlsArguments } from "../../../handlers/tls/command.ts";
 import { NamespaceTls } from "../../../handlers/tls/namespace-tls.ts";
 import { TlsSupervisor } from "../../../handlers/tls/supervisor.ts";

@@ -7,9 +7,9 @@ import type { AddressInfo, Socket } from "node:net";
 import { createServer, type TlsOptions } from "node:tls";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
-import { memoryOfPem } from "../../../certs/costs.ts";
-import { CertificateMemory } from "../../../handlers/group/certificate-memory.ts";
-import { MemoryRoom } from "../../../model/memory-room.ts";
+import { memoryOfPem } from "../../../certs/checks/costs.ts";
+import { CertificateMemory } from "../../../handlers/limits/certificate-memory.ts";
+import { MemoryRoom } from "../../../model/limits/memory-room.ts";
 import { bareCertificate, ecPair, sequence, toPem } from "../certs/bare-certificate.ts";
 import { namespaceTls } from "./tls-process.ts";
 

@@ -1,8 +1,8 @@
 /** Tests that the client throttles reads from a namespace with large objects, without delaying other namespaces. */
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { ByteBudget, READ_BYTES } from "../../../kube/byte-budget.ts";
 import { connectKube, type Kube } from "../../../kube/client.ts";
+import { ByteBudget, READ_BYTES } from "../../../kube/limits/byte-budget.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { watchObjects } from "../../../kube/watch.ts";

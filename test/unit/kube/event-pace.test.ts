@@ -1,6 +1,6 @@
 /** Watch events wait while their namespace is over its CPU time budget. Events of other namespaces do not wait. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { identityOf, MAX_WAITING, paceEvents } from "../../../kube/event-pace.ts";
+import { identityOf, MAX_WAITING, paceEvents } from "../../../kube/limits/event-pace.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { keyOf } from "../../../kube/types.ts";
 import { watchObjects } from "../../../kube/watch.ts";

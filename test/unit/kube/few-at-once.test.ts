@@ -2,8 +2,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { askSlices } from "../../../handlers/service/endpoints-view.ts";
 import { KubeError, TOO_LARGE } from "../../../kube/error.ts";
-import { fewAtOnce } from "../../../kube/few-at-once.ts";
-import { largeReadsInTurns } from "../../../kube/large-reads.ts";
+import { fewAtOnce } from "../../../kube/limits/few-at-once.ts";
+import { largeReadsInTurns } from "../../../kube/limits/large-reads.ts";
 import { startFakeApi } from "./fake-api.ts";
 
 test("a task leaves the queue at its deadline or when it is aborted, and the next task still gets its turn", async () => {

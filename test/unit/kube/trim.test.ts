@@ -1,6 +1,6 @@
 /** Tests how watched objects are trimmed to save memory. A tenant can make these objects very large. */
 import { expect, test } from "vitest";
-import { trim } from "../../../kube/trim.ts";
+import { trim } from "../../../kube/limits/trim.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 
 const kept = (annotations: Record<string, string>, keepManagedFields = false): KubeObject["metadata"] => {

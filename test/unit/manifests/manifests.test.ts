@@ -132,7 +132,7 @@ describe("RBAC", () => {
   const granted = new Set([...rules("ClusterRole"), ...rules("Role")].flatMap((rule) => rule.resources ?? []));
   const used = new Set(
     // In cli/, scan only `serve`. The other commands run with the user's permissions, so they need no RBAC rules here.
-    ["handlers/**", "certs/**", "kube/**", "webhook/**", "cli/serve*", "report/**"].flatMap((files) =>
+    ["handlers/**", "certs/**", "kube/**", "webhook/**", "cli/serve/**", "report/**"].flatMap((files) =>
       globSync(files.endsWith("**") ? `${files}/*.ts` : `${files}.ts`, { cwd: ROOT }).flatMap((file) =>
         [...text(file).matchAll(/\bPATH\.(\w+)\(/g)].map(([, name]) => resourceOf(name as keyof typeof PATH)),
       ),

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { Registry } from "prom-client";
 import { describe, expect, test } from "vitest";
-import { registerGroupMetrics } from "../../../handlers/group-metrics.ts";
+import { registerGroupMetrics } from "../../../handlers/status/group-metrics.ts";
 import { HALTED, REASON } from "../../../model/reasons.ts";
 import { exposition } from "../../monitoring/exposition.ts";
 import { dashboard, ruleGroups } from "../../monitoring/rules.ts";

@@ -1,7 +1,7 @@
 /** Tests the scanner that counts values and finds overlong keys in JSON text without parsing the text. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { mayHaveMoreValues, scan, withoutLongKeys } from "../../../model/long-values.ts";
+import { mayHaveMoreValues, scan, withoutLongKeys } from "../../../model/limits/long-values.ts";
 
 const count = (text: string): number => scan(text, 1, () => undefined).values;
 const trickyText = fc.string({ unit: fc.constantFrom('"', "\\", ",", "[", "{", "a", "\n"), maxLength: 700, size: "max" });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { textOf } from "../../../webhook/body-text.ts";
+import { textOf } from "../../../webhook/http/body-text.ts";
 
 test.each([
   ["no bytes", ""],

@@ -12,7 +12,7 @@ import {
   type X509Certificate,
   X509CertificateGenerator,
 } from "@peculiar/x509";
-import type { CertificatePair } from "../../../webhook/server.ts";
+import type { CertificatePair } from "../../../webhook/http/server.ts";
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const newKeys = () => webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);

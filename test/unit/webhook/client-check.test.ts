@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { clientCaOf } from "../../../cli/client-ca.ts";
+import { clientCaOf } from "../../../cli/serve/client-ca.ts";
 import { bareCertificate, ecPair, toPem } from "../certs/bare-certificate.ts";
 import { createAuthority } from "./certificate.ts";
 import { connect } from "./client.ts";

@@ -2,8 +2,8 @@
 import { Agent, type AgentOptions, request } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { TLSSocket } from "node:tls";
+import type { Webhook } from "../../../webhook/http/server.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
-import type { Webhook } from "../../../webhook/server.ts";
 
 export interface Reply {
   readonly status: number;

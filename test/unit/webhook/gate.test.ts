@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { connect, type TLSSocket } from "node:tls";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { FIRST_BYTES } from "../../../webhook/namespace.ts";
+import { FIRST_BYTES } from "../../../webhook/http/namespace.ts";
 import { review } from "./review.ts";
 import { type Served, startServed } from "./served.ts";
 import { redisPod } from "./support.ts";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { connect, createServer } from "node:tls";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { handshakesInTurns } from "../../../webhook/handshakes.ts";
+import { handshakesInTurns } from "../../../webhook/http/handshakes.ts";
 import { createAuthority } from "./certificate.ts";
 
 test("a handshake does not wait for the earlier connections of another address", async () => {

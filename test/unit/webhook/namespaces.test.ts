@@ -76,7 +76,7 @@ async function times(count: number, call: (index: number) => Promise<Call>): Pro
 }
 
 /**
- * Sends only the beginning of a body, so that the webhook keeps memory reserved for the rest (webhook/turns.ts). Later
+ * Sends only the beginning of a body, so that the webhook keeps memory reserved for the rest (webhook/http/turns.ts). Later
  * reviews must wait if too little memory is left.
  */
 const stall = (namespace: string, bytes: number, from = API_SERVER): Promise<Call> =>

@@ -2,9 +2,9 @@
 import { pino } from "pino";
 import { Registry } from "prom-client";
 import { injectConfig } from "../../../webhook/config.ts";
+import { type CertificatePair, createWebhook, type Webhook, type WebhookOptions } from "../../../webhook/http/server.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
 import { registerWebhookMetrics } from "../../../webhook/metrics.ts";
-import { type CertificatePair, createWebhook, type Webhook, type WebhookOptions } from "../../../webhook/server.ts";
 import { type Authority, createAuthority } from "./certificate.ts";
 import { type Client, connect } from "./client.ts";
 import { NOW } from "./support.ts";

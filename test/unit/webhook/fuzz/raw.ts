@@ -16,7 +16,7 @@ const whole = (body: string | Buffer): readonly (string | Buffer)[] => [head(Buf
 
 /**
  * Cases with an incomplete request. The server waits BODY_MS for the rest of a body, and IDLE_MS for a first request
- * (webhook/server.ts). Then it answers 408.
+ * (webhook/http/server.ts). Then it answers 408.
  */
 export const UNFINISHED: ReadonlySet<string> = new Set(["truncated", "slow", "nothing at all"]);
 /** How long to wait for the answer to a complete request. The server answers at once, unless the machine is busy. */

@@ -10,8 +10,8 @@ import fc from "fast-check";
 import { Registry } from "prom-client";
 import { silentLog } from "../../../../report/log.ts";
 import { injectConfig } from "../../../../webhook/config.ts";
+import { createWebhook } from "../../../../webhook/http/server.ts";
 import { registerWebhookMetrics } from "../../../../webhook/metrics.ts";
-import { createWebhook } from "../../../../webhook/server.ts";
 import { createAuthority } from "../certificate.ts";
 import { connect } from "../client.ts";
 import { review } from "../review.ts";
@@ -21,7 +21,7 @@ import { mutated, mutations } from "./mutate.ts";
 import { rawCases, sendRaw, UNFINISHED } from "./raw.ts";
 
 const RUNS = Number(process.argv[2] ?? 100_000);
-/** How long to wait for the server to abort an incomplete request. See BODY_MS and IDLE_MS in webhook/server.ts. */
+/** How long to wait for the server to abort an incomplete request. See BODY_MS and IDLE_MS in webhook/http/server.ts. */
 const GIVEN_UP_MS = 110_000;
 const RAW_ROUNDS = Math.max(1, Math.round(RUNS / 5000));
 const seed = Number(process.env.SEED ?? Date.now() % 2 ** 31);

@@ -1,0 +1,68 @@
+/** `redis-ha dashboard` opens the handlers' status page in the browser, through a proxy server on this machine. */
+import { spawn } from "node:child_process";
+import { Command, InvalidArgumentError, Option } from "commander";
+import { Problem, runCommand } from "../exit.ts";
+import { onCluster, type TargetFlags, withCluster } from "../target.ts";
+import { print, progress } from "../terminal.ts";
+import { createPodProxy } from "./dashboard-proxy.ts";
+import { startDashboard } from "./dashboard-server.ts";
+
+interface Flags extends TargetFlags {
+  port: number;
+  open: boolean;
+}
+
+export function dashboardCommand(): Command {
+  return withCluster(new Command("dashboard"))
+    .description("open the status page of all groups in the browser, until ^C")
+    .option(
+      "-n, --namespace <name>",
+      "if namespaces have separate handlers: the namespace to show (default: that of the context)",
+    )
+    .addOption(new Option("--port <port>", "local port").default(0, "any free port").argParser(portNumber))
+    .option("--no-open", "only print the address")
+    .action((flags: Flags) =>
+      runCommand(async () => {
+        await onCluster(flags, async (target) => {
+          const proxy = createPodProxy(target);
+          // Try the page before the browser opens: an error message is more useful than an empty page.
+          const opening = proxy.open("/", AbortSignal.timeout(15_000)).catch((error: unknown) => {
+            throw new Problem(`the page cannot be reached: ${error instanceof Error ? error.message : String(error)}`);
+          });
+          const first = await progress("looking for the page", opening);
+          first.destroy();
+          const dashboard = await startDashboard(proxy, flags.port).catch((error: NodeJS.ErrnoException) => {
+            throw new Problem(`port ${flags.port} cannot be used (${error.code ?? error.message}); choose another with --port`);
+          });
+          const address = `http://127.0.0.1:${dashboard.port}/`;
+          print(`${address}  (^C ends it)`);
+          if (flags.open) openBrowser(address);
+          await new Promise<void>((resolve) => {
+            process.once("SIGINT", resolve);
+            process.once("SIGTERM", resolve);
+          });
+          await dashboard.close();
+        });
+        return undefined;
+      }),
+    );
+}
+
+function portNumber(text: string): number {
+  const port = Number(text);
+  if (!/^\d{1,5}$/.test(text) || port > 65_535) throw new InvalidArgumentError("use a port, 0 to 65535.");
+  return port;
+}
+
+const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
+  darwin: ["open"],
+  win32: ["cmd", "/c", "start", ""],
+};
+
+/** Tries to open a browser. Errors are ignored, because the user can still open the printed address. */
+function openBrowser(address: string): void {
+  const [command = "xdg-open", ...args] = OPENERS[process.platform] ?? ["xdg-open"];
+  const opening = spawn(command, [...args, address], { stdio: "ignore", detached: true });
+  opening.on("error", () => undefined);
+  opening.unref();
+}

@@ -1,0 +1,282 @@
+/**
+ * The loop of one group: observe, decide, act. One round runs at a time: after each event, and also on a timer (law 2
+ * in docs/principles.md). All I/O of the group starts here. The decisions are in policies/.
+ */
+import { steadyNow } from "../../model/clock.ts";
+import type { GroupFacts, MemberFact, PodFact, ServiceFact } from "../../model/facts.ts";
+import { freshMemory, type Memory } from "../../model/memory.ts";
+import { masterName } from "../../model/names.ts";
+import type { Plan } from "../../model/plan.ts";
+import type { GroupSettings } from "../../model/settings.ts";
+import { mergeTimelines, type Timeline } from "../../model/timeline.ts";
+import { FAILOVER, ROUTINE, ROUTING } from "../../model/timing.ts";
+import { Schedule } from "../limits/schedule.ts";
+import { GroupLinks } from "../observe/group-links.ts";
+import { SentinelHints } from "../observe/sentinel-hints.ts";
+import { decide } from "../policies/decide.ts";
+import { CarryOut } from "./carry-out.ts";
+import { withCurrentPodsAndLinks } from "./last-facts.ts";
+import { GroupNotifier } from "./notifier.ts";
+import { GroupObjects } from "./objects.ts";
+import { Outsiders } from "./outsiders.ts";
+import { PodEvents } from "./pod-events.ts";
+import { Rounds } from "./rounds.ts";
+import type { GroupOptions, GroupView } from "./source.ts";
+
+export type { GroupOptions, GroupSource, GroupView } from "./source.ts";
+
+/**
+ * The pause between rounds while Sentinel promotes a replica. Sentinel reports the new role late, so redis-ha polls.
+ */
+const PROMOTION_POLL_MS = 20;
+/** The shortest and longest pause between rounds while a planned hand-over waits for kube-proxy. */
+const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
+/**
+ * The retry delay for a round that was skipped because the TLS process was unavailable. That separate process holds the
+ * TLS connections (docs/design/tls.md). The delay is short, because the skipped round may have left an event unhandled.
+ */
+const TLS_WAIT_ROUND_MS = 200;
+
+export class Group {
+  readonly #options: GroupOptions;
+  readonly #links: GroupLinks;
+  readonly #hints = new SentinelHints();
+  readonly #notifier: GroupNotifier;
+  readonly #objects: GroupObjects;
+  readonly #outsiders: Outsiders;
+  readonly #podEvents: PodEvents;
+  readonly #carryOut: CarryOut;
+  readonly #rounds: Rounds;
+  #timelines: readonly Timeline[] = [];
+  /** the last round has completed a failover */
+  #hasFailedOver = false;
+  #hasBegun = false;
+  /** the last round decided nothing, because the TLS process was late or was being replaced */
+  #waitsForTls = false;
+  #memory: Memory;
+  #facts: GroupFacts | undefined;
+  /** the last plan, without its actions: they refer to the round's facts, and would keep those in memory */
+  #plan: Plan | undefined;
+
+  constructor(options: GroupOptions) {
+    this.#options = options;
+    this.#memory = freshMemory(steadyNow());
+    this.#links = new GroupLinks({
+      masterName: masterName(options.group.namespace, options.group.cluster),
+      cpu: options.cpu,
+      replies: options.replies,
+      addressState: (pod) => options.source.addressState(pod),
+      wake: () => this.wake(),
+      onRelease: () => this.#dropStaleFacts(),
+      onEvent: (event) => {
+        this.#hints.add(event, this.#links.masterName);
+        this.wake();
+      },
+      tls: (secretName) => this.#objects.tls.clientFor(secretName),
+    });
+    this.#notifier = new GroupNotifier(options);
+    this.#objects = new GroupObjects(options, this.#notifier);
+    this.#outsiders = new Outsiders(options, this.#links, this.#notifier);
+    this.#podEvents = new PodEvents(options);
+    this.#carryOut = new CarryOut({
+      options,
+      links: this.#links,
+      notifier: this.#notifier,
+      facts: () => this.#facts,
+      recordTimeline: (timeline) => this.#record(timeline),
+    });
+    this.#rounds = new Rounds({
+      schedule: options.schedule ?? new Schedule(),
+      namespace: options.group.namespace,
+      round: () => this.#round(),
+      state: () => this.#plan?.state,
+      needsMaster: () => this.#needsMaster(),
+      pauseMs: () => this.#pauseMs(),
+      onError: (err) => {
+        options.metrics.unhandledErrors.inc();
+        options.log.error({ err, ...options.group }, "a round of the group's loop failed: this is a bug of redis-ha");
+      },
+    });
+    this.#rounds.begin();
+  }
+
+  /** Starts a round soon, because something may have changed. Cheap: many calls lead to one round. */
+  wake(): void {
+    this.#rounds.wake();
+  }
+
+  /**
+   * Like `wake`, for an event that concerns all groups. Healthy, idle groups wait in a queue, so that their rounds do
+   * not all start at once.
+   */
+  wakeInTurn(): void {
+    this.#rounds.wakeInTurn();
+  }
+
+  view(): GroupView {
+    const { group, source } = this.#options;
+    const certificate = this.#objects.tls.certificateOf(this.#facts?.settings.tlsSecret);
+    return {
+      group,
+      plan: this.#plan,
+      facts: this.#facts,
+      halted: this.#objects.halted ?? this.#objects.tls.halted,
+      waitedUntil: this.#rounds.waitedUntil,
+      timelines: mergeTimelines(this.#timelines, source.timelines()),
+      ...(certificate === undefined ? {} : { certificateUntil: certificate.until }),
+    };
+  }
+
+  stop(): void {
+    this.#rounds.stop();
+    this.#objects.tls.forget();
+    this.#outsiders.stop();
+    this.#links.close();
+  }
+
+  /**
+   * Whether clients may be waiting for a master. If so, this group's round starts before the rounds of other groups.
+   * The round after a failover is not urgent, because it only writes labels.
+   */
+  #needsMaster(): boolean {
+    const state = this.#plan?.state;
+    if (state === "ok" || state === "degraded") return !this.#links.reachesMaster;
+    return state === "handover" || (state === "masterless" && !this.#hasFailedOver);
+  }
+
+  /** How long to wait for the next round if no event comes. */
+  #pauseMs(): number {
+    const now = steadyNow();
+    if (this.#hints.hint(now) !== undefined) return PROMOTION_POLL_MS;
+    if (this.#waitsForTls && this.#objects.tls.halted === undefined) return TLS_WAIT_ROUND_MS;
+    if (this.#plan?.state === "handover") {
+      return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
+    }
+    const { promoteNotBefore, handoverNotBefore, ableToChoose } = this.#memory;
+    // Wake up in time for the next deadline, because no event announces it. The deadlines are the retry of a promotion,
+    // the retry of a hand-over, and the timeout for an unresponsive replica (policy `failover`).
+    const retries = [promoteNotBefore, handoverNotBefore, (ableToChoose?.since ?? 0) + FAILOVER.silentReplicaMs]
+      .map((at) => at - now)
+      .filter((wait) => wait > 0);
+    return Math.min(ROUTINE.roundMs, ...retries);
+  }
+
+  async #round(): Promise<void> {
+    const { source, metrics } = this.#options;
+    // Start the group's timeouts now. With many groups, the first round may have been queued for a long time.
+    if (!this.#hasBegun) this.#memory = freshMemory(steadyNow());
+    this.#hasBegun = true;
+    this.#waitsForTls = false;
+    const pods = source.pods();
+    const settings = source.settings();
+    if (!(await this.#prepare(pods, settings)) || this.#rounds.isStopped) {
+      // A halted group must not keep its connections to pods that are gone.
+      this.#links.closeUnused(pods);
+      return this.#endWithoutFacts();
+    }
+    const { passwords, users } = this.#objects;
+    await passwords.carryOut(this.#facts?.members ?? [], this.#links, this.#plan);
+    // A group that was stopped meanwhile must not open connections, or act on what it has read.
+    if (this.#rounds.isStopped) return;
+    this.#links.sync(pods, passwords.inUse, passwords.others, this.#objects.systemLogins);
+    users.carryOut(pods, this.#links, this.#facts, this.#plan);
+    const observed = performance.now();
+    // Read the Service before the members, so that stale member facts cannot move the Service back to an old master. If
+    // the Service changes while the members are read, this round's patch fails with a conflict.
+    const masterService = source.masterService(source.masterServiceName());
+    const members = await this.#links.read(pods, source.leading());
+    if (this.#rounds.isStopped) return;
+    // Decide nothing while the TLS process is unavailable, because healthy servers would appear to be down (docs/design/tls.md).
+    this.#waitsForTls = this.#objects.tls.isInterrupted;
+    if (this.#waitsForTls) return this.#endWithoutFacts();
+    const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts);
+    if (outsiders === undefined || this.#rounds.isStopped) return this.#endWithoutFacts();
+    const facts = this.#gather(members, settings, outsiders, masterService);
+    const decided = performance.now();
+    const decision = decide(facts, this.#memory);
+    const plan = { ...decision, notices: [...decision.notices, ...passwords.notices] };
+    this.#facts = facts;
+    this.#plan = { ...plan, actions: [] };
+    this.#memory = plan.memory;
+    this.#notifier.reportRound(plan.notices);
+    const { endpointsLate } = plan.memory;
+    if (endpointsLate !== undefined && facts.at - endpointsLate.since >= ROUTING.askMs) source.askEndpoints();
+    const acting = performance.now();
+    const { again, memory } = await this.#carryOut.run(plan.actions, facts, plan.memory);
+    this.#memory = { ...this.#memory, ...memory };
+    if (plan.actions.length > 0) this.#rounds.noteActivity();
+    this.#hasFailedOver = again && plan.actions.some((action) => action.kind === "promote" && action.cause === "failover");
+    if (again) this.#rounds.wake();
+    metrics.loopSeconds.observe({ phase: "observe" }, (decided - observed) / 1000);
+    metrics.loopSeconds.observe({ phase: "decide" }, (acting - decided) / 1000);
+    metrics.loopSeconds.observe({ phase: "act" }, (performance.now() - acting) / 1000);
+  }
+
+  #dropStaleFacts(): void {
+    this.#facts &&= withCurrentPodsAndLinks(this.#facts, this.#options.source.pods(), this.#links);
+  }
+
+  /**
+   * Ends a round early. Refreshes the Kubernetes data in the cached facts, so that old versions of the objects can be
+   * garbage-collected (docs/design/limits.md).
+   */
+  #endWithoutFacts(): void {
+    const { source } = this.#options;
+    const masterService = source.masterService(source.masterServiceName());
+    this.#facts &&= { ...this.#facts, settings: source.settings(), masterService, endpoints: source.endpoints.pods() };
+    this.#dropStaleFacts();
+  }
+
+  /** Prepares the group's Secret, Services and password. Returns whether the round can continue. */
+  async #prepare(pods: readonly PodFact[], settings: GroupSettings): Promise<boolean> {
+    if (pods.length > 0) return this.#objects.ensure(pods, settings, this.#facts);
+    this.#handleNoPods();
+    return this.#objects.passwordKnown;
+  }
+
+  /**
+   * Handles a group without pods. Creates nothing, because the namespace may be about to be deleted. Keeps the
+   * password, because the servers of force-deleted pods can still run for a while.
+   */
+  #handleNoPods(): void {
+    const { source } = this.#options;
+    this.#objects.onEmpty();
+    this.#memory = { ...this.#memory, deadSince: new Map() };
+    // Reset the group's state only if the master Service is gone too. Later pods then form a new group.
+    if (source.service(source.masterServiceName()) !== undefined) return;
+    this.#memory = freshMemory(steadyNow());
+    this.#hints.forgetEpoch();
+  }
+
+  #gather(
+    members: readonly MemberFact[],
+    settings: GroupSettings,
+    outsiders: Pick<GroupFacts, "outsiders" | "outsiderSelector" | "outsidersUnread">,
+    masterService: ServiceFact | undefined,
+  ): GroupFacts {
+    const { source, group } = this.#options;
+    const at = steadyNow();
+    const facts: GroupFacts = {
+      group,
+      at,
+      wallTime: Date.now(),
+      leading: source.leading(),
+      settings,
+      members,
+      ...outsiders,
+      masterService,
+      endpoints: source.endpoints.pods(),
+      proxiesFreeInMs: source.proxiesFreeInMs(),
+      hint: this.#hints.hint(at),
+      epochHeard: this.#hints.epochHeard,
+      failedCreate: this.#options.failedCreate?.(),
+    };
+    return { ...facts, ...this.#podEvents.of(facts, this.#memory) };
+  }
+
+  #record(timeline: Timeline): void {
+    const { metrics } = this.#options;
+    this.#timelines = mergeTimelines([timeline], this.#timelines);
+    for (const { step, ms } of timeline.steps) metrics.failoverSeconds.observe({ step, cause: timeline.kind }, ms / 1000);
+  }
+}

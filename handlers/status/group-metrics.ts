@@ -1,0 +1,113 @@
+/**
+ * The Prometheus metrics of each group. Each scrape computes them from the same status that the page and the command
+ * line show.
+ */
+import { Counter, Gauge, type Registry } from "prom-client";
+import { ownRedis } from "../../model/members.ts";
+import type { GroupState, GroupSummary } from "../../model/status.ts";
+import type { GroupView } from "../group/loop.ts";
+import { groupSummary } from "./group-summary.ts";
+
+const STATES: readonly Exclude<GroupState, "unknown">[] = ["ok", "degraded", "waiting", "masterless", "halted", "handover"];
+
+interface GroupGauge {
+  readonly name: string;
+  readonly help: string;
+  /** undefined: the group has no such value now */
+  readonly value: (status: GroupSummary, view: GroupView) => number | undefined;
+}
+
+const GAUGES: readonly GroupGauge[] = [
+  {
+    name: "redis_ha_group_redis_pods",
+    help: "Pods of the group that run, or will run, a Redis.",
+    value: ({ redis }) => redis.all,
+  },
+  {
+    name: "redis_ha_group_replicas_attached",
+    help: "Replicas whose link to their master is up.",
+    value: ({ redis }) => redis.attached,
+  },
+  {
+    name: "redis_ha_group_replication_lag_bytes",
+    help: "How many bytes the slowest connected replica is behind the master.",
+    value: ({ lagBytes }) => lagBytes,
+  },
+  {
+    name: "redis_ha_group_replication_lag_seconds",
+    help: "Seconds since the last acknowledgement of a connected replica: the highest value of all replicas.",
+    value: ({ lagSeconds }) => lagSeconds,
+  },
+  {
+    name: "redis_ha_group_sentinels",
+    help: "Pods of the group that run, or will run, a sentinel.",
+    value: ({ sentinels }) => sentinels.all,
+  },
+  {
+    name: "redis_ha_group_sentinels_answering",
+    help: "Sentinels that answer and are not in TILT.",
+    value: ({ sentinels }) => sentinels.up,
+  },
+  {
+    name: "redis_ha_group_sentinels_needed",
+    help: "Votes that elect a master: a majority of all known sentinels.",
+    value: ({ sentinels }) => sentinels.needed,
+  },
+  {
+    name: "redis_ha_group_master_since_timestamp_seconds",
+    help: "Since when the present master is master, as Unix time.",
+    value: ({ since }) => (since === undefined ? undefined : Date.parse(since) / 1000),
+  },
+  {
+    name: "redis_ha_group_certificate_expiry_timestamp_seconds",
+    help: "When the certificate in the Secret of a group with TLS expires, as Unix time.",
+    value: (_, { certificateUntil }) => (certificateUntil === undefined ? undefined : certificateUntil / 1000),
+  },
+  {
+    name: "redis_ha_group_guard_armed",
+    help: "1 if the guard of the master is armed, 0 if it is not. Absent if no guard of a master reports.",
+    value: ({ master }, { facts }) => {
+      const member = facts?.members.find(({ pod }) => pod.name === master && !pod.orphan);
+      const guard = member && ownRedis(member)?.guard;
+      return guard && Number(guard.state === "armed");
+    },
+  },
+];
+
+/** Registers the gauges. Each scrape calls `views` once. */
+export function registerGroupMetrics(registry: Registry, views: () => readonly GroupView[]): void {
+  const registers = [registry];
+  const states = new Gauge({
+    name: "redis_ha_group_state",
+    help: `1 for the state that the group is in, 0 for the others (${STATES.join(", ")}).`,
+    labelNames: ["namespace", "group", "state"],
+    registers,
+    // A scrape collects the gauges in the order of their registration. This gauge is the first, so it sets the values
+    // of all gauges. The status of each group is then computed only once.
+    collect: () => {
+      for (const gauge of [states, pauses, ...numbers.map((one) => one.gauge)]) gauge.reset();
+      for (const view of views()) {
+        const status = groupSummary(view);
+        const labels = { namespace: status.namespace, group: status.cluster };
+        if (status.state !== "unknown")
+          for (const state of STATES) states.set({ ...labels, state }, state === status.state ? 1 : 0);
+        if (status.readAt === undefined) continue;
+        pauses.inc(labels, view.plan?.memory.guardPauses?.total ?? 0);
+        for (const { gauge, value } of numbers) {
+          const found = value(status, view);
+          if (found !== undefined) gauge.set(labels, found);
+        }
+      }
+    },
+  });
+  const pauses = new Counter({
+    name: "redis_ha_guard_pauses_total",
+    help: "How often a guard has paused the writes of a master that was cut off or stopped.",
+    labelNames: ["namespace", "group"],
+    registers,
+  });
+  const numbers = GAUGES.map(({ name, help, value }) => ({
+    value,
+    gauge: new Gauge({ name, help, labelNames: ["namespace", "group"], registers }),
+  }));
+}

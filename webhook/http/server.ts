@@ -1,0 +1,224 @@
+/** The HTTPS server for the admission requests of the API server. Only a scaling makes it call another server. */
+
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import type { IncomingMessage } from "node:http";
+import type { Server } from "node:https";
+import type { PeerCertificate, TLSSocket } from "node:tls";
+import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
+import type { pino } from "pino";
+import { admit } from "../admit.ts";
+import type { InjectConfig } from "../config.ts";
+import { asObject, type JsonObject } from "../json.ts";
+import type { WebhookMetrics } from "../metrics.ts";
+import { answer, parseReview, shortWarnings } from "../review.ts";
+import { type ScaledResource, scaledResource } from "../scale.ts";
+import { isProxied } from "./api-proxy.ts";
+import { readBodies } from "./bodies.ts";
+import { type ClientCa, checkClients } from "./client-check.ts";
+import { prepareClosing } from "./closing.ts";
+import { limitConnections } from "./connections.ts";
+import { gateRequests } from "./gate.ts";
+import { handshakesInTurns } from "./handshakes.ts";
+
+export interface CertificatePair {
+  /** PEM, the server's certificate first */
+  readonly cert: string;
+  /** PEM */
+  readonly key: string;
+}
+
+export interface WebhookOptions {
+  /** returns the certificate and key to use at startup; reloadCertificates() replaces them */
+  readonly tls: () => CertificatePair;
+  /** if set, a caller needs a client certificate of this CA (the API server can be configured to present one) */
+  readonly clientCa?: ClientCa;
+  /** the allowed common names of client certificates; ignored without `clientCa`; default: any name */
+  readonly clientNames?: readonly string[];
+  readonly config: InjectConfig;
+  readonly logger: pino.Logger;
+  readonly metrics: WebhookMetrics;
+  /** reads the workload of a request to the subresource `scale`; without it, such a request is not checked */
+  readonly readWorkload?: (resource: ScaledResource, namespace: string, name: string) => Promise<unknown>;
+  /** for tests; default Math.random */
+  readonly random?: () => number;
+  /** for tests; default Date.now */
+  readonly now?: () => number;
+  /** for tests: how long a slow upload may delay other requests; default 1 s */
+  readonly maxDelayMs?: number;
+}
+
+export interface Webhook {
+  readonly app: FastifyInstance<Server>;
+  /**
+   * Replaces the certificate and key for new connections. Open connections are not affected. Throws, and keeps the old
+   * pair, if the new certificate and key do not match.
+   */
+  readonly reloadCertificates: (pair: CertificatePair) => void;
+  /**
+   * Makes every answer close its connection, so that the API server connects to another replica. Resolves when no
+   * caller has connected for `quietMs`, or at the latest after 5 × `quietMs`. Call app.close() only after that: an
+   * earlier call could close a connection during a request.
+   */
+  readonly drain: (quietMs: number) => Promise<void>;
+}
+
+/**
+ * The idle timeout of a connection. It exceeds the API server's 90 s, so that the API server closes first. Otherwise
+ * the webhook could close a connection just as a request arrives. `headersTimeout` and `requestTimeout` use this value
+ * too, because Node applies them while a connection waits for its first request.
+ */
+const IDLE_MS = 100_000;
+/** Time limit in ms for the body of a request. The API server waits at most 5 s for an answer (timeoutSeconds). */
+const BODY_MS = 10_000;
+
+/** How many bytes a stream buffers until the body is read. A typical review fits, so it causes no backpressure. */
+const READ_AHEAD = 16 * 1024;
+
+export function createWebhook(options: WebhookOptions): Webhook {
+  const { logger, metrics } = options;
+  let draining = false;
+  const app: FastifyInstance<Server> = fastify({
+    https: {
+      ...secureOptions(options.tls(), options.clientCa),
+      headersTimeout: IDLE_MS,
+      highWaterMark: READ_AHEAD,
+    },
+    logger: false,
+    keepAliveTimeout: IDLE_MS,
+    requestTimeout: IDLE_MS,
+    // Answer requests on open connections while closing, so that a roll-out of redis-ha fails no admission.
+    return503OnClosing: false,
+    forceCloseConnections: "idle",
+  });
+
+  if (options.clientCa !== undefined) checkClients(app.server, options.clientCa, logger);
+  handshakesInTurns(app.server);
+  limitConnections(app.server);
+  gateRequests(app.server, { bodies: true });
+  const closing = prepareClosing(app.server);
+  app.addHook("onRequest", async ({ raw }, reply) => {
+    if (!isProxied(raw.headers)) return limitTime(raw);
+    return reply.code(403).header("connection", "close").send({ error: "the webhook answers no request through a proxy" });
+  });
+  readBodies(app, logger, options.maxDelayMs);
+
+  const { clientNames } = options;
+  if (options.clientCa !== undefined && clientNames !== undefined) {
+    app.addHook("onRequest", async (request, reply) => {
+      // The certificate is null if the connection has already closed.
+      const certificate: PeerCertificate | null = (request.raw.socket as TLSSocket).getPeerCertificate();
+      if (clientNames.includes(String(certificate?.subject?.CN))) return;
+      return reply.code(403).send({ error: "the common name of the client certificate is not in --client-names" });
+    });
+  }
+
+  const review = (request: FastifyRequest, reply: FastifyReply): unknown => handle(options, request, reply);
+  app.post("/mutate/pods", review);
+  app.post("/mutate/workloads", review);
+  app.post("/mutate/services", review);
+  app.post("/mutate/scale", async (request, reply) => handle(options, request, reply, await scaledWorkload(options, request)));
+
+  // During shutdown, close each connection after its response. Otherwise app.close() would wait for the connection.
+  // Fastify sets this header itself, but only for requests that begin after app.close().
+  app.addHook("onSend", async (_request, reply) => {
+    if (draining) reply.header("connection", "close");
+  });
+  app.addHook("preClose", async () => {
+    draining = true;
+    closing.closeUnused();
+  });
+
+  app.setErrorHandler((error: Error & { readonly statusCode?: number }, _request, reply) => {
+    const status = error.statusCode ?? 500;
+    if (status >= 500) {
+      metrics.failures.inc();
+      logger.error({ err: error }, "admission failed by a bug of redis-ha");
+    } else {
+      metrics.malformed.inc();
+      logger.info({ status, error: error.message }, "request refused");
+    }
+    return reply.code(status).send({ error: status >= 500 ? "internal error of redis-ha, see its log" : error.message });
+  });
+
+  return {
+    app,
+    reloadCertificates: (pair) => app.server.setSecureContext(secureOptions(pair, options.clientCa)),
+    drain: async (quietMs) => {
+      draining = true;
+      await closing.untilQuiet(quietMs);
+    },
+  };
+}
+
+/** Refuses a request whose body is not complete after BODY_MS. */
+function limitTime(request: IncomingMessage): void {
+  const { socket } = request;
+  const refuse = (): void => {
+    if (request.complete) return;
+    socket.end("HTTP/1.1 408 Request Timeout\r\nconnection: close\r\n\r\n", () => socket.destroy());
+  };
+  const timer = setTimeout(refuse, BODY_MS);
+  request.once("close", () => clearTimeout(timer));
+}
+
+/** Reads the workload that a request scales. Returns undefined if that fails, or if the request scales nothing. */
+async function scaledWorkload(
+  { readWorkload, logger }: WebhookOptions,
+  { body }: FastifyRequest,
+): Promise<JsonObject | undefined> {
+  const review = parseReview(body);
+  if ("problem" in review) return undefined;
+  const { namespace, name } = review;
+  const resource = scaledResource(review);
+  if (resource === undefined || !namespace || !name) return undefined;
+  try {
+    return asObject(await readWorkload?.(resource, namespace, name));
+  } catch (error) {
+    logger.warn({ err: error, namespace, name }, "a workload could not be read, so its scaling is not checked");
+    return undefined;
+  }
+}
+
+function handle(
+  { config, logger, metrics, random, now }: WebhookOptions,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  scaled?: JsonObject,
+): unknown {
+  const started = process.hrtime.bigint();
+  const review = parseReview(request.body);
+  if ("problem" in review) {
+    metrics.malformed.inc();
+    logger.info({ problem: review.problem }, "request refused");
+    return reply.code(400).send({ error: review.problem });
+  }
+  const admission = admit(review, { config, random: random ?? Math.random, now: now ?? Date.now }, scaled);
+  const { outcome, subject, denied, operations } = admission;
+  const warnings = shortWarnings(admission.warnings);
+  const kind = KINDS.includes(review.kind.kind) ? review.kind.kind : "other";
+  metrics.admissions.inc({ kind, outcome });
+  metrics.seconds.observe({ kind }, Number(process.hrtime.bigint() - started) / 1e9);
+  const line = { uid: review.uid, subject, outcome, operations: operations.length, warnings, dryRun: review.dryRun === true };
+  if (denied !== undefined) logger.info({ ...line, message: denied.message }, "admission denied");
+  // Log the user too, to show which program keeps changing the selector.
+  else if (outcome === "selector-kept")
+    logger.info({ ...line, user: review.userInfo?.username }, "selector of a master Service kept");
+  else logger.debug(line, "admission");
+  return reply.type("application/json; charset=utf-8").send(answer(review.uid, admission));
+}
+
+/** The values of the metrics' label `kind`. Other kinds count as `other`, so that a caller cannot create new series. */
+const KINDS = ["Pod", "Deployment", "StatefulSet", "Service", "Scale"];
+
+/**
+ * Throws if certificate and key do not match. Node itself accepts an empty pair without an error, and then fails every
+ * handshake.
+ */
+function secureOptions({ cert, key }: CertificatePair, clientCa: ClientCa | undefined): object {
+  if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
+    throw new Error("the certificate and the key do not belong together");
+  if (clientCa === undefined) return { cert, key, minVersion: "TLSv1.2" };
+  // Require TLS 1.3, because the check of client certificates (client-check.ts) can read only that version. In TLS 1.3
+  // a client also cannot renegotiate, so it cannot send more certificates after the check.
+  return { cert, key, minVersion: "TLSv1.3", ca: clientCa.pem, requestCert: true, rejectUnauthorized: true };
+}
