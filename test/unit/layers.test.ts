@@ -9,61 +9,61 @@ import { API } from "typescript/unstable/sync";
 import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../..");
-const FILES = globSync("{certs,cli,handlers,kube,model,page,report,webhook}/**/*.ts", { cwd: ROOT });
+/** The top folders that are not the product. Any other folder with TypeScript needs a row in the table. */
+const TOOLS = ["scripts", "demo", "site"];
+const TESTS = ["test", "bench"];
+const FILES = globSync("*/**/*.ts", { cwd: ROOT, exclude: [...TESTS, "**/node_modules", "**/dist", "results"] });
+const PRODUCT = FILES.filter((file) => !TOOLS.some((folder) => file.startsWith(`${folder}/`)));
 
-interface Layer {
-  readonly folder: string;
-  /** the folders and files that code in `folder` may import */
-  readonly mayImport: readonly string[];
+const folderOf = (file: string): string => `${dirname(file)}/`;
+const pathsIn = (cell: string): string[] => [...cell.matchAll(/`([^`]+)`/g)].map(([, path = ""]) => path);
+
+/** Maps each folder of the table in docs/architecture.md to the folders and files that it may import. */
+function readRules(): Map<string, string[]> {
+  const [, section = ""] = readFileSync(join(ROOT, "docs/architecture.md"), "utf8").split("## Source folders");
+  const rows = [...section.matchAll(/^\| (`[^|]+)\|[^|]+\|([^|]*)\|$/gm)];
+  return new Map(rows.flatMap(([, folders = "", allowed = ""]) => pathsIn(folders).map((one) => [one, pathsIn(allowed)])));
 }
 
-/** The rows of the table in docs/architecture.md. Longer paths come first, so the first match is the most specific. */
-function readLayers(): Layer[] {
-  const page = readFileSync(join(ROOT, "docs/architecture.md"), "utf8");
-  const rows = page.matchAll(/^\| `([^`]+)\/` +\|([^|]*)\|[^|]*\|$/gm);
-  const layers = [...rows].map(([, folder = "", allowed = ""]) => ({
-    folder: `${folder}/`,
-    mayImport: [...allowed.matchAll(/`([^`]+)`/g)].map(([, path = ""]) => path),
-  }));
-  return layers.sort((a, b) => b.folder.length - a.folder.length);
-}
-
-/** Maps each source file to the project files that it imports. Ignores imports of npm packages and Node modules. */
-function readImports(): Map<string, string[]> {
+/** Lists the imports of project files. Ignores imports of npm packages and Node modules. */
+function readImports(): { file: string; imported: string }[] {
   const config = join(ROOT, "layers.json");
   const text = JSON.stringify({ compilerOptions: { noResolve: true, noLib: true, types: [] }, files: FILES });
   const api = new API({ cwd: ROOT, fs: { readFile: (path) => (path === config ? text : undefined) } });
   try {
     const program = api.updateSnapshot({ openProject: config }).getProject(config)?.program;
-    return new Map(
-      FILES.map((file) => {
-        const specifiers = program?.getSourceFile(join(ROOT, file))?.imports.filter(isStringLiteral) ?? [];
-        return [file, specifiers.filter(({ text }) => text.startsWith(".")).map(({ text }) => join(dirname(file), text))];
-      }),
-    );
+    return FILES.flatMap((file) => {
+      const specifiers = program?.getSourceFile(join(ROOT, file))?.imports.filter(isStringLiteral) ?? [];
+      return specifiers
+        .filter(({ text }) => text.startsWith("."))
+        .map(({ text }) => ({ file, imported: join(dirname(file), text) }));
+    });
   } finally {
     api.close();
   }
 }
 
+const RULES = readRules();
+const IMPORTS = readImports();
+
+test("the table has a row for each source folder, and for no other", () => {
+  expect([...RULES.keys()].sort()).toEqual([...new Set(PRODUCT.map(folderOf))].sort());
+});
+
 test("each folder imports only what docs/architecture.md allows", () => {
-  const layers = readLayers();
-  expect(layers.length).toBeGreaterThan(5);
-  const imports = [...readImports()].flatMap(([file, all]) => all.map((imported) => ({ file, imported })));
-  expect(imports.length).toBeGreaterThan(FILES.length);
+  const imports = IMPORTS.filter(({ file }) => PRODUCT.includes(file));
+  expect(imports.length).toBeGreaterThan(PRODUCT.length);
   const forbidden = imports.filter(({ file, imported }) => {
-    const layer = layers.find(({ folder }) => file.startsWith(folder));
-    return layer !== undefined && ![layer.folder, ...layer.mayImport].some((allowed) => imported.startsWith(allowed));
+    const allowed = [folderOf(file), "model/", ...(RULES.get(folderOf(file)) ?? [])];
+    return !allowed.some((path) => imported.startsWith(path));
   });
-  expect(forbidden.map(({ file, imported }) => `${file} imports ${imported}`)).toEqual([]);
+  expect(forbidden).toEqual([]);
 });
 
 test("the table allows no import between watch/, policies/ and act/", () => {
   const folders = ["handlers/watch/", "handlers/policies/", "handlers/act/"];
-  const layers = readLayers().filter(({ folder }) => folders.includes(folder));
-  expect(layers).toHaveLength(folders.length);
   const overlaps = (path: string): boolean => folders.some((folder) => path.startsWith(folder) || folder.startsWith(path));
-  expect(layers.flatMap(({ mayImport }) => mayImport).filter(overlaps)).toEqual([]);
+  expect(folders.map((folder) => RULES.get(folder)?.filter(overlaps))).toEqual([[], [], []]);
 });
 
 test("handlers read the machine's clock only to compare it with times of objects and certificates", () => {
