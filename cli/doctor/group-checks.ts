@@ -4,6 +4,7 @@ import { NAMES_A_CAUSE, splitHelp } from "../../model/causes.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
+import { unarmedGuards } from "../status/guard-words.ts";
 import { type Check, finding } from "./findings.ts";
 import { groupsOf, kubectlFor, workloadOf } from "./group-pods.ts";
 
@@ -127,3 +128,16 @@ export const selectors: Check = ({ events, groups, services, now }) => {
       ),
     );
 };
+
+/** Reports guards that are not armed. These are hints, because Sentinel still replaces a lost master. Pure. */
+export const guards: Check = ({ groups }) =>
+  groups.flatMap(({ namespace, cluster, pods = [] }) =>
+    unarmedGuards(pods).map(({ pods, why, help }) =>
+      finding(
+        "hint",
+        "guard",
+        `${namespace}/${cluster}: the guard is not armed in ${pods}: ${why}. A lost master is replaced only after down-after`,
+        `${help} (docs/guard.md)`,
+      ),
+    ),
+  );

@@ -5,13 +5,12 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment, KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
-import { SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { DEPLOYMENT, SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { wholeNumber } from "../whole-number.ts";
-import { keepForbidden } from "./keep-forbidden.ts";
 import { asYaml, CLUSTER_WIDE_BINDING, type InstallOptions, manifests, objectsOf, pathOf, SCALE_BINDING } from "./manifests.ts";
 import { hasOnlyNamedSecrets } from "./named-secrets.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "./namespace-rules.ts";
@@ -252,4 +251,29 @@ async function notRolledOut(kube: Target["kube"], name: string): Promise<string 
   return updatedReplicas < wanted || readyReplicas < wanted || replicas > wanted
     ? `the rollout of ${name} is not complete (${readyReplicas} of ${wanted} replicas are ready)`
     : undefined;
+}
+
+/**
+ * Preserves the `--forbid` flag (annotations that users may not set) of the installed Deployments in an upgrade.
+ * Server-side apply would otherwise drop the flag, because it replaces the whole `args` list.
+ */
+const isHandlers = ({ metadata }: KubeObject): boolean => metadata?.name?.startsWith(DEPLOYMENT.handlers) === true;
+
+/** Reads `--forbid a,b` or `--forbid=a,b` from the args. If the flag is repeated, the last wins, as in `serve`. */
+function forbiddenBy({ spec }: Deployment): string[] {
+  const words = spec?.template.spec?.containers.flatMap(({ args = [] }) => args.flatMap((arg) => arg.split("="))) ?? [];
+  return words.findLast((_, at) => words[at - 1] === "--forbid")?.split(",") ?? [];
+}
+
+/**
+ * Copies `--forbid` from the installed Deployment to its new manifest. If a handlers Deployment is new or scaled to 0,
+ * it gets the union of the `--forbid` lists of all installed handlers Deployments. Pure.
+ */
+function keepForbidden(object: KubeObject, installed: readonly Deployment[]): KubeObject {
+  if (object.kind !== "Deployment") return object;
+  const own = installed.filter(({ metadata }) => metadata?.name === object.metadata?.name);
+  const inherits = isHandlers(object) && own.every(({ spec }) => spec?.replicas === 0);
+  const names = [...new Set((inherits ? installed.filter(isHandlers) : own).flatMap(forbiddenBy))].join(",");
+  if (names === "") return object;
+  return JSON.parse(JSON.stringify(object), (key, value) => (key === "args" ? [...value, `--forbid=${names}`] : value));
 }

@@ -15,7 +15,6 @@ import { GroupLinks } from "../observe/group-links.ts";
 import { SentinelHints } from "../observe/sentinel-hints.ts";
 import { decide } from "../policies/decide.ts";
 import { CarryOut } from "./carry-out.ts";
-import { withCurrentPodsAndLinks } from "./last-facts.ts";
 import { GroupNotifier } from "./notifier.ts";
 import { GroupObjects } from "./objects.ts";
 import { Outsiders } from "./outsiders.ts";
@@ -279,4 +278,17 @@ export class Group {
     this.#timelines = mergeTimelines([timeline], this.#timelines);
     for (const { step, ms } of timeline.steps) metrics.failoverSeconds.observe({ step, cause: timeline.kind }, ms / 1000);
   }
+}
+
+/**
+ * Returns the facts with the current `pods`. Drops the cached replies of pods and outsiders to which redis-ha has no
+ * link any more, because the namespace's memory budget no longer counts them (docs/design/limits.md).
+ */
+function withCurrentPodsAndLinks(facts: GroupFacts, pods: readonly PodFact[], links: GroupLinks): GroupFacts {
+  const linked = facts.members.filter(({ pod }) => (links.redisLink(pod.uid) ?? links.sentinelLink(pod.uid)) !== undefined);
+  const members = new Map(linked.map((member) => [member.pod.uid, member]));
+  // Add new pods even before their servers have answered, so that a password change includes them.
+  for (const pod of pods) members.set(pod.uid, { redis: undefined, sentinel: undefined, ...members.get(pod.uid), pod });
+  const outsiders = facts.outsiders.filter(({ address }) => links.outsiderLinkAt(address) !== undefined);
+  return { ...facts, members: [...members.values()], outsiders };
 }

@@ -4,12 +4,28 @@
  */
 
 import { parseBootReport } from "../../model/boot-report.ts";
+import type { Usage } from "../../model/causes.ts";
 import type { Address, Monitored, PeerSeen, RedisUp, ReplicaSeen, SentinelUp } from "../../model/facts.ts";
 import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../model/guard.ts";
 import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
 import { copyOf } from "../../model/short.ts";
-import { knownFlags } from "./sentinel-flags.ts";
-import { OF_USAGE, OOM_ERRORS, usageOf } from "./usage.ts";
+
+/** Matches the names of the statistics in INFO that `usageOf` reads. */
+const OF_USAGE = /used_memory:|used_memory_rss:|mem_not_counted|current_save_keys_pro|client_\w+_buffer_limit/;
+
+/** The error counter that `usageOf` reads. */
+const OOM_ERRORS = "errorstat_OOM";
+
+const POLICY = /^[a-z-]{1,20}$/;
+
+/** The flags that Sentinel reports (sentinel.c, addReplySentinelRedisInstance). */
+const FLAGS = [
+  ...["master", "slave", "sentinel", "s_down", "o_down", "disconnected", "master_down", "failover_in_progress"],
+  ...["promoted", "reconf_sent", "reconf_inprog", "reconf_done", "force_failover", "script_kill_sent", "master_reboot"],
+];
+
+/** The known flags in a text such as `master,s_down`. Returns the strings of FLAGS, not copies, to save memory. */
+const knownFlags = (text: string): readonly string[] => FLAGS.filter((flag) => `,${text},`.includes(`,${flag},`));
 
 /** The CONFIG parameters that decide whether a server that cannot save refuses writes. */
 export const SAVING: readonly string[] = ["save", "stop-writes-on-bgsave-error"];
@@ -305,3 +321,33 @@ export function sentinelFact(
 
 /** Whether a reply to ROLE names the role master. */
 export const isMasterRole = (reply: unknown): boolean => Array.isArray(reply) && String(reply[0]) === "master";
+
+/**
+ * Reads from INFO what a server uses of its limits, and how far its copy is.
+ * @param number converts the value of a field
+ */
+function usageOf(info: ReadonlyMap<string, string>, number: (text: string | undefined) => number): Usage {
+  const of = (name: string): number => number(info.get(name));
+  const policy = info.get("maxmemory_policy") ?? "";
+  return {
+    bytes: Math.max(of("used_memory"), of("used_memory_rss")),
+    dataBytes: of("used_memory") - of("mem_not_counted_for_evict"),
+    maxmemory: of("maxmemory"),
+    // A copy, because a substring keeps the whole reply in memory.
+    policy: POLICY.test(policy) ? [...policy].join("") : "",
+    clients: of("connected_clients") + of("connected_slaves"),
+    maxclients: of("maxclients"),
+    saveFailed: info.get("rdb_last_bgsave_status") === "err",
+    enforced: {
+      maxmemory: number(info.get(OOM_ERRORS)?.slice("count=".length)),
+      maxclients: of("rejected_connections"),
+      outputBuffer: of("client_output_buffer_limit_disconnections"),
+      queryBuffer: of("client_query_buffer_limit_disconnections"),
+    },
+    done: {
+      saved: of("current_save_keys_processed"),
+      received: of("master_sync_read_bytes"),
+      loaded: of("loading_loaded_bytes"),
+    },
+  };
+}

@@ -22,13 +22,13 @@ import {
   silentSentinels,
   votingSentinels,
 } from "../../model/members.ts";
+import type { Memory } from "../../model/memory.ts";
 import type { Action } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { RECOVERY } from "../../model/timing.ts";
 import { CHECKS_OUTSIDERS, mayBeOutside } from "./adopt.ts";
-import { awaitVolumes, volumesBetweenPods } from "./awaited-volumes.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import {
@@ -278,4 +278,22 @@ function halt(reason: (typeof REASON)[keyof typeof REASON], message: string): St
     state: "halted",
     stop: true,
   };
+}
+
+/**
+ * Returns the volumes that a recovery has waited for, and whose pod has just ended or been removed. A StatefulSet creates
+ * the new pod only after the old pod is gone, so for a moment no pod has the volume.
+ */
+function volumesBetweenPods({ at, members }: GroupFacts, { awaitedVolumes }: Memory): string[] {
+  const hasPod = (volume: string): boolean => members.some(({ pod }) => pod.volume === volume && !pod.orphan && !pod.ended);
+  return awaitedVolumes
+    .filter(({ volume, seenAt }) => at - seenAt < RECOVERY.volumeWithoutPodMs && !hasPod(volume))
+    .map(({ volume }) => volume);
+}
+
+/** Returns a memory update that marks the volumes of the `missing` members as awaited. */
+function awaitVolumes(facts: GroupFacts, memory: Memory, missing: readonly MemberFact[]): Partial<Memory> {
+  const between = volumesBetweenPods(facts, memory);
+  const present = missing.flatMap(({ pod }) => (pod.volume === undefined ? [] : [{ volume: pod.volume, seenAt: facts.at }]));
+  return { awaitedVolumes: [...memory.awaitedVolumes.filter(({ volume }) => between.includes(volume)), ...present] };
 }

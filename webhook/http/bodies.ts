@@ -4,14 +4,13 @@
  * result, even a flood of large AdmissionReviews needs little extra memory.
  */
 
+import { isAscii, isUtf8 } from "node:buffer";
 import type { Server } from "node:https";
 import type { Socket } from "node:net";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { pino } from "pino";
 import { mayHaveMoreValues, withoutLongKeys, withoutLongValues } from "../../model/limits/long-values.ts";
 import { MAX_VALUES, OVERSIZED } from "../size-limits.ts";
-import { bodyBuffers } from "./body-buffers.ts";
-import { textOf } from "./body-text.ts";
 import { connectionLimit } from "./connections.ts";
 import { namespaceOf } from "./namespace.ts";
 import { Pauses } from "./pauses.ts";
@@ -165,3 +164,53 @@ function afterLarge(turn: Turn): void {
   globalThis.gc?.({ type: "minor" });
   turn.end();
 }
+
+/**
+ * ASCII text is decoded in pieces of this many bytes. Node stores a string of about 1 MB or more outside V8's heap
+ * (EXTERN_APEX in string_bytes.cc), where only a slow, full garbage collection frees it. Small pieces also avoid V8's
+ * slow allocation of large objects.
+ */
+const PIECE = 100_000;
+
+/**
+ * Returns the text, or "" if the bytes are not valid UTF-8. Invalid input could inflate a response that quotes it,
+ * because each invalid byte would become the three-byte character U+FFFD.
+ */
+export function textOf(bytes: Buffer): string {
+  if (!isAscii(bytes)) return isUtf8(bytes) ? bytes.toString("utf8") : "";
+  let text = "";
+  for (let start = 0; start < bytes.length; start += PIECE) text += bytes.toString("latin1", start, start + PIECE);
+  return text;
+}
+
+interface BodyBuffer {
+  /** its contents are arbitrary, and can be those of an earlier body */
+  readonly bytes: Buffer;
+  /** call it when `bytes` is no longer used; calling it again does no harm */
+  readonly release: () => void;
+}
+
+/**
+ * Returns a function that provides a buffer with the given length. Lengths above `least` and up to `most` get the
+ * shared buffer, if it is free. The shared buffer is allocated at its first use.
+ */
+export function bodyBuffers(least: number, most: number): (length: number) => BodyBuffer {
+  let shared: Buffer | undefined;
+  let holder: symbol | undefined;
+  return (length) => {
+    if (length <= least || length > most || holder !== undefined) return { bytes: Buffer.allocUnsafe(length), release: noop };
+    shared ??= Buffer.allocUnsafeSlow(most);
+    const own = Symbol();
+    holder = own;
+    const release = (): void => {
+      if (holder === own) holder = undefined;
+    };
+    return { bytes: shared.subarray(0, length), release };
+  };
+}
+
+/**
+ * Provides the buffers for request bodies. Large bodies reuse one buffer, because a few megabytes of new buffers
+ * trigger a full garbage collection. One collection takes as long as answering a large AdmissionReview.
+ */
+const noop = (): void => undefined;

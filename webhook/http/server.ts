@@ -1,7 +1,7 @@
 /** The HTTPS server for the admission requests of the API server. Only a scaling makes it call another server. */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import type { IncomingMessage } from "node:http";
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { Server } from "node:https";
 import type { PeerCertificate, TLSSocket } from "node:tls";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
@@ -12,7 +12,6 @@ import { asObject, type JsonObject } from "../json.ts";
 import type { WebhookMetrics } from "../metrics.ts";
 import { answer, parseReview, shortWarnings } from "../review.ts";
 import { type ScaledResource, scaledResource } from "../scale.ts";
-import { isProxied } from "./api-proxy.ts";
 import { readBodies } from "./bodies.ts";
 import { type ClientCa, checkClients } from "./client-check.ts";
 import { prepareClosing } from "./closing.ts";
@@ -222,3 +221,12 @@ function secureOptions({ cert, key }: CertificatePair, clientCa: ClientCa | unde
   // a client also cannot renegotiate, so it cannot send more certificates after the check.
   return { cert, key, minVersion: "TLSv1.3", ca: clientCa.pem, requestCert: true, rejectUnauthorized: true };
 }
+
+/**
+ * Whether the request came through `pods/proxy`, which can bypass a NetworkPolicy: a tenant's terminated pod keeps its IP
+ * in its status, and a redis-ha pod may later get that IP. A proxied request has either X-Forwarded-Uri, or "upgrade" in
+ * its Connection header. An admission request has neither.
+ * Source in apimachinery: proxy/transport.go, and IsUpgradeRequest in httpstream.
+ */
+const isProxied = (headers: IncomingHttpHeaders): boolean =>
+  headers["x-forwarded-uri"] !== undefined || /upgrade/i.test(headers.connection ?? "");

@@ -1,9 +1,10 @@
 /** Inserts the init containers of redis-ha before those of the user. */
 import { INJECTED } from "../../model/names.ts";
 import { at, covers, field, type JsonObject, named, objects } from "../json.ts";
-import { bootContainer } from "./boot-container.ts";
 import type { Patch } from "./patch.ts";
 import { makeRoom } from "./pod-resources.ts";
+import { injectedResources } from "./resources.ts";
+import { bootSecurity } from "./security.ts";
 import { sentinelSidecar } from "./sentinel-container.ts";
 import type { PodView } from "./view.ts";
 
@@ -55,4 +56,27 @@ function removeStaleSentinel(view: PodView, patch: Patch, inserted: number): voi
     INJECTED.sentinelContainer,
   );
   if (stale !== undefined) patch.remove(["spec", "initContainers", stale.index + inserted]);
+}
+
+/** The init container that copies the scripts of redis-ha into the pod. */
+function bootContainer({ pod, context, settings }: PodView): JsonObject {
+  const { config } = context;
+  return {
+    name: INJECTED.bootContainer,
+    image: config.bootImage,
+    imagePullPolicy: config.bootImagePullPolicy,
+    // The image's entrypoint copies its files to this directory.
+    args: [INJECTED.mountPath],
+    resources: injectedResources(pod, config.bootResources, settings.injectedResources),
+    securityContext: bootSecurity(pod),
+    volumeMounts: [{ name: INJECTED.volume, mountPath: INJECTED.mountPath }],
+  };
+}
+
+/** Adds the Secrets for pulling the boot image from a private registry. */
+export function injectPullSecrets({ pod, context }: PodView, patch: Patch): void {
+  const list = at(pod, "spec", "imagePullSecrets");
+  const present = objects(list).map(({ object }) => field(object, "name"));
+  for (const name of context.config.bootPullSecrets)
+    if (!present.includes(name)) patch.append(["spec", "imagePullSecrets"], list, { name });
 }

@@ -1,7 +1,6 @@
 /** Tests the rate limits for reconnects. Each namespace has one limit per LinkKind. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ATTEMPTS, ConnectPace } from "../../../handlers/limits/connect-pace.ts";
-import { CpuBudget } from "../../../handlers/limits/cpu-budget.ts";
+import { ATTEMPTS, ConnectPace, CpuBudget } from "../../../handlers/limits/cpu-budget.ts";
 import { Link } from "../../../handlers/redis/link.ts";
 
 const NOW = 1_000_000;

@@ -2,7 +2,7 @@
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import type { Facts } from "../../../cli/doctor/findings.ts";
-import { guards } from "../../../cli/doctor/guard-check.ts";
+import { guards } from "../../../cli/doctor/group-checks.ts";
 import { fromHandlers } from "../../../cli/status/from-handlers.ts";
 import { renderGroup } from "../../../cli/status/render.ts";
 import { PLAIN } from "../../../cli/terminal.ts";

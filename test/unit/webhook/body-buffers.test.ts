@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { bodyBuffers } from "../../../webhook/http/body-buffers.ts";
+import { bodyBuffers } from "../../../webhook/http/bodies.ts";
 
 test("large bodies reuse one buffer, but never at the same time", () => {
   const bufferFor = bodyBuffers(10, 100);

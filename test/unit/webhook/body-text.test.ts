@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { textOf } from "../../../webhook/http/body-text.ts";
+import { textOf } from "../../../webhook/http/bodies.ts";
 
 test.each([
   ["no bytes", ""],
