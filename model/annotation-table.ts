@@ -9,11 +9,13 @@ import {
   oneOf,
   parseAuth,
   parseResources,
+  secretNamed,
   secretOf,
   sentinelMasterName,
   wholeNumber,
   wholeSeconds,
 } from "./annotation-values.ts";
+import { parseRetention, parseSource, parseStore, parseTime, readSource, readStore } from "./archive-settings.ts";
 import { formatDuration } from "./duration.ts";
 import { ANNOTATION, PLACEHOLDER, REDIS_PORT, USERS_FILE } from "./names.ts";
 
@@ -26,6 +28,8 @@ export interface AnnotationRow<T> {
   readonly parse: (text: string) => T | undefined;
   /** the allowed values, worded to complete the error message "... is not allowed; use ..." */
   readonly allowed: string;
+  /** for values that may contain a password: says what is wrong without quoting the value */
+  readonly problem?: (text: string) => string | undefined;
   /** describes the default for people; the text is not always a valid value */
   readonly defaultText: string;
   readonly description: string;
@@ -56,6 +60,8 @@ export const CLUSTER_NAME_LENGTH = 40;
 export const DISRUPTION_BUDGET_DEFAULT = 1;
 
 const DURATION = "such as 2500ms, 5s or 2m, or bare milliseconds";
+
+const problemOf = (read: object): string | undefined => ("problem" in read ? String(read.problem) : undefined);
 
 export const TABLE = {
   cluster: {
@@ -293,5 +299,56 @@ export const TABLE = {
     defaultText: "the webhook sets copy, or restart for one pod that saves on one claim",
     description:
       "How a running plain Redis becomes a group. copy: a new pod copies its data. restart: it restarts on its volume. start-empty: its data in memory is given up (docs/adoption.md).",
+  },
+  archive: {
+    key: ANNOTATION.archive,
+    parse: parseStore,
+    problem: (text: string) => problemOf(readStore(text)),
+    allowed: "s3://BUCKET/PATH, with options such as ?endpoint=https://HOST&region=NAME",
+    defaultText: "no archive",
+    description: "Stores every write there. A group without data restores itself from it (docs/archive.md).",
+  },
+  archiveSecret: {
+    key: ANNOTATION.archiveSecret,
+    parse: secretNamed,
+    allowed: "the name of a Secret of the same namespace",
+    defaultText: "the pod's workload identity",
+    description: "The credentials of the store.",
+  },
+  archiveRetention: {
+    key: ANNOTATION.archiveRetention,
+    parse: parseRetention,
+    allowed: "minutes, hours or days, such as 36h or 30d, from 1m to 3650d",
+    defaultText: "7d",
+    description: "How far back the archive can be restored.",
+  },
+  from: {
+    key: ANNOTATION.from,
+    parse: parseSource,
+    problem: (text: string) => problemOf(readSource(text)),
+    allowed: "s3://BUCKET/PATH, redis://HOST:PORT or rediss://HOST:PORT",
+    defaultText: "a new group is empty",
+    description: "A new group starts as a clone of this archive, or follows this Redis until redis-ha promote.",
+  },
+  fromSecret: {
+    key: ANNOTATION.fromSecret,
+    parse: secretNamed,
+    allowed: "the name of a Secret of the same namespace",
+    defaultText: "archive-secret for a store, none for a Redis",
+    description: "The credentials of the source.",
+  },
+  fromTime: {
+    key: ANNOTATION.fromTime,
+    parse: parseTime,
+    allowed: "a time with its zone, such as 2026-03-01T12:00:00Z",
+    defaultText: "the end of the archive",
+    description: "The moment that the clone gets.",
+  },
+  fromFollow: {
+    key: ANNOTATION.fromFollow,
+    parse: oneOf("true", "false"),
+    allowed: "true or false",
+    defaultText: "false",
+    description: "true: a read-only standby that follows the archive until redis-ha promote.",
   },
 } as const satisfies Record<keyof typeof ANNOTATION, AnnotationRow<unknown>>;

@@ -74,5 +74,8 @@ export const sentinelMasterName = (text: string): string | undefined => (/^[\w-]
 
 export const containerName = (text: string): string | undefined => (CONTAINER_NAME.test(text) ? text : undefined);
 
+/** Reads the name of a Secret, with or without `secret:` before it. */
+export const secretNamed = (text: string): string | undefined => secretOf(text) ?? secretOf(`secret:${text}`);
+
 /** Returns NAME from `secret:NAME`. */
 export const secretOf = (text: string): string | undefined => SECRET_NAME.exec(text)?.[1];

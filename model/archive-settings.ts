@@ -79,6 +79,14 @@ export const ARCHIVER = {
   workPath: `${INJECTED.mountPath}/archiver`,
 } as const;
 
+export const ARCHIVER_VOLUMES = [ARCHIVER.archiveSecretVolume, ARCHIVER.fromSecretVolume] as const;
+
+/** The program's image that belongs to a boot image, if the name tells: REGISTRY/redis-ha:1 for REGISTRY/redis-ha-boot:1. */
+export function imageBeside(bootImage: string): string | undefined {
+  const [, repository, tag = ""] = /^([^@]+)-boot(:[-\w.]+)?$/.exec(bootImage) ?? [];
+  return repository === undefined ? undefined : `${repository}${tag}`;
+}
+
 /** The keys of the Secrets, and so the names of the files in their folders. Each is optional. */
 export const SECRET_FILES = {
   accessKeyId: "AWS_ACCESS_KEY_ID",
@@ -197,6 +205,18 @@ export function envOfSettings(settings: ArchiveSettings): Record<string, string>
     [ARCHIVER_ENV.fromFollow]: fromFollow && "true",
   };
   return present(values);
+}
+
+/** The reverse of `envOfSettings`, without the names of the Secrets. */
+export function settingsOfEnv(env: Readonly<Record<string, string | undefined>>): ArchiveSettings {
+  const { archive, from } = settingsFromEnv(env);
+  return present({
+    archive: archive?.location,
+    archiveRetentionMs: env[ARCHIVER_ENV.retentionMs] ? archive?.retentionMs : undefined,
+    from: from?.location,
+    fromTimeMs: from?.timeMs,
+    fromFollow: env[ARCHIVER_ENV.fromFollow] === "true" ? (true as const) : undefined,
+  });
 }
 
 /** A location, or what is wrong with its URL. The problem never quotes the URL, which might contain a password. */

@@ -38,6 +38,13 @@ export const ANNOTATION = {
   expose: `${PREFIX}expose`,
   tls: `${PREFIX}tls`,
   adoption: `${PREFIX}adoption`,
+  archive: `${PREFIX}archive`,
+  archiveSecret: `${PREFIX}archive-secret`,
+  archiveRetention: `${PREFIX}archive-retention`,
+  from: `${PREFIX}from`,
+  fromSecret: `${PREFIX}from-secret`,
+  fromTime: `${PREFIX}from-time`,
+  fromFollow: `${PREFIX}from-follow`,
 } as const;
 
 /**
@@ -218,6 +225,8 @@ export const ENV = {
   tlsFolder: "REDIS_HA_TLS_FOLDER",
   /** the directory of USERS_FILE; absent or empty: the group has no `users-from` */
   usersFolder: "REDIS_HA_USERS_FOLDER",
+  /** the largest repl-backlog-size that the boot script may choose, in bytes; absent or empty: the group has no archive */
+  backlog: "REDIS_HA_BACKLOG",
   /** "yes": the user's container had a `command`, which runs instead of the image's entrypoint */
   commandGiven: "REDIS_HA_COMMAND_GIVEN",
   /** the pod's grace period in seconds, which limits the preStop hook */

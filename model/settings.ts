@@ -16,13 +16,15 @@ import {
   TABLE,
 } from "./annotation-table.ts";
 import type { Auth } from "./annotation-values.ts";
+import { archiveConflicts } from "./archive-conflicts.ts";
+import type { ArchiveSettings } from "./archive-settings.ts";
 import { ANNOTATION, LABEL, MARK, REDIS_PORT, replicasServiceName, SENTINEL_PORT, sentinelServiceName } from "./names.ts";
 import { unknownKeys } from "./unknown-keys.ts";
 
 export type { Role } from "./annotation-table.ts";
 export type { Auth } from "./annotation-values.ts";
 
-export interface GroupSettings {
+export interface GroupSettings extends ArchiveSettings {
   /** "" only if the annotation is missing or invalid, which is also an error */
   readonly cluster: string;
   readonly role: Role;
@@ -104,7 +106,8 @@ export function parseSettings(
     const text = given.get(row.key);
     if (text === undefined) return undefined;
     const value = row.parse(text);
-    if (value === undefined) errors.push(`${row.key}: ${quote(text)} is not allowed; use ${row.allowed}`);
+    if (value === undefined)
+      errors.push(`${row.key}: ${row.problem?.(text) ?? `${quote(text)} is not allowed`}; use ${row.allowed}`);
     return value;
   };
 
@@ -150,8 +153,16 @@ export function parseSettings(
     ...optional("expose", expose === "none" ? undefined : expose),
     ...optional("tlsSecret", read(TABLE.tls)),
     ...optional("adoption", read(TABLE.adoption)),
+    ...optional("archive", read(TABLE.archive)),
+    ...optional("archiveSecret", read(TABLE.archiveSecret)),
+    ...optional("archiveRetentionMs", read(TABLE.archiveRetention)),
+    ...optional("from", read(TABLE.from)),
+    ...optional("fromSecret", read(TABLE.fromSecret)),
+    ...optional("fromTimeMs", read(TABLE.fromTime)),
+    ...optional("fromFollow", read(TABLE.fromFollow) === "true" ? (true as const) : undefined),
   };
   checkTogether(settings, given, errors, warnings);
+  errors.push(...archiveConflicts(settings, given));
   const refused = exposeErrors(settings);
   if (refused.length === 0) return { settings, errors, warnings };
   // Drop the invalid `expose`, so that it cannot expose the group. The error alone is not enough: the webhook refuses

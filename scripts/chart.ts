@@ -151,6 +151,11 @@ const CHANGES: Readonly<Record<string, readonly Change[]>> = {
       "              value: redis-ha-boot\n",
       [
         `              value: ${imageOf("bootImage")}`,
+        // Otherwise the webhook derives the image (imageBeside), as it does with kustomize.
+        '            {{- if ne (print .Values.image.repository "-boot:" .Values.image.tag) (print .Values.bootImage.repository ":" .Values.bootImage.tag) }}',
+        "            - name: REDIS_HA_ARCHIVER_IMAGE",
+        `              value: ${imageOf("image")}`,
+        "            {{- end }}",
         "            {{- with .Values.bootImage.pullPolicy }}",
         "            - name: REDIS_HA_BOOT_IMAGE_PULL_POLICY",
         "              value: {{ . }}",

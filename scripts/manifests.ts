@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { parse, parseAllDocuments } from "yaml";
 import type { KubeObject } from "../kube/types.ts";
+import { imageBeside } from "../model/archive-settings.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const read = (path: string): string => readFileSync(join(ROOT, "manifests", path), "utf8");
@@ -68,11 +69,12 @@ export function installText(images?: Images): string {
   const text = read("install.yaml");
   if (images === undefined) return text;
   const { server, boot } = defaultImages();
+  const archiver = `\n            - name: REDIS_HA_ARCHIVER_IMAGE\n              value: ${images.server}`;
   // Remove the comment in the first line, which applies only to the file in the repository.
   return text
     .replace(/^#.*\n/, "")
     .replaceAll(server, images.server)
-    .replaceAll(boot, images.boot);
+    .replaceAll(boot, imageBeside(images.boot) === images.server ? images.boot : images.boot + archiver);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The installation-wide settings of the injected containers. Each is a flag and also an environment variable. */
 import { Option } from "commander";
 import { TABLE } from "../model/annotation-table.ts";
+import { imageBeside } from "../model/archive-settings.ts";
 import { ANNOTATION, PREFIX } from "../model/names.ts";
 import { asObject, type JsonObject } from "./json.ts";
 
@@ -13,6 +14,9 @@ export interface InjectConfig {
   readonly bootPullSecrets: readonly string[];
   readonly bootResources: JsonObject;
   readonly sentinelResources: JsonObject;
+  /** the image of redis-ha itself, pulled like the boot image; undefined: not known, so no group can have an archive */
+  readonly archiverImage: string | undefined;
+  readonly archiverResources: JsonObject;
   /**
    * The sentinel sidecar runs with this user ID if the pod sets no user or sets root. If undefined, the platform (such
    * as OpenShift) chooses the ID.
@@ -30,6 +34,8 @@ export type PullPolicy = "Always" | "IfNotPresent" | "Never";
  */
 export const DEFAULT_SENTINEL_RESOURCES: JsonObject = { requests: { cpu: "20m", memory: "32Mi" }, limits: { memory: "128Mi" } };
 export const DEFAULT_BOOT_RESOURCES: JsonObject = { requests: { cpu: "10m", memory: "16Mi" }, limits: { memory: "64Mi" } };
+/** The limit leaves room for a second process, which `redis-ha archive --verify` starts in the container. */
+export const DEFAULT_ARCHIVER_RESOURCES: JsonObject = { requests: { cpu: "20m", memory: "96Mi" }, limits: { memory: "512Mi" } };
 
 /**
  * The user `redis` of the official Debian images. Any other number works too, because all users may write to the
@@ -44,6 +50,8 @@ export interface InjectFlags {
   readonly bootPullSecrets?: readonly string[];
   readonly bootResources?: JsonObject;
   readonly sentinelResources?: JsonObject;
+  readonly archiverImage?: string;
+  readonly archiverResources?: JsonObject;
   readonly sentinelUser?: number | "platform";
   readonly forbid?: ReadonlySet<string>;
 }
@@ -64,6 +72,12 @@ export function injectOptions(): Option[] {
     new Option("--sentinel-resources <json>", "resources of the injected sentinel")
       .env("REDIS_HA_SENTINEL_RESOURCES")
       .argParser(resources),
+    new Option("--archiver-image <image>", "image of the injected archiver; default: the boot image without -boot").env(
+      "REDIS_HA_ARCHIVER_IMAGE",
+    ),
+    new Option("--archiver-resources <json>", "resources of the injected archiver")
+      .env("REDIS_HA_ARCHIVER_RESOURCES")
+      .argParser(resources),
     new Option(
       "--sentinel-user <uid>",
       "numeric user of the injected sentinel if the pod sets no user or root; 'platform': the platform chooses it (OpenShift)",
@@ -78,16 +92,19 @@ export function injectOptions(): Option[] {
 
 /** @example injectConfig("0.1.0", command.opts()) */
 export function injectConfig(version: string, flags: InjectFlags = {}): InjectConfig {
+  // The default uses registry.invalid, a host that cannot exist. Without a registry in the image name, a node could
+  // pull an untrusted image from a public registry.
+  const bootImage = flags.bootImage ?? `registry.invalid/redis-ha-boot:${version}`;
   return {
     version,
-    // The default uses registry.invalid, a host that cannot exist. Without a registry in the image name, a node could
-    // pull an untrusted image from a public registry.
-    bootImage: flags.bootImage ?? `registry.invalid/redis-ha-boot:${version}`,
+    bootImage,
     bootImagePullPolicy: flags.bootImagePullPolicy ?? "IfNotPresent",
     bootPullSecrets: flags.bootPullSecrets ?? [],
     bootResources: flags.bootResources ?? DEFAULT_BOOT_RESOURCES,
     sentinelResources: flags.sentinelResources ?? DEFAULT_SENTINEL_RESOURCES,
     sentinelUser: flags.sentinelUser === "platform" ? undefined : (flags.sentinelUser ?? DEFAULT_SENTINEL_USER),
+    archiverImage: flags.archiverImage || imageBeside(bootImage),
+    archiverResources: flags.archiverResources ?? DEFAULT_ARCHIVER_RESOURCES,
     forbidden: flags.forbid ?? new Set(),
   };
 }

@@ -3,6 +3,8 @@
  * Each finding suggests a NetworkPolicy that allows the traffic. Pure.
  */
 import { handlersPeers } from "../../handlers/owned/network-policy.ts";
+import { ARCHIVER_PORT } from "../../model/archive.ts";
+import { hasArchiver } from "../../model/archive-settings.ts";
 import { hasGuard } from "../../model/guard.ts";
 import { GUARD_PORT, HANDLERS_FOR, HANDLERS_LABELS, LABEL, SENTINEL_PORT } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
@@ -29,12 +31,14 @@ export const networks: Check = (facts) => {
         guard.add(
           `NetworkPolicy ${namespace}/${policy} blocks traffic between the group's pods to port ${GUARD_PORT}, so a failover after a lost node takes some seconds longer`,
         );
-      for (const port of [fact.port, ...(fact.hasSentinel ? [SENTINEL_PORT] : [])]) {
+      const ofGroup = [fact.port, ...(fact.hasSentinel ? [SENTINEL_PORT] : [])];
+      for (const port of [...ofGroup, ...(hasArchiver(fact.settings) ? [ARCHIVER_PORT] : [])]) {
+        const amongPods = ofGroup.includes(port) ? policies : [];
         for (const policy of blocking(policies, handlers, to, port))
           ingress.add(`NetworkPolicy ${namespace}/${policy} blocks traffic from redis-ha to port ${port}`);
-        for (const policy of blocking(policies, to, to, port))
+        for (const policy of blocking(amongPods, to, to, port))
           ingress.add(`NetworkPolicy ${namespace}/${policy} blocks traffic between the group's pods to port ${port}`);
-        for (const policy of blockingEgress(policies, to, to, port))
+        for (const policy of blockingEgress(amongPods, to, to, port))
           between.add(`NetworkPolicy ${namespace}/${policy} blocks outgoing traffic between the group's pods to port ${port}`);
         for (const policy of blockingEgress(policies, handlers, to, port))
           egress.add(`NetworkPolicy ${system}/${policy} blocks traffic from redis-ha to port ${port} in namespace ${namespace}`);
@@ -53,7 +57,13 @@ export const networks: Check = (facts) => {
 };
 
 const portsOf = ({ redis }: GroupPods): object[] =>
-  [...new Set([...redis.map(({ fact }) => fact.port), SENTINEL_PORT])].map((port) => ({ protocol: "TCP", port }));
+  [
+    ...new Set([
+      ...redis.map(({ fact }) => fact.port),
+      SENTINEL_PORT,
+      ...(redis.some(({ fact }) => hasArchiver(fact.settings)) ? [ARCHIVER_PORT] : []),
+    ]),
+  ].map((port) => ({ protocol: "TCP", port }));
 const podsOf = ({ cluster }: GroupPods): object => ({ podSelector: { matchLabels: { [LABEL.cluster]: cluster } } });
 const inNamespace = (name: string): object => ({ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } });
 const apply = (policy: object): string =>

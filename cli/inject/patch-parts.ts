@@ -3,6 +3,7 @@
  * Pure.
  */
 
+import { ARCHIVER } from "../../model/archive-settings.ts";
 import { IN_SYNC_GATE, INJECTED } from "../../model/names.ts";
 import { CLI_PASSWORDS } from "../../webhook/inject/env.ts";
 import type { Operation } from "../../webhook/inject/patch.ts";
@@ -13,6 +14,7 @@ export type Part =
   | "settings"
   | "boot"
   | "sentinel"
+  | "archiver"
   | "command"
   | "environment"
   | "volumes"
@@ -29,6 +31,7 @@ export const WHY: Readonly<Record<Part, string>> = {
   settings: "your settings, copied into the pod template; values that redis-ha has derived are added",
   boot: `init container ${INJECTED.bootContainer}: brings the boot scripts into the pod; your image is not changed`,
   sentinel: `native sidecar ${INJECTED.sentinelContainer} (your image): watches the master and votes; without redis-ha it still fails over`,
+  archiver: `container ${ARCHIVER.container} (the image of redis-ha): stores the writes of a replica, and plays them back`,
   command: "a script starts the server as a replica, never as master; your command and arguments are kept",
   environment: "values for the boot scripts: group, sentinels, password (from the Secret), the pod's own address",
   volumes: "an emptyDir for the scripts and their files; a file with the sentinel's slot, which redis-ha sets while the pod runs",
@@ -37,7 +40,7 @@ export const WHY: Readonly<Record<Part, string>> = {
   gate: `readiness gate ${IN_SYNC_GATE}: rollouts, drains and budgets wait until the data is there`,
   spread: "only if you set none: places the group's pods on different nodes and zones, if possible",
   resources: "only if the pod-level resources are too small: room for the added containers",
-  "pull secrets": "to pull the boot image (a setting of the installation)",
+  "pull secrets": "to pull the images of redis-ha (a setting of the installation)",
   other: "other changes",
 };
 
@@ -48,6 +51,7 @@ const BY_PATH: readonly (readonly [RegExp, Part])[] = [
   [/^\/metadata\/annotations\/redis-ha\.io~1status/, "identity"],
   [/^\/metadata\/annotations\/cluster-autoscaler\./, "volumes"],
   [/^\/metadata\/annotations/, "settings"],
+  [/^\/spec\/containers\/[^/]+$/, "archiver"],
   [/^\/spec\/volumes/, "volumes"],
   [/\/volumeMounts/, "volumes"],
   [/\/env(\/|$)/, "environment"],

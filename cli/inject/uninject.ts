@@ -4,8 +4,11 @@
  * `timeoutSeconds` of exec probes, `terminationMessagePolicy`, raised pod-level resources, and the command of a
  * container with the role sentinel.
  */
+
+import { ARCHIVER_VOLUMES } from "../../model/archive-settings.ts";
 import { ENV, IN_SYNC_GATE, INJECTED, LABEL, PREFIX, SENTINEL_PORT } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
+import { isArchiver } from "../../webhook/inject/archiver-container.ts";
 import { EVICTABLE_VOLUMES } from "../../webhook/inject/autoscaler.ts";
 import { type Operation, type Path, pointer } from "../../webhook/inject/patch.ts";
 import { tcpProbes } from "../../webhook/inject/probes.ts";
@@ -41,7 +44,13 @@ export interface Uninjected {
   readonly warnings: readonly string[];
 }
 
-const VOLUMES: readonly unknown[] = [INJECTED.volume, INJECTED.podInfoVolume, INJECTED.tlsVolume, INJECTED.usersVolume];
+const VOLUMES: readonly unknown[] = [
+  INJECTED.volume,
+  INJECTED.podInfoVolume,
+  INJECTED.tlsVolume,
+  INJECTED.usersVolume,
+  ...ARCHIVER_VOLUMES,
+];
 const CONTAINERS: readonly unknown[] = [INJECTED.bootContainer, INJECTED.sentinelContainer];
 /** The labels that `keepSettings` preserves. Users may set them instead of an annotation; the webhook never does. */
 const USER_LABELS: readonly string[] = [LABEL.role];
@@ -70,6 +79,7 @@ export function uninject(pod: JsonObject, options: UninjectOptions = {}): Uninje
     work.keys(pod, ["spec", "affinity"], (key) => key === "podAntiAffinity");
   }
   for (const { object, index } of objects(at(pod, "spec", "containers"))) container(work, object, index, settings.port);
+  work.items(pod, ["spec", "containers"], isArchiver);
   return work;
 }
 

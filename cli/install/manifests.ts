@@ -1,6 +1,7 @@
 /** Builds the objects of an installation from manifests/install.yaml, which is bundled with the CLI. */
 import { parseAllDocuments, stringify } from "yaml";
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
+import { imageBeside } from "../../model/archive-settings.ts";
 import { GROUPS_ROLE, SCALE_ROLE } from "../../model/names.ts";
 import { installYaml } from "./install-yaml.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE, refusalOf, withRule } from "./namespace-rules.ts";
@@ -59,6 +60,16 @@ interface Container {
 /** The webhook's environment variable that names the image of the init container. */
 export const BOOT_IMAGE_VARIABLE = "REDIS_HA_BOOT_IMAGE";
 
+/** The variable that names the archiver's image, if the webhook cannot derive it from the boot image. */
+export const ARCHIVER_IMAGE_VARIABLE = "REDIS_HA_ARCHIVER_IMAGE";
+
+function nameArchiverImage(container: Container, boot: { name: string; value?: string }): void {
+  const env = (container.env ?? []).filter(({ name }) => name !== ARCHIVER_IMAGE_VARIABLE);
+  if (imageBeside(boot.value ?? "") !== container.image)
+    env.splice(env.indexOf(boot) + 1, 0, { name: ARCHIVER_IMAGE_VARIABLE, value: container.image });
+  container.env = env;
+}
+
 /** Returns the objects to install, in the order in which they must be applied. */
 export function manifests(options: InstallOptions = {}): KubeObject[] {
   const objects = parseAllDocuments(installYaml()).map((document) =>
@@ -71,6 +82,7 @@ export function manifests(options: InstallOptions = {}): KubeObject[] {
     container.image = options.image ?? container.image;
     const boot = container.env?.find(({ name }) => name === BOOT_IMAGE_VARIABLE);
     if (boot !== undefined && options.bootImage !== undefined) boot.value = options.bootImage;
+    if (boot !== undefined) nameArchiverImage(container, boot);
   }
   const [configuration, rules] = [webhookConfiguration(objects), rulesOf(options)];
   return objects.flatMap((object) => {

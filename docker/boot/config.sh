@@ -184,6 +184,23 @@ explain_overrides() {
   rm -f "$folder/.ours.conf"
 }
 
+# backlog_line: in a group with an archive, prints a larger repl-backlog-size unless the user has set one. The backlog
+# counts against maxmemory, so it gets a sixteenth at most. Below 10 MB, the default of Valkey, the default stays.
+backlog_line() {
+  [ -n "${REDIS_HA_BACKLOG:-}" ] || return 0
+  setting repl-backlog-size
+  [ -z "$value" ] || return 0
+  setting maxmemory 0
+  LC_ALL=C awk -v size="$REDIS_HA_BACKLOG" -v given="$value" 'BEGIN {
+    unit = tolower(given)
+    sub(/^[0-9]+/, "", unit)
+    share = given / 16
+    for (power = unit == "" ? 0 : index("kmg", substr(unit, 1, 1)); power > 0; power--) share *= unit ~ /b$/ ? 1024 : 1000
+    if (share > 0 && share < size) size = share
+    if (size >= 10485760) printf "repl-backlog-size %d\n", size
+  }'
+}
+
 # our_lines: prints the configuration lines of redis-ha. They come last, so they override the user's configuration.
 our_lines() {
   echo

@@ -88,6 +88,12 @@ fi
 options_to_lines "$@" >>"$draft"
 
 user_settings=$(settings "$draft")
+# The backlog counts as a setting of the user, so that the handlers do not copy an older pod's size over it.
+backlog=$(backlog_line)
+if [ -n "$backlog" ]; then
+  echo "$backlog" >>"$draft"
+  user_settings=$(settings "$draft")
+fi
 refuse_settings
 data_files
 check_data_folder

@@ -1,10 +1,12 @@
 /**
  * The NetworkPolicy of a group (docs/design/objects.md). Pure. Redis and Sentinel are open only to the group's pods, redis-ha and the
- * clients that the annotation `network-policy` allows. The guard's port is open only to the group's pods. The policy
- * does not change access to other TCP and UDP ports.
+ * clients that the annotation `network-policy` allows. The guard's port is open only to the group's pods, and the
+ * archiver's only to redis-ha. The policy does not change access to other TCP and UDP ports.
  */
 import { selects } from "../../kube/selector.ts";
 import type { NetworkPolicy, Pod } from "../../kube/types.ts";
+import { ARCHIVER_PORT } from "../../model/archive.ts";
+import { hasArchiver } from "../../model/archive-settings.ts";
 import type { GroupId, ServiceFact } from "../../model/facts.ts";
 import {
   ANNOTATION,
@@ -100,11 +102,8 @@ export function handlersPeers(system: string, namespace: string): object[] {
  * @param handlers see `handlersPeers`
  * @param isolated whether another ingress policy selects the pods
  */
-export function networkPolicySpec(
-  { cluster, networkPolicy, port }: GroupSettings,
-  handlers: readonly object[],
-  isolated: boolean,
-): object {
+export function networkPolicySpec(settings: GroupSettings, handlers: readonly object[], isolated: boolean): object {
+  const { cluster, networkPolicy, port } = settings;
   const own = { matchLabels: { [LABEL.cluster]: cluster } };
   const policyTypes = ["Ingress"];
   if (networkPolicy === "none") {
@@ -122,10 +121,14 @@ export function networkPolicySpec(
     ports: groupPorts.map((port) => ({ protocol: "TCP", port })),
   };
   const toGuard = { from: [{ podSelector: own }], ports: [{ protocol: "TCP", port: GUARD_PORT }] };
+  // Also without an archive, because `redis-ha restore --file` adds an archiver to a running pod.
+  const toArchiver = { from: handlers, ports: [{ protocol: "TCP", port: ARCHIVER_PORT }] };
   // Once a policy selects a pod, Kubernetes blocks every port that no policy allows. So if this is the only policy,
   // allow all other ports, such as an exporter's.
-  const toOthers = isolated ? [] : [{ ports: otherPorts([...groupPorts, GUARD_PORT]) }];
-  return { podSelector: own, policyTypes, ingress: [toRedis, toGuard, ...toOthers] };
+  const toOthers = isolated
+    ? []
+    : [{ ports: otherPorts([...groupPorts, GUARD_PORT, ...(hasArchiver(settings) ? [ARCHIVER_PORT] : [])]) }];
+  return { podSelector: own, policyTypes, ingress: [toRedis, toGuard, toArchiver, ...toOthers] };
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 import type { Pod } from "../../kube/types.ts";
 import { sentinelMasterName } from "../../model/annotation-values.ts";
+import { ARCHIVER, type ArchiveSettings, settingsOfEnv } from "../../model/archive-settings.ts";
 import { ANNOTATION, ENV, INJECTED, LABEL, SECRET_KEY, secretName } from "../../model/names.ts";
 import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 
@@ -35,7 +36,8 @@ export function withFixedSettings(pod: Pod, settings: GroupSettings): GroupSetti
   const chosen = variables(pod).find(({ name }) => name === ENV.chosenMasterName)?.value ?? "";
   const masterName = auth.kind === "none" ? undefined : sentinelMasterName(chosen);
   return {
-    ...others,
+    ...withoutArchive(others),
+    ...archiveOf(pod),
     auth,
     ...(masterName === undefined ? {} : { masterName }),
     ...(hasSystemPassword(pod) ? { users: "separate" as const } : {}),
@@ -59,6 +61,18 @@ export function admittedSettings(pod: Pod): GroupSettings {
     return value === undefined ? [] : [[ANNOTATION[key], value]];
   });
   return parseSettings(Object.fromEntries(given)).settings;
+}
+
+/** The archive's settings as the pod's archiver has them. A removed annotation must not let a group start empty. */
+function archiveOf({ spec }: Pod): ArchiveSettings {
+  const env = spec?.containers.find(({ name }) => name === ARCHIVER.container)?.env;
+  return env === undefined ? {} : settingsOfEnv(Object.fromEntries(env.map(({ name, value }) => [name, value])));
+}
+
+/** The handlers never read the archive's Secrets, so they keep no names of them. */
+function withoutArchive<T extends ArchiveSettings>(settings: T): Omit<T, keyof ArchiveSettings> {
+  const { archive, archiveSecret, archiveRetentionMs, from, fromSecret, fromTimeMs, fromFollow, ...others } = settings;
+  return others;
 }
 
 function authOf(pod: Pod, { cluster, auth }: GroupSettings): GroupSettings["auth"] {

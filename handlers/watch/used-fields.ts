@@ -4,6 +4,7 @@
  */
 import { type Fields, METADATA, pick } from "../../kube/pick.ts";
 import type { NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kube/types.ts";
+import { ARCHIVER_ENV } from "../../model/archive-settings.ts";
 import { ENV, LABEL, MANAGED_BY } from "../../model/names.ts";
 import { IN_SPEC } from "./pod-spec.ts";
 
@@ -55,6 +56,11 @@ const VARIABLES: ReadonlySet<string> = new Set([
   ENV.chosenMasterName,
   ENV.password,
   ENV.systemPassword,
+  ARCHIVER_ENV.archive,
+  ARCHIVER_ENV.retentionMs,
+  ARCHIVER_ENV.from,
+  ARCHIVER_ENV.fromTime,
+  ARCHIVER_ENV.fromFollow,
 ]);
 
 /**

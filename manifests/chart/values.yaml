@@ -16,7 +16,7 @@ bootImage:
   tag: ""
   # Empty means IfNotPresent.
   pullPolicy: ""
-  # Names of pull Secrets in the namespaces of the groups.
+  # Names of pull Secrets in the namespaces of the groups. A group with an archive also pulls `image` with them.
   pullSecrets: []
 
 # false: redis-ha can read Secrets, write objects and inject pods only in the namespaces where you bind the ClusterRole

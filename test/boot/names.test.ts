@@ -93,6 +93,18 @@ describe("names", () => {
     ]);
   });
 
+  test.each([
+    ["", "repl-backlog-size 33554432\n"],
+    ["maxmemory 2gb", "repl-backlog-size 33554432\n"],
+    ["maxmemory 256MB", "repl-backlog-size 16777216\n"],
+    ["maxmemory 320000000", "repl-backlog-size 20000000\n"],
+    ["maxmemory 100m", ""],
+    ["repl-backlog-size 1mb", ""],
+  ])("the backlog of a group with an archive, if the user has set %j", async (settings, line) => {
+    const env = { [ENV.backlog]: "33554432" };
+    expect(await shell(`. ${boot}/config.sh; user_settings='${settings}'; backlog_line`, env)).toBe(line);
+  });
+
   test("the start commands and the preStop hook that the webhook injects exist", async () => {
     for (const command of [INJECTED.redisCommand, INJECTED.sentinelCommand, INJECTED.preStopCommand]) {
       const name = command.replace(`${INJECTED.mountPath}/bin/`, "");

@@ -74,6 +74,7 @@ await check("images, replicas, flags and the namespace are rendered where they b
   for (const word of [
     '"r.example/a:v9"',
     '"r.example/b:v8"',
+    '{"name":"REDIS_HA_ARCHIVER_IMAGE","value":"r.example/a:v9"}',
     '"replicas":3',
     '"--drain-ms=1"',
     '"debug"',

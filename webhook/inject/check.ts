@@ -1,5 +1,6 @@
 /** Finds reasons why a pod cannot be injected, as messages for its user. */
 
+import { ARCHIVER_VOLUMES } from "../../model/archive-settings.ts";
 import { hasGuard } from "../../model/guard.ts";
 import { ANNOTATION, GUARD_PORT, INJECTED, SENTINEL_PORT } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
@@ -11,6 +12,7 @@ const VOLUMES = [
   [INJECTED.podInfoVolume, "downwardAPI"],
   [INJECTED.tlsVolume, "secret"],
   [INJECTED.usersVolume, "secret"],
+  ...ARCHIVER_VOLUMES.map((name) => [name, "secret"] as const),
 ] as const;
 const MOUNT_PATHS = [INJECTED.mountPath, INJECTED.podInfoMountPath, INJECTED.tlsMountPath, INJECTED.usersMountPath];
 

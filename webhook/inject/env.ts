@@ -13,6 +13,7 @@ import {
   sentinelServiceName,
   systemSecretName,
 } from "../../model/names.ts";
+import { thousandths } from "../../model/quantity.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { asNumber, at, covers, field, type JsonObject, named, objects } from "../json.ts";
 import type { Patch, Path } from "./patch.ts";
@@ -32,10 +33,13 @@ const OPTIONAL: readonly string[] = [
   ENV.parallelSyncs,
   ENV.minReplicasToWrite,
   ENV.priority,
+  ENV.backlog,
 ];
 
 /** The default terminationGracePeriodSeconds of Kubernetes. */
 export const DEFAULT_GRACE_S = 30;
+
+const BACKLOG_BYTES = 32 * 1024 * 1024;
 
 export function groupEnv(view: PodView): JsonObject[] {
   const { settings, context, pod } = view;
@@ -63,6 +67,7 @@ export function groupEnv(view: PodView): JsonObject[] {
     ...given(ENV.priority, settings.priority),
     ...(settings.tlsSecret === undefined ? [] : [text(ENV.tlsFolder, INJECTED.tlsMountPath)]),
     ...(settings.usersFromSecret === undefined ? [] : [text(ENV.usersFolder, INJECTED.usersMountPath)]),
+    ...given(ENV.backlog, backlog(view)),
     text(ENV.graceS, String(asNumber(at(pod, "spec", "terminationGracePeriodSeconds")) ?? DEFAULT_GRACE_S)),
   ];
 }
@@ -106,7 +111,17 @@ function password({ auth, users, cluster }: GroupSettings): JsonObject[] {
   return [fromSecret(ENV.password, name, key), ...same, ...own];
 }
 
-function text(name: string, value: string): JsonObject {
+/**
+ * A new recorder continues the archive from the backlog of its Redis, or else it must store a whole new base. So a group
+ * with an archive gets a larger backlog, within a sixteenth of its memory (docker/boot/config.sh: backlog_line).
+ */
+function backlog({ settings, pod, target, redis }: PodView): number | undefined {
+  if (settings.archive === undefined || !redis) return undefined;
+  const limit = at(target.object, "resources", "limits", "memory") ?? at(pod, "spec", "resources", "limits", "memory");
+  return Math.min(BACKLOG_BYTES, Math.floor(thousandths(limit) / 1000 / 16) || BACKLOG_BYTES);
+}
+
+export function text(name: string, value: string): JsonObject {
   return { name, value };
 }
 
@@ -118,6 +133,6 @@ function given(name: string, value: number | undefined): JsonObject[] {
   return value === undefined ? [] : [text(name, String(value))];
 }
 
-function fromPod(name: string, fieldPath: string): JsonObject {
+export function fromPod(name: string, fieldPath: string): JsonObject {
   return { name, valueFrom: { fieldRef: { apiVersion: "v1", fieldPath } } };
 }

@@ -1,6 +1,8 @@
 /** Inserts the init containers of redis-ha before those of the user. */
 import { INJECTED } from "../../model/names.ts";
 import { at, covers, field, type JsonObject, named, objects } from "../json.ts";
+import { archiverSidecar, isArchiver } from "./archiver-container.ts";
+import { needsArchiver } from "./archiver-secrets.ts";
 import type { Patch } from "./patch.ts";
 import { makeRoom } from "./pod-resources.ts";
 import { injectedResources } from "./resources.ts";
@@ -38,12 +40,16 @@ export function injectInitContainers(view: PodView, patch: Patch, warnings: stri
 
 const OURS: readonly unknown[] = [INJECTED.bootContainer, INJECTED.sentinelContainer];
 
-function fitIntoPod({ pod, fresh }: PodView, wanted: readonly JsonObject[], patch: Patch, warnings: string[]): void {
+function fitIntoPod(view: PodView, wanted: readonly JsonObject[], patch: Patch, warnings: string[]): void {
+  const { pod, fresh } = view;
   const listed = (key: string): JsonObject[] => objects(at(pod, "spec", key)).map(({ object }) => object);
   const [init, main] = [listed("initContainers"), listed("containers")];
   const own = init.filter((container) => !OURS.includes(field(container, "name")));
+  const ownMain = main.filter((container) => !isArchiver(container));
+  const archiver = needsArchiver(view.settings) ? [archiverSidecar(view)] : [];
   // In a reinvocation our containers are in the pod already, and a LimitRange or another webhook may have changed them.
-  makeRoom(pod, { init: own, main }, { init: fresh ? [...wanted, ...own] : init, main }, patch, warnings);
+  const all = fresh ? { init: [...wanted, ...own], main: [...ownMain, ...archiver] } : { init, main };
+  makeRoom(pod, { init: own, main: ownMain }, all, patch, warnings);
 }
 
 /**

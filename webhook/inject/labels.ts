@@ -3,8 +3,10 @@
  * random value that lets the master Service select exactly one pod.
  */
 import { hash } from "node:crypto";
+import { ARCHIVER } from "../../model/archive-settings.ts";
 import { ANNOTATION, INJECTED, LABEL, MARK } from "../../model/names.ts";
 import { asString, at, field } from "../json.ts";
+import { needsArchiver } from "./archiver-secrets.ts";
 import type { Patch } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
@@ -55,7 +57,11 @@ function randomInstance(random: () => number): string {
 
 function status(view: PodView): string {
   const { config, now } = view.context;
-  const containers = [INJECTED.bootContainer, ...(view.sidecar ? [INJECTED.sentinelContainer] : [])];
+  const containers = [
+    INJECTED.bootContainer,
+    ...(view.sidecar ? [INJECTED.sentinelContainer] : []),
+    ...(needsArchiver(view.settings) ? [ARCHIVER.container] : []),
+  ];
   return JSON.stringify({
     version: config.version,
     hash: injectionHash(view),
@@ -69,9 +75,10 @@ function status(view: PodView): string {
  * configuration changed between their injections.
  */
 function injectionHash({ settings, context }: PodView): string {
-  // Leave `forbidden` out of the hash, because it does not affect what is injected.
-  const { forbidden: _, ...config } = context.config;
-  return hash("sha256", JSON.stringify([settings, config])).slice(0, 12);
+  // Leave out of the hash what does not affect this pod.
+  const { forbidden: _, archiverImage, archiverResources, ...config } = context.config;
+  const archiver = needsArchiver(settings) ? [archiverImage, archiverResources] : [];
+  return hash("sha256", JSON.stringify([settings, config, ...archiver])).slice(0, 12);
 }
 
 function existing(view: PodView, map: "labels" | "annotations"): unknown {

@@ -5,6 +5,7 @@
 import { LABEL, PREFIX } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
 import { asObject, asString, at, field, stringMap } from "../json.ts";
+import { checkArchiver, injectArchiver } from "./archiver-container.ts";
 import { injectEvictableVolumes } from "./autoscaler.ts";
 import { checkPod } from "./check.ts";
 import { injectInitContainers, injectPullSecrets } from "./init-containers.ts";
@@ -49,6 +50,7 @@ export function injectPod(value: unknown, context: InjectContext): InjectResult 
   const target = chooseContainer(pod, settings);
   if ("error" in target) errors.push(target.error);
   errors.push(...checkPod(pod, settings, "error" in target ? undefined : asString(field(target.object, "name"))));
+  errors.push(...checkArchiver(pod, settings, context.config.archiverImage));
   if (!("error" in target)) warnings.push(...passwordWarnings(pod, target.object, settings));
   const auditAnnotations = { cluster: settings.cluster, role: settings.role };
   if ("error" in target || errors.length > 0) return { operations: [], warnings, errors, auditAnnotations };
@@ -77,6 +79,7 @@ function inject(view: PodView, warnings: string[]): readonly Operation[] {
     injectSentinelRole(view, patch, warnings);
   }
   removeStaleSecrets(view, patch);
+  injectArchiver(view, patch, warnings);
   injectEvictableVolumes(view, patch);
   return patch.operations;
 }

@@ -15,8 +15,13 @@ const MIN_CPU_LIMIT = 100;
  * @param wanted the annotation `injected-resources`. Requests and limits get the same values, because a LimitRange may
  * limit their ratio
  */
-export function injectedResources(pod: JsonObject, configured: JsonObject, wanted: JsonObject = {}): JsonObject {
-  const adapted = withinPodLimits(pod, adaptedTo(pod, configured));
+export function injectedResources(
+  pod: JsonObject,
+  configured: JsonObject,
+  wanted: JsonObject = {},
+  minCpuLimit = MIN_CPU_LIMIT,
+): JsonObject {
+  const adapted = withinPodLimits(pod, adaptedTo(pod, configured, minCpuLimit));
   if (Object.keys(wanted).length === 0) return adapted;
   const [requests, limits] = [asObject(field(adapted, "requests")), asObject(field(adapted, "limits"))];
   return { ...adapted, requests: { ...requests, ...wanted }, limits: { ...limits, ...wanted } };
@@ -27,11 +32,11 @@ export function injectedResources(pod: JsonObject, configured: JsonObject, wante
  * CPUs, and would be OOM-killed earlier.
  * In other pods, adds a CPU limit if all existing containers have a CPU limit, because a ResourceQuota may require it.
  */
-function adaptedTo(pod: JsonObject, configured: JsonObject): JsonObject {
+function adaptedTo(pod: JsonObject, configured: JsonObject, minCpuLimit: number): JsonObject {
   const [requests, limits] = [asObject(field(configured, "requests")), asObject(field(configured, "limits"))];
   if (requests === undefined) return configured;
   const { cpu } = requests;
-  const enough = thousandths(cpu) >= MIN_CPU_LIMIT ? { cpu } : { cpu: `${MIN_CPU_LIMIT}m` };
+  const enough = thousandths(cpu) >= minCpuLimit ? { cpu } : { cpu: `${minCpuLimit}m` };
   if (isGuaranteed(pod)) {
     const both: JsonObject = { ...requests, ...enough, ...limits };
     return { ...configured, requests: both, limits: both };

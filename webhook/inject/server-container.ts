@@ -1,4 +1,5 @@
 /** Finds the container of the pod that runs Redis, or Sentinel. */
+import { ARCHIVER } from "../../model/archive-settings.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { asString, at, field, type JsonObject, objects, strings } from "../json.ts";
@@ -41,7 +42,7 @@ export function chooseContainer(pod: JsonObject, settings: GroupSettings): Conta
     return { error: `${ANNOTATION.container}: "${settings.container}" is not a container of this pod; use one of: ${names}` };
   }
 
-  const candidates = all.filter(({ object }) => !FOREIGN_SIDECARS.includes(nameOf(object)));
+  const candidates = all.filter(({ object }) => ![...FOREIGN_SIDECARS, ARCHIVER.container].includes(nameOf(object)));
   const typicalNames = settings.role === "sentinel" ? SENTINEL_NAMES : SERVER_NAMES;
   const byName = candidates.filter(({ object }) => typicalNames.includes(nameOf(object)));
   // Helm charts often prefix the container name with the release name, as in `shop-valkey`.

@@ -2,8 +2,11 @@
  * Removes unneeded Secret volumes from a pod whose spec was copied from an injected pod. Otherwise the new pod could
  * mount another group's TLS Secret with its private key. The pod would also fail to start once that Secret is deleted.
  */
+import { ARCHIVER_VOLUMES } from "../../model/archive-settings.ts";
 import { INJECTED } from "../../model/names.ts";
 import { at, field, objects } from "../json.ts";
+import { isArchiver } from "./archiver-container.ts";
+import { archiverVolumes } from "./archiver-secrets.ts";
 import type { Patch } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
@@ -14,14 +17,16 @@ export function removeStaleSecrets({ pod, settings, target, fresh }: PodView, pa
   const stale = new Map<unknown, string>();
   if (settings.tlsSecret === undefined) stale.set(INJECTED.tlsVolume, INJECTED.tlsMountPath);
   if (settings.usersFromSecret === undefined) stale.set(INJECTED.usersVolume, INJECTED.usersMountPath);
+  const ofArchiver = archiverVolumes(settings).map(({ name }) => name);
+  for (const name of ARCHIVER_VOLUMES) if (!ofArchiver.includes(name)) stale.set(name, "");
   const volumes = objects(at(pod, "spec", "volumes")).filter(({ object }) => stale.has(object.name));
   if (volumes.length === 0) return;
 
-  // Keep a volume if the user mounts it elsewhere. Ignore the mounts of the sentinel sidecar, because
-  // init-containers.ts replaces that container.
+  // Keep a volume if the user mounts it elsewhere. Ignore the mounts of the sentinel and the archiver, because
+  // these containers are replaced.
   const stillMounted = new Set<unknown>();
   for (const { object: container } of ["containers", "initContainers"].flatMap((key) => objects(at(pod, "spec", key)))) {
-    if (container.name === INJECTED.sentinelContainer) continue;
+    if (container.name === INJECTED.sentinelContainer || isArchiver(container)) continue;
     for (const { index, object: mount } of objects(field(container, "volumeMounts")).toReversed()) {
       const isInjected = container === target.object && stale.has(mount.name) && stale.get(mount.name) === mount.mountPath;
       if (isInjected) patch.remove(["spec", "containers", target.index, "volumeMounts", index]);

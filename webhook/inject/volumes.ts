@@ -1,6 +1,7 @@
 /** Adds the volumes and mounts. */
 import { INJECTED, MARK, TLS_FILES, USERS_FILE } from "../../model/names.ts";
 import { at, covers, field, type JsonObject, named, objects } from "../json.ts";
+import { archiverVolumes } from "./archiver-secrets.ts";
 import type { Patch, Path } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
@@ -48,6 +49,7 @@ export function injectVolumes(view: PodView, patch: Patch): void {
     ...(view.sidecar || role === "sentinel" ? [POD_INFO] : []),
     ...(tlsSecret === undefined ? [] : [certificates(tlsSecret)]),
     ...(usersFromSecret === undefined || role === "sentinel" ? [] : [users(usersFromSecret)]),
+    ...archiverVolumes(view.settings),
   ];
   for (const volume of wanted) {
     const found = named(list, String(field(volume, "name")));

@@ -90,6 +90,10 @@ spec:
             # create identical pods.
             - name: REDIS_HA_BOOT_IMAGE
               value: {{ print .Values.bootImage.repository ":" (.Values.bootImage.tag | default .Chart.AppVersion) | quote }}
+            {{- if ne (print .Values.image.repository "-boot:" .Values.image.tag) (print .Values.bootImage.repository ":" .Values.bootImage.tag) }}
+            - name: REDIS_HA_ARCHIVER_IMAGE
+              value: {{ print .Values.image.repository ":" (.Values.image.tag | default .Chart.AppVersion) | quote }}
+            {{- end }}
             {{- with .Values.bootImage.pullPolicy }}
             - name: REDIS_HA_BOOT_IMAGE_PULL_POLICY
               value: {{ . }}

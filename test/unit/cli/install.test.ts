@@ -38,6 +38,14 @@ describe("the manifests of this version", () => {
     expect(text).toContain("value: r.example/b:1");
     expect(text).not.toContain("registry.invalid");
   });
+
+  test("the webhook is told the archiver's image, unless the name of the boot image tells it", () => {
+    const named = (image: string, bootImage: string): string | undefined =>
+      /REDIS_HA_ARCHIVER_IMAGE\s+value: (\S+)/.exec(asYaml(manifests({ image, bootImage })))?.[1];
+    expect(named("r.example/a@sha256:1", "r.example/a-boot@sha256:2")).toBe("r.example/a@sha256:1");
+    expect(named("r.example/a:2", "r.example/a-boot:1")).toBe("r.example/a:2");
+    expect(named("r.example/a:1", "r.example/a-boot:1")).toBeUndefined();
+  });
 });
 
 test("the message before the removal lists what stays and what no longer works", () => {

@@ -76,6 +76,13 @@ test("only members reach the guard, with and without a policy that denies all tr
   }
 });
 
+test("only redis-ha reaches the archiver", () => {
+  const archived = { ...settings("namespace"), archive: { kind: "s3", bucket: "backups", path: "", pathStyle: false } } as const;
+  const policies = [other("cache-redis-ha", networkPolicySpec(archived, PEERS, false))] as Parameters<typeof blocking>[0];
+  expect([HANDLERS, CLIENT, MEMBER].map((from) => blocking(policies, from, MEMBER, 26380).length)).toEqual([0, 1, 1]);
+  expect(reached("namespace", [other("deny", { podSelector: {} })], HANDLERS, [26380]), "for restore --file").toEqual([26380]);
+});
+
 test("if no other policy selects the pods, only the ports of Redis and Sentinel are limited", () => {
   expect(reached("namespace", [], CLIENT)).toEqual(ALL);
   expect(reached("namespace", [], OTHER_GROUP), "at any address that it remembers").toEqual(OTHERS);

@@ -36,7 +36,9 @@ test("every value is in the schema, and every value that a template uses exists"
 });
 
 test("the images are quoted, so that a value cannot add fields to a pod", () => {
-  const lines = chartTemplates().flatMap(({ text }) => text.split("\n").filter((line) => /mage\.(repository|tag)/.test(line)));
-  expect(lines).toHaveLength(4);
+  const lines = chartTemplates().flatMap(({ text }) =>
+    text.split("\n").filter((line) => /^(?! *\{\{- if).*mage\.(repository|tag)/.test(line)),
+  );
+  expect(lines).toHaveLength(5);
   for (const line of lines) expect(line).toMatch(/: \{\{ [^{}]+ \| quote \}\}$/);
 });

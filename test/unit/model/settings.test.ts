@@ -95,9 +95,24 @@ describe("each annotation", () => {
     ["expose", "LoadBalancer", { expose: "LoadBalancer" }],
     ["expose", "none", {}],
     ["adoption", "start-empty", { adoption: "start-empty" }],
+    ["archive", "s3://backups/shop", { archive: { bucket: "backups", path: "shop" } }],
+    ["archiveSecret", "store", { archiveSecret: "store" }],
+    ["archiveSecret", "secret:store", { archiveSecret: "store" }],
+    ["archiveRetention", "30d", { archiveRetentionMs: 2_592_000_000 }],
+    ["from", "rediss://old", { from: { host: "old", port: 6379, tls: true } }],
+    ["fromSecret", "old", { fromSecret: "old" }],
+    ["fromTime", "2026-03-01T13:00:00+01:00", { fromTimeMs: Date.UTC(2026, 2, 1, 12) }],
+    ["fromFollow", "true", { fromFollow: true }],
   ];
+  /** The annotations that mean nothing alone get the one that they need. */
+  const given = (name: keyof typeof ANNOTATION, text: string): Record<string, string> => ({
+    ...CLUSTER,
+    ...(name.startsWith("archive") && { [ANNOTATION.archive]: "s3://bucket" }),
+    ...(name.startsWith("from") && { [ANNOTATION.from]: "s3://bucket" }),
+    [ANNOTATION[name]]: text,
+  });
   test.each(allowed)("%s: %s", (name, text, expected) => {
-    const { settings, errors } = parseSettings({ ...CLUSTER, [ANNOTATION[name]]: text });
+    const { settings, errors } = parseSettings(given(name, text));
     expect(errors).toEqual([]);
     expect(settings).toMatchObject(expected);
   });
@@ -161,11 +176,21 @@ describe("each annotation", () => {
     ["disruptionBudget", "50%"],
     ["priority", "2147483648"],
     ["adoption", "empty"],
+    ["archive", "backups/shop"],
+    ["archiveSecret", "store/key"],
+    ["archiveRetention", "7"],
+    ["archiveRetention", "0d"],
+    ["from", "old:6379"],
+    ["fromSecret", "Old"],
+    ["fromTime", "10m"],
+    ["fromTime", "2026-03-01T12:00:00"],
+    ["fromTime", "2026-02-30T12:00:00Z"],
+    ["fromFollow", "yes"],
   ];
   test.each(refused)("%s: %j is refused and named", (name, text) => {
-    const { errors } = parseSettings({ ...CLUSTER, [ANNOTATION[name]]: text });
+    const { errors } = parseSettings(given(name, text));
     expect(errors).toHaveLength(1);
-    expect(errors[0]).toContain(`${ANNOTATION[name]}: ${JSON.stringify(text)}`);
+    expect(errors[0]).toContain(`${ANNOTATION[name]}: ${"problem" in TABLE[name] ? "the URL" : JSON.stringify(text)}`);
     expect(errors[0]).toContain("; use ");
   });
 

@@ -1,6 +1,12 @@
 import { Command } from "commander";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { DEFAULT_BOOT_RESOURCES, DEFAULT_SENTINEL_RESOURCES, injectConfig, injectOptions } from "../../../webhook/config.ts";
+import {
+  DEFAULT_ARCHIVER_RESOURCES,
+  DEFAULT_BOOT_RESOURCES,
+  DEFAULT_SENTINEL_RESOURCES,
+  injectConfig,
+  injectOptions,
+} from "../../../webhook/config.ts";
 
 const saved = process.env;
 beforeEach(() => {
@@ -26,6 +32,8 @@ test("defaults", () => {
     bootPullSecrets: [],
     bootResources: DEFAULT_BOOT_RESOURCES,
     sentinelResources: DEFAULT_SENTINEL_RESOURCES,
+    archiverImage: "registry.invalid/redis-ha:1.2.3",
+    archiverResources: DEFAULT_ARCHIVER_RESOURCES,
     sentinelUser: 999,
     forbidden: new Set(),
   });

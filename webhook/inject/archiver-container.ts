@@ -1,0 +1,153 @@
+/** Adds the archiver to the Redis pods of a group with the annotation `archive` or `from` (docs/archive.md). */
+import { ARCHIVER_PORT } from "../../model/archive.ts";
+import { ARCHIVER, ARCHIVER_ENV, envOfSettings } from "../../model/archive-settings.ts";
+import { ANNOTATION, ENV, INJECTED } from "../../model/names.ts";
+import { thousandths } from "../../model/quantity.ts";
+import type { GroupSettings } from "../../model/settings.ts";
+import { asString, at, covers, field, type JsonObject, named, objects, strings } from "../json.ts";
+import { needsArchiver, secretsOf } from "./archiver-secrets.ts";
+import { fromPod, groupEnv, text } from "./env.ts";
+import type { Patch } from "./patch.ts";
+import { END_OF_LOG } from "./redis-container.ts";
+import { injectedResources } from "./resources.ts";
+import { bootSecurity } from "./security.ts";
+import type { PodView } from "./view.ts";
+
+/** The arguments of the program. */
+const RUN = ["archiver", "run"] as const;
+/** The archiver keeps up with about 50,000 writes a second under this CPU limit, in millicores. */
+const MIN_CPU_LIMIT = 250;
+/** A busy archiver needs this much memory. */
+const MIN_MEMORY = "256Mi";
+
+/** The variables of the Redis container that the archiver has too. */
+const SHARED_ENV: readonly unknown[] = [
+  ENV.cluster,
+  ENV.port,
+  ENV.podName,
+  ENV.podUid,
+  ENV.password,
+  ENV.systemPassword,
+  ENV.tlsFolder,
+];
+const SHARED_VOLUMES: readonly unknown[] = [INJECTED.volume, INJECTED.tlsVolume];
+
+/** Whether redis-ha has added this container. */
+export const isArchiver = (container: JsonObject): boolean =>
+  field(container, "name") === ARCHIVER.container &&
+  [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])].includes(RUN[0]);
+
+/**
+ * The archiver is a regular container, after the user's. A native sidecar that cannot be pulled or started would keep
+ * Redis from starting. The archiver has no probes, and after SIGTERM it works until its Redis has ended.
+ * Call this after all other steps that change containers: a removal changes their indexes.
+ */
+export function injectArchiver(view: PodView, patch: Patch, warnings: string[]): void {
+  const path = ["spec", "containers"];
+  const list = at(view.pod, ...path);
+  const found = objects(list).find(({ object }) => isArchiver(object));
+  if (!needsArchiver(view.settings)) {
+    if (found !== undefined && view.fresh) patch.remove([...path, found.index]);
+    return;
+  }
+  const container = archiverSidecar(view);
+  if (found === undefined) patch.append(path, list, container);
+  else if (view.fresh && !(covers(found.object, container) && hasSameVariables(found.object, container)))
+    patch.replace([...path, found.index], container);
+  if (thousandths(at(container, "resources", "limits", "memory")) < thousandths(MIN_MEMORY))
+    warnings.push(`container "${ARCHIVER.container}": with a memory limit below ${MIN_MEMORY} it can be killed under load`);
+}
+
+/** A copied archiver may have a variable too many, such as a former `from-time`. */
+const hasSameVariables = (one: JsonObject, other: JsonObject): boolean =>
+  objects(field(one, "env")).length === objects(field(other, "env")).length;
+
+export function archiverSidecar(view: PodView): JsonObject {
+  const { pod, settings, context, target } = view;
+  const { config } = context;
+  const identity = workloadIdentity(target.object);
+  const env = { [ARCHIVER_ENV.namespace]: context.namespace, ...envOfSettings(settings) };
+  const tls = settings.tlsSecret === undefined ? [] : [readOnly(INJECTED.tlsVolume, INJECTED.tlsMountPath)];
+  return {
+    name: ARCHIVER.container,
+    image: config.archiverImage ?? "",
+    imagePullPolicy: config.bootImagePullPolicy,
+    args: [...RUN],
+    ports: [{ name: "redis-archiver", containerPort: ARCHIVER_PORT, protocol: "TCP" }],
+    env: [
+      ...groupEnv(view).filter(({ name }) => SHARED_ENV.includes(name)),
+      ...Object.entries(env).map(([name, value]) => text(name, value)),
+      ...identity.env,
+    ],
+    resources: injectedResources(pod, config.archiverResources, settings.injectedResources, MIN_CPU_LIMIT),
+    securityContext: bootSecurity(pod),
+    volumeMounts: [
+      { name: INJECTED.volume, mountPath: INJECTED.mountPath },
+      ...tls,
+      ...secretsOf(settings).map(({ volume, path }) => readOnly(volume, path)),
+      ...identity.mounts,
+    ],
+    terminationMessagePolicy: END_OF_LOG,
+  };
+}
+
+/**
+ * The archiver as an ephemeral container, which plays one file in a running pod without an archiver.
+ * @param redis the pod's injected Redis container
+ * @param name unique in the pod, because an ephemeral container stays in the spec after its end
+ */
+export function ephemeralArchiver(pod: JsonObject, redis: JsonObject, name: string, image: string): JsonObject {
+  const listed = (key: string): JsonObject[] => objects(field(redis, key)).map(({ object }) => object);
+  const pullPolicy = field(named(at(pod, "spec", "initContainers"), INJECTED.bootContainer)?.object, "imagePullPolicy");
+  return {
+    name,
+    image,
+    imagePullPolicy: pullPolicy ?? "IfNotPresent",
+    args: [...RUN, "--once"],
+    env: [
+      ...listed("env").filter(({ name }) => SHARED_ENV.includes(name)),
+      fromPod(ARCHIVER_ENV.namespace, "metadata.namespace"),
+    ],
+    securityContext: bootSecurity(pod),
+    volumeMounts: listed("volumeMounts").filter(({ name, subPath }) => SHARED_VOLUMES.includes(name) && subPath === undefined),
+    terminationMessagePolicy: END_OF_LOG,
+  };
+}
+
+/**
+ * The AWS_* variables of the Redis container, and the mounts of the files that they name. The webhook that gives a pod
+ * its workload identity may run before redis-ha, and then it never sees the archiver.
+ */
+function workloadIdentity(redis: JsonObject): { readonly env: JsonObject[]; readonly mounts: JsonObject[] } {
+  const env = objects(field(redis, "env")).flatMap(({ object }) => (asString(object.name)?.startsWith("AWS_") ? [object] : []));
+  const files = env.flatMap(({ value }) => asString(value) ?? []).filter((value) => value.startsWith("/"));
+  const mounts = objects(field(redis, "volumeMounts")).flatMap(({ object }) => {
+    const folder = `${asString(object.mountPath)?.replace(/\/$/, "")}/`;
+    const isNamed = !folder.startsWith(INJECTED.mountPath) && files.some((file) => `${file}/`.startsWith(folder));
+    return isNamed ? [{ ...object, readOnly: true }] : [];
+  });
+  return { env, mounts };
+}
+
+const readOnly = (name: string, mountPath: string): JsonObject => ({ name, mountPath, readOnly: true });
+
+/** Finds what keeps the archiver from running in this pod. */
+export function checkArchiver(pod: JsonObject, settings: GroupSettings, image: string | undefined): string[] {
+  if (!needsArchiver(settings)) return [];
+  const key = settings.archive === undefined ? ANNOTATION.from : ANNOTATION.archive;
+  const errors = [...objects(at(pod, "spec", "initContainers")), ...objects(at(pod, "spec", "containers"))].flatMap(
+    ({ object }) => {
+      if (isArchiver(object)) return [];
+      const what = `container "${String(object.name)}"`;
+      if (object.name === ARCHIVER.container)
+        return [`${what}: the name is reserved for the archiver of redis-ha; use another name`];
+      const isTaken = objects(field(object, "ports")).some(({ object: port }) => port.containerPort === ARCHIVER_PORT);
+      return isTaken ? [`${what}: port ${ARCHIVER_PORT} is needed by the archiver of this pod (${key}); use another port`] : [];
+    },
+  );
+  if (image === undefined)
+    errors.push(
+      `${key}: this installation does not know the image of redis-ha. An administrator can set REDIS_HA_ARCHIVER_IMAGE in the Deployment redis-ha (docs/images.md)`,
+    );
+  return errors;
+}
