@@ -6,8 +6,11 @@
  */
 const MAX_LENGTH = 4096;
 
+// Not Buffer: the page imports this folder too.
+const [ENCODER, DECODER] = [new TextEncoder(), new TextDecoder("utf-8", { ignoreBOM: true })];
+
 /** Copies a text. In V8 a slice of a string keeps the whole original string in memory, and a copy does not. */
-export const copyOf = (text: string): string => Buffer.from(text).toString();
+export const copyOf = (text: string): string => DECODER.decode(ENCODER.encode(text));
 
 /** Shortens a message to `longest` characters and an ellipsis. */
 export const short = (message: string, longest = MAX_LENGTH): string =>

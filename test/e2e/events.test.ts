@@ -44,8 +44,8 @@ test("a start, a failover, a deleted Secret and the loss of all pods: the Events
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
   const policyPath = PATH.networkPolicies(space.namespace, networkPolicyName("cache"));
   const policy = await k8s.kube.get<NetworkPolicy>(policyPath);
-  // The three rules cover the servers, the guard, and all other ports.
-  expect(policy.spec?.ingress).toHaveLength(3);
+  // The four rules cover the servers, the guard, the archiver, and all other ports.
+  expect(policy.spec?.ingress).toHaveLength(4);
   // Change the NetworkPolicy to allow all ingress, as another program might. redis-ha must revert the change.
   await k8s.kube.mergePatch(policyPath, { spec: { ingress: [{}] } });
 
