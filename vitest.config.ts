@@ -60,6 +60,16 @@ export default defineConfig({
           testTimeout: 300_000,
         },
       },
+      {
+        test: {
+          name: "archive",
+          include: ["test/archive/*.test.ts"],
+          env: { AWS_EC2_METADATA_DISABLED: "true" },
+          // The first run downloads the servers and the stores.
+          testTimeout: 600_000,
+          hookTimeout: 600_000,
+        },
+      },
       "test/boot/vitest.config.ts",
       {
         // Run it with `npm run suite -- cert-manager`. It is not part of `npm test`: building cert-manager takes minutes.

@@ -90,6 +90,7 @@ const STAGES: Readonly<Record<string, Stage>> = {
     run: vitest("boot", "verbose"),
     core: { what: "groups of real servers with the boot scripts", run: vitest("boot", "verbose", ["test/boot/group.test.ts"]) },
   },
+  archive: { what: "the archiver with real servers and real stores", limitMinutes: 20, run: vitest("archive", "verbose") },
   parts: {
     what: "the cluster's programs and images, downloaded or built once for each machine",
     limitMinutes: 40,

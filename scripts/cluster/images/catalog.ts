@@ -4,6 +4,7 @@ import { basename, join } from "node:path";
 import { versions } from "node:process";
 import { cached } from "../build/artifact.ts";
 import { buildPause } from "../build/node-tools.ts";
+import { MINIO_IMAGE, makeMinioImage } from "../object-store.ts";
 import { SOURCES } from "../paths.ts";
 import { PAUSE_IMAGE } from "../versions.ts";
 import { writeArchive } from "./archive.ts";
@@ -64,6 +65,7 @@ const CATALOG: Readonly<Record<string, Recipe>> = {
     "from Debian bookworm and this Node (about 30 s)",
   ),
   "haproxy-2.6": base("haproxy:2.6", ["haproxy:2.6-bookworm"], makeHaproxyImage, "from Debian bookworm (about 25 s)"),
+  minio: { tags: [MINIO_IMAGE], what: `image ${MINIO_IMAGE} from conda-forge`, make: makeMinioImage },
   busybox: base("busybox:1.35", ["busybox:latest"], makeBusyboxImage, "from Debian's busybox-static"),
 };
 
