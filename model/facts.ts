@@ -2,9 +2,11 @@
  * The types of a group's facts: observations without conclusions. Points in time are in ms since 1970, unless stated
  * otherwise. `createdAt` is by the API server's clock.
  */
+import type { ArchiverStatus } from "./archive.ts";
 import type { BootReport } from "./boot-report.ts";
 import type { FailedCreate, Kill, Obstacle, Usage } from "./causes.ts";
 import type { GuardReport } from "./guard.ts";
+import type { Restoration } from "./restore.ts";
 import type { GroupSettings } from "./settings.ts";
 
 export interface GroupId {
@@ -232,13 +234,17 @@ export interface ServiceFact {
   readonly managedType?: string;
   /** where clients outside the cluster connect, for messages; absent: they cannot */
   readonly outside?: string;
-  readonly requests: { readonly handover?: string; readonly promote?: string };
+  readonly requests: { readonly handover?: string; readonly promote?: string; readonly restore?: string };
+  /** the restore that runs, or the last one */
+  readonly restoration?: Restoration;
 }
 
 export interface MemberFact {
   readonly pod: PodFact;
   readonly redis: RedisFact | undefined;
   readonly sentinel: SentinelFact | undefined;
+  /** the last answer of the pod's archiver; absent: the pod has none, or it does not answer */
+  readonly archiver?: ArchiverStatus;
 }
 
 /** A sentinel is promoting the replica at `address`, according to its event `+failover-state-wait-promotion`. */

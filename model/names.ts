@@ -54,6 +54,7 @@ export const ANNOTATION = {
 export const REQUEST = {
   handover: `${PREFIX}handover`,
   promote: `${PREFIX}promote`,
+  restore: `${PREFIX}restore`,
 } as const;
 
 /** Annotations that only redis-ha writes. */
@@ -83,6 +84,8 @@ export const MARK = {
   passwords: `${PREFIX}passwords`,
   /** On the master Service: why the group is halted; absent when it is not. */
   halted: `${PREFIX}halted`,
+  /** On the master Service: the restore that runs, or the last one (JSON Restoration, model/restore.ts). */
+  restoration: `${PREFIX}restoration`,
   /**
    * On the master Service: the Service type that redis-ha set because of the annotation `expose`. redis-ha changes the
    * type back to ClusterIP only if this mark exists.

@@ -5,6 +5,7 @@ import type { GroupId, MasterRecord, ServiceFact } from "../../model/facts.ts";
 import { withoutInvisible } from "../../model/invisible.ts";
 import { parseJson } from "../../model/limits/long-values.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
+import { parseRestoration } from "../../model/restore.ts";
 import { copyOf } from "../../model/short.ts";
 import { isTime } from "../../model/timeline.ts";
 import { selectorManager } from "./selector-manager.ts";
@@ -33,6 +34,8 @@ export function serviceFact(service: Service): ServiceFact | undefined {
   if (name === undefined || uid === undefined || resourceVersion === undefined) return undefined;
   const handover = annotations[REQUEST.handover]?.slice(0, MAX_LENGTH.request);
   const promote = annotations[REQUEST.promote]?.slice(0, MAX_LENGTH.request);
+  const restore = annotations[REQUEST.restore]?.slice(0, MAX_LENGTH.request);
+  const restoration = parseRestoration(annotations[MARK.restoration]);
   const selectorWriter = selectorManager(service);
   const passwordsVersion = annotations[MARK.passwords]?.slice(0, PASSWORDS_VERSION_LENGTH);
   return {
@@ -48,7 +51,12 @@ export function serviceFact(service: Service): ServiceFact | undefined {
     halted: haltText(annotations[MARK.halted]),
     ...(passwordsVersion === undefined ? {} : { passwordsVersion }),
     ...exposure(service),
-    requests: { ...(handover === undefined ? {} : { handover }), ...(promote === undefined ? {} : { promote }) },
+    requests: {
+      ...(handover === undefined ? {} : { handover }),
+      ...(promote === undefined ? {} : { promote }),
+      ...(restore === undefined ? {} : { restore }),
+    },
+    ...(restoration === undefined ? {} : { restoration }),
   };
 }
 
