@@ -5,10 +5,10 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { steadyNow } from "../../model/clock.ts";
+import { TokenBucket } from "../../model/limits/token-bucket.ts";
 import type { Plan } from "../../model/plan.ts";
 import { ROUTINE } from "../../model/timing.ts";
-import { Pace } from "../limits/pace.ts";
-import type { Schedule } from "../limits/schedule.ts";
+import { ROUNDS, type Schedule } from "../limits/schedule.ts";
 
 export interface RoundsOptions {
   readonly schedule: Schedule;
@@ -25,7 +25,7 @@ export interface RoundsOptions {
 
 export class Rounds {
   readonly #options: RoundsOptions;
-  readonly #pace = new Pace(steadyNow());
+  readonly #pace = new TokenBucket(ROUNDS);
   /** The time of the last event or action. Undefined while the group's first round is still queued. */
   #activeAt: number | undefined;
   #isWanted = false;
@@ -105,7 +105,7 @@ export class Rounds {
     this.#isRunning = true;
     clearTimeout(this.#timer);
     while (this.#isWanted && !this.#isStopped) {
-      const wait = this.#pace.next(steadyNow());
+      const wait = this.#pace.take(steadyNow());
       if (wait > 0) await sleep(wait);
       const batch = schedule.batches.enter(namespace, () => this.#isDisturbed || needsMaster());
       if (batch !== undefined) await batch;

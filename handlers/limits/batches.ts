@@ -2,6 +2,7 @@
  * Lets only a few rounds start in each iteration of the event loop. Otherwise hundreds of groups would query their
  * servers at once. The process would read the answers too late, and each timeout would start another round (docs/design/handlers.md).
  */
+import { FairQueue } from "../../model/limits/fair-queue.ts";
 
 /**
  * The maximum number of rounds that start in one iteration. A round takes about 5 ms of CPU time, so a batch of this
@@ -26,8 +27,7 @@ interface Round {
 }
 
 export class Batches {
-  /** the waiting rounds of each namespace, in the order in which the namespaces take turns */
-  readonly #waiting = new Map<string, Set<Round>>();
+  readonly #waiting = new FairQueue<Round>();
   /** the namespace of each round in the present batch */
   #started: string[] = [];
   #startedAt = 0;
@@ -39,10 +39,7 @@ export class Batches {
    */
   enter(namespace: string, isUrgent: () => boolean): Promise<void> | undefined {
     const mustWait = this.#started.length === BATCH || (this.#waiting.size > 0 && !isUrgent());
-    if (mustWait) {
-      const rounds = this.#waiting.get(namespace) ?? new Set();
-      return new Promise((start) => this.#waiting.set(namespace, rounds.add({ isUrgent, start })));
-    }
+    if (mustWait) return new Promise((start) => this.#waiting.add(namespace, { isUrgent, start }));
     this.#count(namespace);
     return undefined;
   }
@@ -62,15 +59,12 @@ export class Batches {
   }
 
   #startUpTo(most: number, onlyUrgent: boolean): void {
-    // A namespace moves to the end of the Map after its turn, so this loop visits it again.
-    for (const [namespace, rounds] of this.#waiting) {
+    for (const namespace of this.#waiting.keys()) {
       if (this.#started.length >= most) return;
       if (this.#waiting.size > 1 && this.#started.filter((one) => one === namespace).length >= OF_ONE_NAMESPACE) continue;
-      const round = [...rounds].find(({ isUrgent }) => !onlyUrgent || isUrgent());
+      const round = [...this.#waiting.of(namespace)].find(({ isUrgent }) => !onlyUrgent || isUrgent());
       if (round === undefined) continue;
-      rounds.delete(round);
-      this.#waiting.delete(namespace);
-      if (rounds.size > 0) this.#waiting.set(namespace, rounds);
+      this.#waiting.serve(namespace, round);
       this.#count(namespace);
       round.start();
     }

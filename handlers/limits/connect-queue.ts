@@ -3,6 +3,7 @@
  * links connect at once. If all handshakes ran together, none would end within its time limit.
  */
 import { steadyNow } from "../../model/clock.ts";
+import { FairQueue } from "../../model/limits/fair-queue.ts";
 import { CONNECTION } from "../../model/timing.ts";
 
 interface Waiting {
@@ -18,8 +19,7 @@ interface Waiting {
 const isLate = ({ since, isAfterTlsOutage }: Waiting): boolean => isAfterTlsOutage && steadyNow() - since > CONNECTION.answerMs;
 
 export class ConnectQueue {
-  /** the waiting links of each namespace; the namespaces are served round-robin, in the order of this map */
-  readonly #turns = new Map<string, Waiting[]>();
+  readonly #turns = new FairQueue<Waiting>();
   /** for each namespace: the last time that an overdue link (`isLate`) left the queue */
   readonly #lateAt = new Map<string, number>();
 
@@ -28,25 +28,20 @@ export class ConnectQueue {
   }
 
   add(namespace: string, start: () => void, isAfterTlsOutage: boolean): void {
-    const list = this.#turns.get(namespace) ?? [];
-    list.push({ start, since: steadyNow(), isAfterTlsOutage });
-    this.#turns.set(namespace, list);
+    this.#turns.add(namespace, { start, since: steadyNow(), isAfterTlsOutage });
   }
 
   /** Takes the next namespace in turn, and connects its link that has waited longest. */
   startNext(): void {
-    const [namespace, list] = this.#turns.entries().next().value ?? [];
-    const waiting = list?.shift();
-    if (namespace === undefined || list === undefined || waiting === undefined) return;
-    this.#turns.delete(namespace);
-    if (list.length > 0) this.#turns.set(namespace, list);
+    const [namespace, waiting] = this.#turns.shift() ?? [];
+    if (namespace === undefined || waiting === undefined) return;
     if (isLate(waiting)) this.#lateAt.set(namespace, steadyNow());
     waiting.start();
   }
 
   /** The last time (`steadyNow`) that the namespace had an overdue link in the queue; 0: never. */
   lateAt(namespace: string): number {
-    const [oldest] = this.#turns.get(namespace) ?? [];
+    const [oldest] = this.#turns.of(namespace);
     return oldest !== undefined && isLate(oldest) ? steadyNow() : (this.#lateAt.get(namespace) ?? 0);
   }
 }

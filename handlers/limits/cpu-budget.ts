@@ -1,5 +1,6 @@
 /** Limits the CPU time that the servers and certificates of one namespace cost redis-ha (docs/design/limits.md). */
 import { steadyNow } from "../../model/clock.ts";
+import { TokenBucket } from "../../model/limits/token-bucket.ts";
 
 /**
  * The rate limit for each LinkKind: a burst of `atOnce` attempts, then one attempt every `everyMs`. This rate lets 125
@@ -17,16 +18,14 @@ export type LinkKind = "lost" | "down" | "new";
 
 /** Rate-limits the reconnects of one namespace (docs/design/limits.md). Each refused attempt costs about 0.25 ms of CPU time. */
 export class ConnectPace {
-  readonly #lastTurn = new Map<LinkKind, number>();
+  readonly #buckets = { lost: new TokenBucket(ATTEMPTS), down: new TokenBucket(ATTEMPTS), new: new TokenBucket(ATTEMPTS) };
 
   /**
    * Reserves the next attempt to connect, and returns how many ms to wait for it. Each LinkKind has its own rate limit.
    * So links that keep failing do not delay the first attempt after a lost connection, which a failover needs.
    */
   waitMs(kind: LinkKind, now = steadyNow()): number {
-    const turn = Math.max(this.#lastTurn.get(kind) ?? 0, now - ATTEMPTS.atOnce * ATTEMPTS.everyMs) + ATTEMPTS.everyMs;
-    this.#lastTurn.set(kind, turn);
-    return Math.max(0, turn - now);
+    return this.#buckets[kind].take(now);
   }
 }
 
@@ -62,8 +61,7 @@ export class CpuBudget {
   readonly #onExceeded: () => void;
   readonly #clocks: Clocks;
   readonly #mostSlowdown: number;
-  #left: number = CPU_MS.atOnce;
-  #at: number;
+  readonly #bucket: TokenBucket;
 
   /**
    * @param onExceeded called after each piece of work that leaves the budget below zero
@@ -74,21 +72,18 @@ export class CpuBudget {
     this.#onExceeded = onExceeded;
     this.#clocks = clocks;
     this.#mostSlowdown = mostSlowdown;
-    this.#at = clocks.now();
+    this.#bucket = new TokenBucket({ atOnce: CPU_MS.atOnce, everyMs: 1000 / CPU_MS.perSecond }, clocks.now());
   }
 
   /** How long more work for the namespace must wait, in ms; 0: it may run now. */
   waitMs(): number {
-    const now = this.#clocks.now();
-    const share = Math.min(CPU_MS.most, CPU_MS.perSecond + CPU_MS.perConnection * this.connections) / 1000;
-    this.#left = Math.min(CPU_MS.atOnce, this.#left + (now - this.#at) * share);
-    this.#at = now;
-    return Math.max(0, -this.#left / share);
+    this.#bucket.everyMs = 1000 / Math.min(CPU_MS.most, CPU_MS.perSecond + CPU_MS.perConnection * this.connections);
+    return this.#bucket.waitMs(this.#clocks.now());
   }
 
   /** Whether the bucket is full and no connection is open. Such a budget equals a new one, so it may be discarded. */
   isUnused(): boolean {
-    return this.connections === 0 && this.waitMs() === 0 && this.#left === CPU_MS.atOnce;
+    return this.connections === 0 && this.waitMs() === 0 && this.#bucket.isFull(this.#clocks.now());
   }
 
   /** Runs synchronous work and deducts its cost (see `mostSlowdown`). The caller should check `waitMs` first. */
@@ -98,8 +93,8 @@ export class CpuBudget {
       return work();
     } finally {
       const used = this.#clocks.cpu() - before;
-      this.#left -= Math.max(used, Math.min(this.#clocks.now() - startedAt, this.#mostSlowdown * used));
-      if (this.#left < 0) this.#onExceeded();
+      const cost = Math.max(used, Math.min(this.#clocks.now() - startedAt, this.#mostSlowdown * used));
+      if (this.#bucket.adjust(-cost) < 0) this.#onExceeded();
     }
   }
 }

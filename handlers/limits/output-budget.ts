@@ -4,8 +4,8 @@
  * redis-ha.
  */
 import { steadyNow } from "../../model/clock.ts";
+import { TokenBucket } from "../../model/limits/token-bucket.ts";
 import type { Reason } from "../../model/reasons.ts";
-import { Pace } from "./pace.ts";
 
 /**
  * Token buckets: `atOnce` is the burst size, and one token is added every `everyMs`. The write burst lets 5,000 new
@@ -17,7 +17,7 @@ export const OUTPUT = { writes: { atOnce: 20_000, everyMs: 200 }, reports: { atO
 export type ReportKind = Reason | `log ${Reason}`;
 
 export class OutputBudget {
-  readonly #paces = new Map<ReportKind | "writes", Pace>();
+  readonly #paces = new Map<ReportKind | "writes", TokenBucket>();
   readonly #onWriteRefused: () => void;
 
   constructor(onWriteRefused: () => void = () => undefined) {
@@ -26,17 +26,16 @@ export class OutputBudget {
 
   /** Counts a write, or a report of this kind. Returns false if it exceeds the limit and must be skipped. */
   admit(what: ReportKind | "writes"): boolean {
-    const { everyMs, atOnce } = what === "writes" ? OUTPUT.writes : OUTPUT.reports;
-    const pace = this.#paces.get(what) ?? new Pace(steadyNow(), everyMs, atOnce);
+    const pace = this.#paces.get(what) ?? new TokenBucket(what === "writes" ? OUTPUT.writes : OUTPUT.reports);
     this.#paces.set(what, pace);
-    const isAdmitted = pace.admit(steadyNow());
+    const isAdmitted = pace.tryTake(steadyNow());
     if (!isAdmitted && what === "writes") this.#onWriteRefused();
     return isAdmitted;
   }
 
   /** Refunds the token of a failed write. Otherwise retries during an API outage would use up the budget. */
   writeFailed(): void {
-    this.#paces.get("writes")?.giveBack();
+    this.#paces.get("writes")?.adjust(1);
   }
 
   /** Whether all buckets are full. Discarding the budget then loses no state. */

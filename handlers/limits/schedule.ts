@@ -3,21 +3,24 @@
  * of each group is queued too. Later rounds skip the queues if an event of the group triggers them.
  */
 import { steadyNow } from "../../model/clock.ts";
+import { TokenBucket } from "../../model/limits/token-bucket.ts";
 import { ROUTINE } from "../../model/timing.ts";
 import { Batches } from "./batches.ts";
 import { FirstRounds } from "./first-rounds.ts";
-import { Pace } from "./pace.ts";
+
+/** Limits the rounds of one group, so that it does not slow down the others. The burst covers a whole failover. */
+export const ROUNDS = { atOnce: 50, everyMs: 50 } as const;
 
 type Start = () => void;
 
 /** Starts rounds in the order of their arrival, at a limited rate. */
 class Queue {
   readonly waiting = new Set<Start>();
-  readonly #pace: Pace;
+  readonly #pace: TokenBucket;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(everyMs: number) {
-    this.#pace = new Pace(steadyNow(), everyMs);
+    this.#pace = new TokenBucket({ ...ROUNDS, everyMs });
   }
 
   add(start: Start): void {
@@ -26,7 +29,7 @@ class Queue {
   }
 
   #plan(): void {
-    const waitMs = this.#pace.next(steadyNow());
+    const waitMs = this.#pace.take(steadyNow());
     if (waitMs === 0) this.#startFirst();
     else this.#timer = setTimeout(() => this.#startFirst(), waitMs);
   }
@@ -35,7 +38,7 @@ class Queue {
     const [first] = this.waiting;
     if (first !== undefined) this.waiting.delete(first);
     // Use a timer even for a wait of 0 ms, so that an overloaded process handles its events between two rounds.
-    this.#timer = this.waiting.size === 0 ? undefined : setTimeout(() => this.#startFirst(), this.#pace.next(steadyNow()));
+    this.#timer = this.waiting.size === 0 ? undefined : setTimeout(() => this.#startFirst(), this.#pace.take(steadyNow()));
     first?.();
   }
 }

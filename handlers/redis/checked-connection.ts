@@ -5,6 +5,7 @@
 
 import type { Socket } from "node:net";
 import { AbstractConnector, type Redis } from "ioredis";
+import { TokenBucket } from "../../model/limits/token-bucket.ts";
 import { REPLY_BYTES, type ReplyMemory } from "../limits/reply-memory.ts";
 import { connectCharged, type Peer, type TlsConnector } from "./charged-socket.ts";
 import { InvalidReply, type Reply, ReplyReader } from "./reply-reader.ts";
@@ -64,22 +65,9 @@ class CheckedConnector extends AbstractConnector {
   }
 }
 
-/** Returns a function that charges the cost of a reply, and returns how many ms to wait before the next read. */
-function costLimit(): (reply: Reply) => number {
-  let budget: number = COST.atOnce;
-  let at = performance.now();
-  return ({ bytes, elements }) => {
-    const now = performance.now();
-    budget = Math.min(COST.atOnce, budget + ((now - at) / 1000) * COST.perSecond);
-    budget -= COST.reply + COST.element * elements + COST.byte * bytes.length;
-    at = now;
-    return Math.max(0, (-budget / COST.perSecond) * 1000);
-  };
-}
-
 function open(target: Target, client: () => Redis): Socket {
   const reader = new ReplyReader();
-  const waitAfter = costLimit();
+  const bucket = new TokenBucket({ atOnce: COST.atOnce, everyMs: 1000 / COST.perSecond });
   const countWaiting = target.memory?.countWaiting();
   /** the estimated size of the current batch: all replies since the client's command queue was last empty */
   let batchBytes = 0;
@@ -101,7 +89,7 @@ function open(target: Target, client: () => Redis): Socket {
         // ioredis reads replies from "data" events. `read` intercepts the bytes of the socket, so emit the event here.
         socket.emit("data", forClient(reply, client()));
         if (client().commandQueue.length === 0) batchBytes = 0;
-        waitMs = waitAfter(reply);
+        waitMs = bucket.take(performance.now(), COST.reply + COST.element * reply.elements + COST.byte * reply.bytes.length);
       }
       // Until all pending commands are answered, count the memory of the decoded replies (about 2 * `batchBytes`) and
       // of a partial reply. The cap avoids double counting: `count` already reserves memory for large batches.

@@ -3,6 +3,7 @@
  * objects, and reading them takes CPU time.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import { TokenBucket } from "../../model/limits/token-bucket.ts";
 import { KubeError } from "../error.ts";
 import { fewAtOnce, type Wait } from "./few-at-once.ts";
 
@@ -20,25 +21,23 @@ const PARSING = { bytesPerMs: 20 * 1024, quick: 32 * 1024 } as const;
 /** Caps the parsing time that is charged for one response. A longer time means that the Node process was stalled. */
 const MAX_PARSE_MS = 1000;
 
-const msFor = (bytes: number): number => (bytes / READ_BYTES.perSecond) * 1000;
+const RATE = { atOnce: READ_BYTES.burst, everyMs: 1000 / READ_BYTES.perSecond } as const;
 
 export class ByteBudget {
-  /**
-   * The time at which each namespace's bucket is full again, by performance.now(). The least recently charged namespace
-   * comes first.
-   */
-  readonly #fullAt = new Map<string, number>();
+  /** The least recently charged namespace comes first. */
+  readonly #buckets = new Map<string, TokenBucket>();
   readonly #inTurn = fewAtOnce(1);
 
   /** Counts bytes that were read for the namespace. */
   take(namespace: string, bytes: number): void {
     const now = performance.now();
-    const fullAt = Math.max(now, this.#fullAt.get(namespace) ?? 0) + msFor(bytes);
-    this.#fullAt.delete(namespace);
-    this.#fullAt.set(namespace, fullAt);
-    for (const [oldest, at] of this.#fullAt) {
-      if (at > now) break;
-      this.#fullAt.delete(oldest);
+    const bucket = this.#buckets.get(namespace) ?? new TokenBucket(RATE);
+    bucket.take(now, bytes);
+    this.#buckets.delete(namespace);
+    this.#buckets.set(namespace, bucket);
+    for (const [oldest, its] of this.#buckets) {
+      if (!its.isFull(now)) break;
+      this.#buckets.delete(oldest);
     }
   }
 
@@ -67,7 +66,7 @@ export class ByteBudget {
 
   /** How long the next read for the namespace must wait, in ms; 0: it may start now. */
   waitMs(namespace: string): number {
-    return Math.max(0, (this.#fullAt.get(namespace) ?? 0) - performance.now() - msFor(READ_BYTES.burst));
+    return this.#buckets.get(namespace)?.waitMs(performance.now()) ?? 0;
   }
 
   /** Resolves when a read for the namespace may start. Rejects with a KubeError if that takes longer than allowed. */

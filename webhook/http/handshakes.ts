@@ -4,6 +4,7 @@
  */
 import type { Socket } from "node:net";
 import type { Server } from "node:tls";
+import { FairQueue } from "../../model/limits/fair-queue.ts";
 
 /**
  * The number of connections that the server accepts per started handshake, while connections keep arriving. Accepting
@@ -14,7 +15,7 @@ const ACCEPTS_FIRST = 16;
 /** Makes the server alternate between addresses. Call this function before adding other listeners for `connection`. */
 export function handshakesInTurns(server: Server): void {
   const [startTls] = server.listeners("connection");
-  const waiting = new Map<string, Set<Socket>>();
+  const waiting = new FairQueue<Socket>();
   let next: NodeJS.Immediate | undefined;
   let [accepted, seen] = [0, 0];
   // With pauseOnConnect, the bytes of a waiting connection stay in the kernel. The TLS socket would inherit the option
@@ -22,13 +23,8 @@ export function handshakesInTurns(server: Server): void {
   const pause = (pauseOnConnect: boolean): Server => Object.assign(server, { pauseOnConnect });
 
   const startNext = (): void => {
-    const [[address, own] = ["", new Set<Socket>()]] = waiting;
-    const [socket] = own;
-    waiting.delete(address);
-    if (socket === undefined) return;
-    own.delete(socket);
-    if (own.size > 0) waiting.set(address, own);
-    if (socket.destroyed) return;
+    const [, socket] = waiting.shift() ?? [];
+    if (socket === undefined || socket.destroyed) return;
     pause(false);
     startTls?.call(server, socket);
     pause(true);
@@ -42,12 +38,9 @@ export function handshakesInTurns(server: Server): void {
   pause(true);
   server.removeAllListeners("connection").on("connection", (socket: Socket) => {
     const address = socket.remoteAddress ?? "";
-    const own = waiting.get(address) ?? new Set();
-    waiting.set(address, own.add(socket));
+    waiting.add(address, socket);
     socket.on("error", () => socket.destroy());
-    socket.once("close", () => {
-      if (own.delete(socket) && own.size === 0) waiting.delete(address);
-    });
+    socket.once("close", () => waiting.delete(address, socket));
     accepted += 1;
     if (next === undefined) next = setImmediate(turn);
   });

@@ -1,6 +1,8 @@
 /**
  * Limits how many bytes of request bodies are processed at once. A turn is one request's permission to read its body.
  */
+
+import { FairQueue } from "../../model/limits/fair-queue.ts";
 import { Pauses } from "./pauses.ts";
 
 export interface Turn {
@@ -21,8 +23,8 @@ interface Waiting {
 interface Caller {
   /** the total body size of the running turns of this caller, in bytes */
   held: number;
-  /** one queue for each namespace with waiting turns, in round-robin order */
-  readonly waiting: Map<string, Set<Waiting>>;
+  /** by namespace */
+  readonly waiting: FairQueue<Waiting>;
 }
 
 /**
@@ -42,8 +44,8 @@ export function createTurns(room: number, maxDelayMs: number, share: number = ro
   const beginTurns = (): void => {
     // A caller can begin several turns in one call: after `moveToEnd`, this loop visits the caller again.
     for (const [address, caller] of callers) {
-      const [, queue] = [...caller.waiting].find(([namespace]) => !pauses.has(address, namespace)) ?? [];
-      const [next] = queue ?? [];
+      const namespace = [...caller.waiting.keys()].find((one) => !pauses.has(address, one));
+      const [next] = namespace === undefined ? [] : caller.waiting.of(namespace);
       if (caller.waiting.size === 0 && caller.held === 0) callers.delete(address);
       if (next === undefined || caller.held + next.bytes > share) continue;
       if (next.bytes > free) return;
@@ -54,10 +56,8 @@ export function createTurns(room: number, maxDelayMs: number, share: number = ro
   pauses.onEnd(beginTurns);
   return (size, address, namespace) => {
     const bytes = Math.min(size, share);
-    const caller = callers.get(address) ?? { held: 0, waiting: new Map() };
+    const caller = callers.get(address) ?? { held: 0, waiting: new FairQueue<Waiting>() };
     callers.set(address, caller);
-    const queue = caller.waiting.get(namespace) ?? new Set<Waiting>();
-    caller.waiting.set(namespace, queue);
     const { promise, resolve } = Promise.withResolvers<void>();
     let timer: NodeJS.Timeout | undefined;
     const giveUpRoom = (): void => {
@@ -72,24 +72,19 @@ export function createTurns(room: number, maxDelayMs: number, share: number = ro
     const entry: Waiting = {
       bytes,
       begin: () => {
-        queue.delete(entry);
-        caller.waiting.delete(namespace);
-        if (queue.size > 0) caller.waiting.set(namespace, queue);
+        caller.waiting.serve(namespace, entry);
         free -= bytes;
         caller.held += bytes;
         timer = setTimeout(giveUpRoom, maxDelayMs).unref();
         resolve();
       },
     };
-    queue.add(entry);
+    caller.waiting.add(namespace, entry);
     beginTurns();
     const end = (): void => {
-      if (queue.delete(entry)) {
-        if (queue.size === 0) caller.waiting.delete(namespace);
-        beginTurns();
-      }
+      if (caller.waiting.delete(namespace, entry)) beginTurns();
       giveUpRoom();
     };
-    return { begun: queue.has(entry) ? promise : undefined, end };
+    return { begun: caller.waiting.of(namespace).has(entry) ? promise : undefined, end };
   };
 }
