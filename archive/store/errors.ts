@@ -1,0 +1,37 @@
+/** Turns the errors of the SDK into stable messages. A store's own text is never used: it can quote credentials. */
+import { fieldsOf, word } from "../../model/archive.ts";
+
+export class StoreError extends Error {
+  /** the code of S3 or of Node, such as NoSuchKey */
+  readonly code: string;
+
+  constructor(code: string, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+const NO_ANSWER = /^(ECONN\w+|EPIPE|ETIMEDOUT|E\w+UNREACH|EAI_AGAIN|TimeoutError|AbortError|ERR_STREAM_PREMATURE_CLOSE)$/;
+
+const MEANINGS: readonly (readonly [RegExp, string])[] = [
+  [/^NoSuchBucket$/, "has no such bucket; create it, or correct the URL"],
+  [/^ENOTFOUND$/, "has a host name that is not known; check the options endpoint and path-style"],
+  [/CERT|SELF_SIGNED|UNABLE_TO_VERIFY/, "has a certificate that is not trusted; its CA belongs in the Secret's key ca.crt"],
+  [/^CredentialsProviderError$/, "needs credentials, and the pod has neither a Secret with them nor a workload identity"],
+  [/Quota|StorageFull|InsufficientStorage/, "is full"],
+  [/Redirect|AuthorizationHeaderMalformed/, "refuses the request; check the option region"],
+  [/AccessKey|Signature|Token/, "refuses the credentials"],
+  [/AccessDenied|Forbidden/, "refuses the credentials, or they lack the right to list, get, put or delete"],
+];
+
+/** @param place names the store */
+export function storeError(place: string, error: unknown): StoreError {
+  if (error instanceof StoreError) return error;
+  const fields = fieldsOf(error) ?? {};
+  // Garage reports a full bucket as AccessDenied.
+  const code = /quota is reached/i.test(String(fields.message)) ? "QuotaExceeded" : word(fields.code) || word(fields.name);
+  if (NO_ANSWER.test(code)) return new StoreError(code, `the store of ${place} does not answer`);
+  const status = fieldsOf(fields.$metadata)?.httpStatusCode;
+  const meaning = MEANINGS.find(([codes]) => codes.test(code))?.[1] ?? (status ? `answers with status ${status}` : "has failed");
+  return new StoreError(code, `the store of ${place} ${meaning} (${code})`);
+}

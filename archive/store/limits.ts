@@ -1,0 +1,12 @@
+/** The limits of requests to a store. */
+export const STORE = {
+  /** A larger object is stored in parts of this size. S3 allows 10,000 parts. */
+  partBytes: 8 * 1024 * 1024,
+  connectMs: 3_000,
+  /** How long a store may take to answer, or to send the next bytes. */
+  answerMs: 15_000,
+  /** An upload gets more time, as if the link had this speed. */
+  slowestBytesPerMs: 100,
+  /** The most names in one answer to a listing, and in one deletion. */
+  pageSize: 1_000,
+} as const;

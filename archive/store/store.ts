@@ -1,0 +1,171 @@
+/** A folder in an S3 store. Keys are relative to the folder. Every failure of the store is a StoreError. */
+import type { Readable } from "node:stream";
+import type { CompletedPart, S3 } from "@aws-sdk/client-s3";
+import { type StoreLocation, shortLocation } from "../../model/archive-settings.ts";
+import { Client } from "./client.ts";
+import { StoreError, storeError } from "./errors.ts";
+import { STORE } from "./limits.ts";
+
+export interface Listed {
+  readonly key: string;
+  readonly bytes: number;
+}
+
+type Chunks = Iterable<Buffer> | AsyncIterable<Buffer>;
+type Request<T> = (s3: S3, options: { abortSignal: AbortSignal }) => Promise<T>;
+
+/** @param secretFolder has the files of a Secret; absent: the pod's workload identity */
+export const openStore = (location: StoreLocation, secretFolder?: string): Store => new Store(location, secretFolder);
+
+export class Store {
+  readonly location: StoreLocation;
+  /** for messages */
+  readonly name: string;
+  readonly #client: Client;
+  readonly #root: string;
+
+  constructor(location: StoreLocation, secretFolder: string | undefined) {
+    this.location = location;
+    this.name = shortLocation(location);
+    this.#client = new Client(location, secretFolder);
+    this.#root = location.path && `${location.path}/`;
+  }
+
+  close(): void {
+    this.#client.close();
+  }
+
+  /** Returns the objects whose keys begin with `prefix` and sort after `after`. */
+  async list(prefix: string, signal?: AbortSignal, after?: string): Promise<Listed[]> {
+    const query = { Bucket: this.location.bucket, Prefix: this.#root + prefix, StartAfter: after && this.#root + after };
+    const found: Listed[] = [];
+    let token: string | undefined;
+    do {
+      const page = await this.#ask((s3, options) => s3.listObjectsV2({ ...query, ContinuationToken: token }, options), signal);
+      token = page.IsTruncated ? page.NextContinuationToken : undefined;
+      // The SDK takes any page with status 200 for an empty list.
+      if (page.Name === undefined || (page.IsTruncated && !token))
+        throw new StoreError("NoListing", `the store of ${this.name} does not answer like S3; check the option endpoint`);
+      for (const { Key = "", Size = 0 } of page.Contents ?? []) found.push({ key: Key.slice(this.#root.length), bytes: Size });
+    } while (token);
+    return found;
+  }
+
+  /** Reads an object. A download that breaks after some progress goes on where it was. */
+  async *get(key: string, signal?: AbortSignal): AsyncGenerator<Buffer, void> {
+    for (let done = 0; ; ) {
+      const start = done;
+      const query = { ...this.#object(key), Range: start > 0 ? `bytes=${start}-` : undefined };
+      const body = (await this.#ask((s3, options) => s3.getObject(query, options), signal)).Body as Readable;
+      const end = (): unknown => body.destroy();
+      signal?.addEventListener("abort", end);
+      const silence = setTimeout(end, STORE.answerMs).unref();
+      try {
+        for await (const chunk of body as AsyncIterable<Buffer>) {
+          done += chunk.length;
+          yield chunk;
+          silence.refresh();
+        }
+        return;
+      } catch (error) {
+        if (done === start) throw storeError(this.name, error);
+      } finally {
+        clearTimeout(silence);
+        signal?.removeEventListener("abort", end);
+      }
+    }
+  }
+
+  /** Stores an object whole or not at all, with the memory of one part. Returns its size. */
+  async put(key: string, content: Chunks, signal?: AbortSignal): Promise<number> {
+    const object = this.#object(key);
+    const created = { ...object, ServerSideEncryption: this.location.sse, SSEKMSKeyId: this.location.kmsKey };
+    const Parts: CompletedPart[] = [];
+    let UploadId: string | undefined;
+    let bytes = 0;
+    try {
+      for await (const Body of inParts(content)) {
+        bytes += Body.length;
+        if (bytes < STORE.partBytes) {
+          await this.#ask((s3, options) => s3.putObject({ ...created, Body }, options), signal, bytes);
+          return bytes;
+        }
+        UploadId ??= (await this.#ask((s3, options) => s3.createMultipartUpload(created, options), signal)).UploadId;
+        const part = { ...object, UploadId, PartNumber: Parts.length + 1, Body };
+        const { ETag } = await this.#ask((s3, options) => s3.uploadPart(part, options), signal, Body.length);
+        Parts.push({ ETag, PartNumber: part.PartNumber });
+      }
+      const whole = { ...object, UploadId, MultipartUpload: { Parts } };
+      await this.#ask((s3, options) => s3.completeMultipartUpload(whole, options), signal, STORE.partBytes);
+      return bytes;
+    } catch (error) {
+      // If this fails too, `dropUploads` does it later.
+      if (UploadId) this.#ask((s3, options) => s3.abortMultipartUpload({ ...object, UploadId }, options)).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  async delete(keys: readonly string[], signal?: AbortSignal): Promise<void> {
+    for (let at = 0; at < keys.length; at += STORE.pageSize) {
+      const objects = keys.slice(at, at + STORE.pageSize).map((key) => this.#object(key));
+      const query = { Bucket: this.location.bucket, Delete: { Objects: objects.map(({ Key }) => ({ Key })), Quiet: true } };
+      const answer = await this.#ask((s3, options) => s3.deleteObjects(query, options), signal).catch(() => undefined);
+      if (answer !== undefined && !answer.Errors?.length) continue;
+      // Some stores cannot delete many objects at once.
+      for (const object of objects) await this.#ask((s3, options) => s3.deleteObject(object, options), signal);
+    }
+  }
+
+  /** Frees the parts of uploads that began before `time` and never ended. No listing shows them, but they cost money. */
+  async dropUploads(prefix: string, time: number, signal?: AbortSignal): Promise<void> {
+    const query = { Bucket: this.location.bucket, Prefix: this.#root + prefix };
+    const { Uploads = [] } = await this.#ask((s3, options) => s3.listMultipartUploads(query, options), signal);
+    for (const { Key, UploadId } of Uploads.filter(({ Initiated }) => Number(Initiated) < time))
+      await this.#ask((s3, options) => s3.abortMultipartUpload({ Bucket: query.Bucket, Key, UploadId }, options), signal);
+  }
+
+  #object(key: string): { Bucket: string; Key: string } {
+    return { Bucket: this.location.bucket, Key: this.#root + key };
+  }
+
+  async #ask<T>(request: Request<T>, signal?: AbortSignal, bytes = 0): Promise<T> {
+    const limit = new AbortController();
+    // The SDK ignores the signal while it fetches credentials.
+    const ended = Promise.withResolvers<never>();
+    const end = (): void => {
+      limit.abort();
+      ended.reject(limit.signal.reason);
+    };
+    let timer: NodeJS.Timeout | undefined;
+    try {
+      const s3 = await this.#client.get();
+      signal?.throwIfAborted();
+      signal?.addEventListener("abort", end);
+      timer = setTimeout(end, STORE.answerMs + bytes / STORE.slowestBytesPerMs);
+      return await Promise.race([request(s3, { abortSignal: limit.signal }), ended.promise]);
+    } catch (error) {
+      throw storeError(this.name, error);
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", end);
+    }
+  }
+}
+
+/** Yields at least one part, and only the last is not full. A part is valid until the next is asked for. */
+async function* inParts(content: Chunks): AsyncGenerator<Buffer, void> {
+  let part = Buffer.alloc(0);
+  let filled = 0;
+  for await (const chunk of content) {
+    for (let at = 0; at < chunk.length; ) {
+      if (filled === STORE.partBytes) {
+        yield part;
+        filled = 0;
+      } else if (filled === part.length) part = Buffer.concat([part], Math.min(STORE.partBytes, 2 * (filled + chunk.length)));
+      const count = chunk.copy(part, filled, at);
+      at += count;
+      filled += count;
+    }
+  }
+  yield part.subarray(0, filled);
+}
