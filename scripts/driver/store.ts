@@ -1,6 +1,6 @@
 /** Runs a real S3 store in a test cluster. It has its own namespace, so it outlives the namespace of a group. */
 import { SECRET_FILES } from "../../model/archive-settings.ts";
-import { load } from "../cluster/cluster.ts";
+import { kubectl, load } from "../cluster/cluster.ts";
 import { MINIO_IMAGE } from "../cluster/object-store.ts";
 import type { K8s } from "./k8s.ts";
 
@@ -10,14 +10,14 @@ export const STORE_SECRET = "s3-login";
 
 export const storeUrl = (path: string): string => `s3://${BUCKET}/${path}?endpoint=http://${NAME}.${NAMESPACE}:${PORT}`;
 
-/** Starts the store unless it runs, and waits until it answers. */
-export async function startStore(k8s: K8s, cluster: string): Promise<void> {
-  const { stdout } = await k8s.kubectl(["-n", NAMESPACE, "get", "deployment", NAME, "--ignore-not-found"]);
+/** Starts the store in this cluster unless it runs, and waits until it answers. */
+export async function startStore(name: string): Promise<void> {
+  const { stdout } = await kubectl(["-n", NAMESPACE, "get", "deployment", NAME, "--ignore-not-found"], { name });
   if (stdout === "") {
-    await load([MINIO_IMAGE], { name: cluster });
-    await k8s.kubectl(["apply", "-f", "-"], { input: JSON.stringify({ apiVersion: "v1", kind: "List", items: objects() }) });
+    await load([MINIO_IMAGE], { name });
+    await kubectl(["apply", "-f", "-"], { name, input: JSON.stringify({ apiVersion: "v1", kind: "List", items: objects() }) });
   }
-  await k8s.kubectl(["-n", NAMESPACE, "rollout", "status", "deployment", NAME, "--timeout=120s"], { timeoutMs: 130_000 });
+  await kubectl(["-n", NAMESPACE, "rollout", "status", "deployment", NAME, "--timeout=120s"], { name, timeoutMs: 130_000 });
 }
 
 /** Creates the Secret STORE_SECRET. */

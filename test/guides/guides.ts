@@ -12,6 +12,7 @@ export const GUIDES = [
   "docs/password.md",
   "docs/recovery.md",
   "docs/backup.md",
+  "docs/archive.md",
   "docs/gitops.md",
   "docs/images.md",
   "docs/runbooks.md",
@@ -22,7 +23,10 @@ export const GUIDES = [
 ] as const;
 
 /** The guides that `npm test` runs. The other guides take minutes, so only `npm run suite -- guides` runs them. */
-export const IN_EVERY_TEST = ["docs/quickstart.md", "docs/upgrade.md"] as const;
+export const IN_EVERY_TEST = ["docs/quickstart.md", "docs/backup.md", "docs/archive.md", "docs/upgrade.md"] as const;
+
+/** The guides that need the S3 store of scripts/driver/store.ts. */
+export const WITH_STORE: readonly string[] = ["docs/archive.md"];
 
 /** Pages for developers that are not run as guides. Their commands take hours, or other tests already run them. */
 export const NOT_GUIDES = ["docs/release.md"] as const;

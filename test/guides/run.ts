@@ -6,8 +6,10 @@ import { env, execPath } from "node:process";
 import { bundle } from "../../scripts/bundle.ts";
 import { kubectlCommand } from "../../scripts/cluster/operate.ts";
 import { type RunResult, run } from "../../scripts/cluster/process.ts";
+import { startStore } from "../../scripts/driver/store.ts";
 import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
 import { type Block, blocksOf, missingLine, withWords } from "./blocks.ts";
+import { WITH_STORE } from "./guides.ts";
 
 const ROOT = join(import.meta.dirname, "..", "..");
 /** The time limit of one try of a block. */
@@ -24,6 +26,7 @@ export interface GuideResult {
 
 /** Runs a guide in a namespace of a cluster. Throws if a block fails. */
 export async function runGuide(file: string, where: { cluster: string; namespace: string }): Promise<GuideResult> {
+  if (WITH_STORE.includes(file)) await startStore(where.cluster);
   const folder = mkdtempSync(join(tmpdir(), "redis-ha-guide-"));
   try {
     const shell = new GuideShell(file, await guideEnvironment(folder, where));
