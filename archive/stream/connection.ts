@@ -93,6 +93,11 @@ export class Connection {
     if (this.#failure === undefined) this.#socket.write(encodeCommand(...words));
   }
 
+  /** Sends empty lines until the connection ends, as a replica does that is busy with a snapshot. */
+  keepAlive(): void {
+    const timer = setInterval(() => (this.#failure ? clearInterval(timer) : this.#socket.write("\n")), LINK.idleAckMs).unref();
+  }
+
   /** Sends a command and returns the first line of the answer, with its `+` or `-`. */
   ask(...words: readonly string[]): Promise<string> {
     this.send(...words);
@@ -171,5 +176,15 @@ export class Connection {
     this.#failure ??= new LinkError("unreachable", `the connection to ${this.address} ${what}`);
     this.#socket.destroy();
     this.#wake?.();
+  }
+}
+
+/** Returns the fields of `INFO`, over a connection of its own. */
+export async function infoOf(endpoint: Endpoint, section: string, signal?: AbortSignal): Promise<ReadonlyMap<string, string>> {
+  const connection = await Connection.open(endpoint, signal);
+  try {
+    return await connection.info(section);
+  } finally {
+    connection.close();
   }
 }

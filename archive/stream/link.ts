@@ -98,6 +98,7 @@ export class Link implements Position {
     } finally {
       // Redis 6.2 leaves a link open after `rdb-only`.
       if (!whole || this.#options.snapshotOnly) this.close();
+      else this.#connection.keepAlive();
     }
   }
 
