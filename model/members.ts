@@ -102,6 +102,10 @@ export const missedAnswer = (server: RedisFact | SentinelFact | undefined): bool
 /** The current answer of a member's Redis, or else its last answer. Undefined if this handler has never had one. */
 export const lastAnswer = ({ redis }: MemberFact): RedisUp | undefined => (redis?.state === "up" ? redis : redis?.last);
 
+/** Whether the pod's archiver has the order to record. */
+export const isRecording = ({ archiver }: MemberFact): boolean =>
+  archiver?.recording !== undefined && archiver.recording.stage !== "stopping";
+
 /** Sentinels that do not answer redis-ha but may still run. They may vote, and may elect a master. */
 export function silentSentinels(facts: GroupFacts): MemberFact[] {
   return sentinelMembers(facts).filter(({ sentinel }) => sentinel !== undefined && !["up", "refused"].includes(sentinel.state));

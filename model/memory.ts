@@ -84,6 +84,10 @@ export interface Memory extends CausesMemory {
   };
   /** detects stuck replicas: since when each connecting replica (by pod UID) has been missing from the master's INFO */
   readonly unlistedSince?: ReadonlyMap<string, number> | undefined;
+  /** since when no archiver records, in a group with an archive and a master */
+  readonly unrecordedSince?: number | undefined;
+  /** what a restore has waited for in the last round, and since when */
+  readonly restoreWait?: { readonly what: string; readonly since: number } | undefined;
 }
 
 /** The memory of a handlers process that sees this group for the first time. */

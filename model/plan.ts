@@ -1,7 +1,9 @@
 /** The plan of a round: its actions, which only handlers/act/ carries out, and its notices. */
+import type { Order } from "./archive.ts";
 import type { Address, MemberFact, Monitored, OutsiderFact, PodFact } from "./facts.ts";
 import type { Memory } from "./memory.ts";
 import type { Reason } from "./reasons.ts";
+import type { Restoration } from "./restore.ts";
 
 /** Moves the selector of the master Service to one pod and records that pod, in one conditional patch. */
 export interface RouteAction {
@@ -49,6 +51,8 @@ export interface PromoteAction {
   readonly sentinels: readonly MemberFact[];
   /** if true, all sentinels learn the new master at once by SENTINEL REMOVE and MONITOR, not by a hello message */
   readonly byMonitor?: boolean;
+  /** the outcome of the restore that this promotion ends; it is written with the selector */
+  readonly ends?: Restoration;
   /** the time of the master's loss, in ms since 1970. The change is timed from then, or else from the action's start */
   readonly since?: number;
   readonly reason: Reason;
@@ -257,6 +261,44 @@ export interface CutAction {
   readonly message: string;
 }
 
+/** Gives the archiver of a pod an order. */
+export interface OrderAction {
+  readonly kind: "order";
+  readonly pod: PodFact;
+  readonly order: Order;
+}
+
+/** Writes the step of a restore on the master Service. */
+export interface MarkRestorationAction {
+  readonly kind: "mark-restoration";
+  readonly restoration: Restoration;
+  /** if true, the same patch removes the request `restore` */
+  readonly takesRequest?: boolean;
+  /** reported if the patch succeeds */
+  readonly notice: Notice | undefined;
+}
+
+/** Makes a sentinel forget the group (SENTINEL REMOVE), so that it elects no master during a restore. */
+export interface UnmonitorAction {
+  readonly kind: "unmonitor";
+  readonly member: MemberFact;
+}
+
+/** Pauses a master until its replicas have every write, and demotes it without a successor. */
+export interface StopWritesAction {
+  readonly kind: "stop-writes";
+  readonly member: MemberFact;
+}
+
+/** Makes a replica follow something that is no master: its archiver, another replica, or the dummy address. */
+export interface ReplicateAction {
+  readonly kind: "replicate";
+  readonly member: MemberFact;
+  readonly from: Address;
+  /** if true, its clients are disconnected first */
+  readonly disconnect: boolean;
+}
+
 export type Action =
   | RouteAction
   | ClaimAction
@@ -282,7 +324,12 @@ export type Action =
   | MarkPodAction
   | MarkServiceAction
   | UnpauseAction
-  | CutAction;
+  | CutAction
+  | OrderAction
+  | MarkRestorationAction
+  | UnmonitorAction
+  | StopWritesAction
+  | ReplicateAction;
 
 /** A message for people: an Event, a log line and a metric. Reported once for each change of reason or message. */
 export interface Notice {

@@ -1,6 +1,10 @@
 /** The request `restore` on the master Service, and the record of a restore that runs or has ended (MARK.restoration). */
 import { amount, jsonFields, message, oneOf, type PlaySource, SOURCES, word } from "./archive.ts";
 import { parseTime } from "./archive-settings.ts";
+import { PLACEHOLDER } from "./names.ts";
+
+/** A replica of this address keeps its data and refuses writes. */
+export const NO_MASTER = { ip: PLACEHOLDER.host, port: PLACEHOLDER.port } as const;
 
 /** The values of the request besides a time, and the value of the request `promote` that names no pod. */
 export const RESTORE_WORD = { latest: "latest", cancel: "cancel", file: "file:", anyPod: "any" } as const;
@@ -46,15 +50,17 @@ export interface Restoration {
   readonly since: number;
   /** the replication ID of the data that the other pods keep meanwhile; absent: the group had no data */
   readonly kept?: string | undefined;
+  /** a time that restores the replaced data; absent: that data is in no archive */
+  readonly before?: number | undefined;
   /** the outcome in words */
   readonly message?: string | undefined;
 }
 
 /** Whether the group must have no master now. No other policy may then choose one: a pod may have part of a replay. */
-export const holdsGroup = (restoration: Restoration | undefined): boolean =>
+export const holdsGroup = (restoration: Pick<Restoration, "step"> | undefined): boolean =>
   restoration?.step === "playing" || restoration?.step === "following" || restoration?.step === "undoing";
 
-export const isRunning = (restoration: Restoration | undefined): boolean =>
+export const isRunning = (restoration: Pick<Restoration, "step"> | undefined): boolean =>
   restoration?.step === "checking" || holdsGroup(restoration);
 
 const MAX_LENGTH = 8192;
@@ -75,6 +81,7 @@ export function parseRestoration(text: string | undefined): Restoration | undefi
     volume: message(fields.volume),
     since: amount(fields.since) ?? 0,
     kept: fields.kept === undefined ? undefined : word(fields.kept),
+    before: amount(fields.before),
     message: message(fields.message),
   };
 }

@@ -3,6 +3,8 @@
  * against each other and against the boot scripts. The defaults of the annotations are in annotation-table.ts.
  */
 
+// The archivers, and the steps of a restore.
+export { ARCHIVING } from "./timing/archive.ts";
 // Connections to Redis and Sentinel, and how long the address of a pod stays trusted.
 export { ADDRESS, CONNECTION } from "./timing/connections.ts";
 // A group without a master: failover, recovery after a total outage, and the first master.

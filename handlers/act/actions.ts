@@ -11,6 +11,7 @@ import { claim, markPod, markService, restoreRecord } from "./marks.ts";
 import { promote } from "./promote.ts";
 import { attach, configureRedis, demoteUnused, pause, unpause } from "./redis.ts";
 import { release } from "./release.ts";
+import { markRestoration, order, replicate, stopWrites, unmonitor } from "./restore.ts";
 import { route } from "./route-service.ts";
 import { forget, giveSlot, hello, monitor, restartSentinel, sentinelFailover, setSentinel } from "./sentinel-commands.ts";
 
@@ -23,7 +24,7 @@ export interface ActionKind<A extends Action> {
    * The part of the round in which the action runs:
    * - "first": these actions run one at a time, before all others.
    * - "parallel": these actions run next, all at the same time.
-   * - "background": the round does not wait for these actions, which only write to the API server.
+   * - "background": the round does not wait for these actions, which only write to the API server or to an archiver.
    */
   readonly phase: "first" | "parallel" | "background";
   /**
@@ -54,6 +55,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   copy: { run: copy, phase: "first", changesRoles: false, retry: "next-round" },
   adopt: { run: adopt, phase: "first", changesRoles: true, retry: "handover" },
   release: { run: release, phase: "first", changesRoles: true, retry: "handover" },
+  "stop-writes": { run: stopWrites, phase: "first", changesRoles: true, retry: "next-round" },
 
   "restore-record": { run: restoreRecord, phase: "parallel", changesRoles: false, retry: "next-round" },
   demote: { run: demoteUnused, phase: "parallel", changesRoles: true, retry: "next-round" },
@@ -66,7 +68,11 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   forget: { run: forget, phase: "parallel", changesRoles: false, retry: "next-round" },
   "restart-sentinel": { run: restartSentinel, phase: "parallel", changesRoles: false, retry: "next-round" },
   cut: { run: cut, phase: "parallel", changesRoles: false, retry: "next-round" },
+  unmonitor: { run: unmonitor, phase: "parallel", changesRoles: true, retry: "next-round" },
+  replicate: { run: replicate, phase: "parallel", changesRoles: true, retry: "next-round" },
 
+  order: { run: order, phase: "background", changesRoles: false, retry: "next-round" },
+  "mark-restoration": { run: markRestoration, phase: "background", changesRoles: false, retry: "next-round" },
   "give-slot": { run: giveSlot, phase: "background", changesRoles: false, retry: "next-round" },
   "mark-pod": { run: markPod, phase: "background", changesRoles: false, retry: "next-round" },
   "mark-service": { run: markService, phase: "background", changesRoles: false, retry: "next-round" },

@@ -17,7 +17,7 @@ import { recordOf } from "./route-service.ts";
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const COST = { master: "1000", replica: null } as const;
 
-async function patched(what: string, work: Promise<unknown>): Promise<ActResult> {
+export async function patched(what: string, work: Promise<unknown>): Promise<ActResult> {
   try {
     await work;
     return DONE;

@@ -19,7 +19,11 @@ import { replicationOf } from "./replication-info.ts";
 const FOLLOW_PLACEHOLDER = ["REPLICAOF", PLACEHOLDER.host, String(PLACEHOLDER.port)];
 
 /** Sends the commands in one pipeline. */
-async function send(context: ActContext, member: AttachAction["member"], ...commands: (readonly string[])[]): Promise<ActResult> {
+export async function send(
+  context: ActContext,
+  member: AttachAction["member"],
+  ...commands: (readonly string[])[]
+): Promise<ActResult> {
   const link = redisLink(context, member);
   if (link === undefined) return refused(`redis-ha is not connected to ${member.pod.name}`);
   const error = (await link.all(commands)).find((answer) => answer instanceof Error);

@@ -12,6 +12,7 @@ import { firstMasterMessage, nameAt } from "../../model/members.ts";
 import { MARK, REQUEST } from "../../model/names.ts";
 import type { RouteAction } from "../../model/plan.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
+import type { Restoration } from "../../model/restore.ts";
 import { ROUTING } from "../../model/timing.ts";
 import { HISTORY_LENGTH, isOwn, serviceFact } from "../service/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
@@ -56,15 +57,17 @@ export async function writeRoute(
   epoch: number,
   reason: Reason,
   replid: string,
+  ends?: Restoration,
 ): Promise<ActResult> {
   const tries = new Tries<Service>();
-  return await patchUntilTaken(context, tries, { pod, epoch, reason, replid }).finally(() => tries.stop());
+  return await patchUntilTaken(context, tries, { pod, epoch, reason, replid }, ends).finally(() => tries.stop());
 }
 
 async function patchUntilTaken(
   { kube, group, facts, learnService, say }: ActContext,
   tries: Tries<Service>,
   { pod, epoch, reason, replid }: Pick<RouteAction, "pod" | "epoch" | "reason" | "replid">,
+  ends: Restoration | undefined,
 ): Promise<ActResult> {
   let service: ServiceFact | undefined = facts.masterService;
   if (service === undefined) return refused("the master Service does not exist yet");
@@ -91,8 +94,8 @@ async function patchUntilTaken(
     if (attempt > 0 && before !== undefined && isRouted(service, group, pod, epoch)) return done(before);
     // Keep `reason` and `since` if this pod is already recorded as master. If the record is only a claim (the pod was
     // chosen as first master), this patch makes it the first real record.
-    const same = before !== undefined && before.uid === pod.uid && !isClaim(before);
-    const first = before?.uid === pod.uid && !same;
+    const same = ends === undefined && before !== undefined && before.uid === pod.uid && !isClaim(before);
+    const first = ends === undefined && before?.uid === pod.uid && !same;
     const [why, since] = same ? [before.reason, before.since] : [first ? REASON.Bootstrapped : reason, began];
     const record = recordOf(pod, epoch, why, replid, since);
     const history =
@@ -105,6 +108,7 @@ async function patchUntilTaken(
           [MARK.history]: JSON.stringify(history),
           ...(fulfilsRequest(facts, service, pod) ? { [REQUEST.handover]: null } : {}),
           ...(service.requests.promote === pod.name ? { [REQUEST.promote]: null } : {}),
+          ...endOfRestore(ends),
         },
       },
       // Send clients to a new master even before its pod is Ready (law 4 in docs/principles.md). A Service that was
@@ -136,6 +140,9 @@ async function patchUntilTaken(
   }
   return service?.record !== undefined && isRouted(service, group, pod, epoch) ? done(service.record) : failed(problem);
 }
+
+const endOfRestore = (ends: Restoration | undefined): Record<string, string | null> =>
+  ends === undefined ? {} : { [MARK.restoration]: JSON.stringify(ends), [REQUEST.promote]: null };
 
 function waitAfter(error: unknown, failures: number): number {
   const asked = error instanceof KubeError ? error.retryAfterMs : undefined;

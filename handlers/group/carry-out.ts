@@ -77,10 +77,11 @@ export class CarryOut {
     if (this.#inFlight.has(key)) return;
     // Removing a user's request bypasses the write limit. Otherwise the next round would carry out the request again.
     const removesRequest = action.kind === "mark-service" && action.clearRequests.length > 0;
-    if (!removesRequest && !this.#admitWrite()) return;
+    const isLimited = !removesRequest && action.kind !== "order";
+    if (isLimited && !this.#admitWrite()) return;
     this.#inFlight.add(key);
     const write = async (): Promise<void> => {
-      if ((await this.#one(context, action)) !== "done" && !removesRequest) this.#options.output?.writeFailed();
+      if ((await this.#one(context, action)) !== "done" && isLimited) this.#options.output?.writeFailed();
     };
     context.background(write().finally(() => this.#inFlight.delete(key)));
   }

@@ -9,7 +9,7 @@ import { masterName } from "../../model/names.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { mergeTimelines, type Timeline } from "../../model/timeline.ts";
-import { FAILOVER, ROUTINE, ROUTING } from "../../model/timing.ts";
+import { ARCHIVING, FAILOVER, ROUTINE, ROUTING } from "../../model/timing.ts";
 import { Schedule } from "../limits/schedule.ts";
 import { GroupLinks } from "../observe/group-links.ts";
 import { SentinelHints } from "../observe/sentinel-hints.ts";
@@ -151,13 +151,14 @@ export class Group {
     if (this.#plan?.state === "handover") {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
-    const { promoteNotBefore, handoverNotBefore, ableToChoose } = this.#memory;
+    const { promoteNotBefore, handoverNotBefore, ableToChoose, restoreWait } = this.#memory;
     // Wake up in time for the next deadline, because no event announces it. The deadlines are the retry of a promotion,
     // the retry of a hand-over, and the timeout for an unresponsive replica (policy `failover`).
     const retries = [promoteNotBefore, handoverNotBefore, (ableToChoose?.since ?? 0) + FAILOVER.silentReplicaMs]
       .map((at) => at - now)
       .filter((wait) => wait > 0);
-    return Math.min(ROUTINE.roundMs, ...retries);
+    const isRestoring = restoreWait !== undefined && now - restoreWait.since < ARCHIVING.answerMs;
+    return Math.min(isRestoring ? ARCHIVING.roundMs : ROUTINE.roundMs, ...retries);
   }
 
   async #round(): Promise<void> {
@@ -183,6 +184,7 @@ export class Group {
     // Read the Service before the members, so that stale member facts cannot move the Service back to an old master. If
     // the Service changes while the members are read, this round's patch fails with a conflict.
     const masterService = source.masterService(source.masterServiceName());
+    this.#links.askArchivers(masterService?.restoration);
     const members = await this.#links.read(pods, source.leading());
     if (this.#rounds.isStopped) return;
     // Decide nothing while the TLS process is unavailable, because healthy servers would appear to be down (docs/design/tls.md).

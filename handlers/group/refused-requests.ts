@@ -1,5 +1,5 @@
 /**
- * Refuses users' requests (promote, handover) for a group that is halted because of a missing Secret. A request is an
+ * Refuses users' requests (promote, handover, restore) for a group that is halted because of a missing Secret. A request is an
  * annotation on the master Service. Without this refusal, the annotation would stay there unanswered.
  */
 import { PATH } from "../../kube/paths.ts";
@@ -42,9 +42,8 @@ export async function refuseRequests(options: GroupOptions, notifier: GroupNotif
 }
 
 function requestsOn({ requests }: ServiceFact): { key: string; value: string }[] {
-  const { promote, handover } = requests;
-  return [
-    ...(promote === undefined ? [] : [{ key: REQUEST.promote, value: promote }]),
-    ...(handover === undefined ? [] : [{ key: REQUEST.handover, value: handover }]),
-  ];
+  return (["promote", "handover", "restore"] as const).flatMap((name) => {
+    const value = requests[name];
+    return value === undefined ? [] : [{ key: REQUEST[name], value }];
+  });
 }

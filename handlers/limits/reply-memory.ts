@@ -16,7 +16,7 @@ export const REPLY_BYTES = { usual: 48 * 1024, array: 192, element: 16, error: 1
  * The free allowance for the facts about one server, in bytes. It is enough for a server in a group of ten pods. The
  * facts about a Redis include its settings.
  */
-const USUAL_FACTS = { redis: 24 * 1024, sentinel: 8 * 1024 } as const;
+const USUAL_FACTS = { redis: 24 * 1024, sentinel: 8 * 1024, archiver: 8 * 1024 } as const;
 
 /** The kind of a server. */
 export type ServerKind = keyof typeof USUAL_FACTS;

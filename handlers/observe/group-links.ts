@@ -1,16 +1,20 @@
 /** Opens and closes the connections (links) to the pods of one group, and reads the facts from their servers. */
 
+import { ARCHIVER_PORT } from "../../model/archive.ts";
+import { hasArchiver } from "../../model/archive-settings.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { Address, MemberFact, OutsiderFact, PodFact } from "../../model/facts.ts";
 import { sizeOf } from "../../model/limits/size.ts";
 import { sameAddress } from "../../model/members.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
+import { isRunning, type Restoration } from "../../model/restore.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
-import { type AddressState, listedOwner } from "../redis/address-owner.ts";
+import { type AddressOwner, type AddressState, listedOwner } from "../redis/address-owner.ts";
 import type { TlsConnector } from "../redis/charged-socket.ts";
 import { Link, type LinkOptions } from "../redis/link.ts";
 import type { Credential, UserCredential } from "../redis/redis-client.ts";
 import { listen, type SentinelEvent } from "../redis/sentinel-events.ts";
+import { ArchiverReader } from "./archiver-reader.ts";
 import { downFact, type Member, mayAnswer, readRedis, readSentinel } from "./read-member.ts";
 import { flatFields, redisFact } from "./replies.ts";
 import { SettingsReader } from "./settings-reader.ts";
@@ -119,6 +123,21 @@ export class GroupLinks {
     if (this.#members.size < before) this.#options.onRelease?.();
   }
 
+  /** Asks the archivers for their status, without waiting. Any pod that plays a file has one, as an ephemeral container. */
+  askArchivers(restoration: Restoration | undefined): void {
+    for (const member of this.#members.values()) {
+      const { pod, ip, archiver } = member;
+      const plays = (isRunning(restoration) && restoration?.uid === pod.uid) || archiver?.status?.replay !== undefined;
+      if (pod.hasRedis && (hasArchiver(pod.settings) || plays)) {
+        member.archiver ??= new ArchiverReader(pod.uid, { ...this.#linkOptions(pod, ip), port: ARCHIVER_PORT, name: "redis-ha" });
+        member.archiver.refresh();
+      } else if (archiver !== undefined) {
+        archiver.close();
+        member.archiver = undefined;
+      }
+    }
+  }
+
   /**
    * Reads all members in parallel. Never rejects. A server that stops answering delays one round, by one timeout at
    * most. Later rounds do not wait for it.
@@ -135,6 +154,7 @@ export class GroupLinks {
         pod: member.orphanSince === undefined ? member.pod : { ...member.pod, orphan: true, terminating: true },
         redis: await readRedis(member, withSettings),
         sentinel: await readSentinel(member, this.#masterName),
+        ...(member.archiver?.status && { archiver: member.archiver.status }),
       })),
     );
     return [...linked, ...withoutLinks];
@@ -193,6 +213,10 @@ export class GroupLinks {
     return this.#members.get(uid)?.redis;
   }
 
+  archiver(uid: string): ArchiverReader | undefined {
+    return this.#members.get(uid)?.archiver;
+  }
+
   sentinelLink(uid: string): Link | undefined {
     return this.#members.get(uid)?.sentinel;
   }
@@ -249,7 +273,7 @@ export class GroupLinks {
   readonly #passwordsWithoutTls = (): readonly string[] =>
     [...this.#members.values()].some(({ pod }) => pod.settings.tlsSecret !== undefined) ? [] : this.#passwords;
 
-  #open(pod: PodFact, ip: string): Member {
+  #linkOptions(pod: PodFact, ip: string): Omit<LinkOptions, "port" | "name"> & { readonly owner: AddressOwner } {
     const { tlsSecret } = pod.settings;
     const tls = tlsSecret === undefined ? {} : { tls: () => this.#options.tls?.(tlsSecret) };
     // Send no password to an ended pod: its address may already belong to a pod of another tenant. With TLS there is no
@@ -261,12 +285,16 @@ export class GroupLinks {
     };
     const { cpu, replies, wake } = this.#options;
     const owner = { state: () => this.#options.addressState?.(pod) ?? "held" };
-    const common = { host: ip, owner, passwords, cpu, replies, onChange: wake, ...tls };
+    return { host: ip, owner, passwords, cpu, replies, onChange: wake, ...tls };
+  }
+
+  #open(pod: PodFact, ip: string): Member {
+    const common = this.#linkOptions(pod, ip);
     return {
       pod,
       ip,
       redis: pod.hasRedis
-        ? new Link({ ...common, owner: { ...owner, uid: pod.uid }, port: pod.port, name: "redis-ha" })
+        ? new Link({ ...common, owner: { ...common.owner, uid: pod.uid }, port: pod.port, name: "redis-ha" })
         : undefined,
       sentinel: pod.hasSentinel ? new Link({ ...common, port: SENTINEL_PORT, name: "redis-ha" }) : undefined,
       events: pod.hasSentinel ? listen({ ...common, port: SENTINEL_PORT, onEvent: this.#options.onEvent }) : undefined,
@@ -281,6 +309,7 @@ export class GroupLinks {
     member.redis?.close();
     member.sentinel?.close();
     member.events?.close();
+    member.archiver?.close();
     this.#members.delete(uid);
   }
 }

@@ -10,6 +10,7 @@ import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import { LinkError } from "../redis/calls.ts";
 import type { Link } from "../redis/link.ts";
 import { withParameters } from "../redis/parameters.ts";
+import type { ArchiverReader } from "./archiver-reader.ts";
 import { redisFact, SAVING, sentinelFact } from "./replies.ts";
 import { ALL_SETTINGS, type SettingsReader } from "./settings-reader.ts";
 
@@ -19,6 +20,7 @@ export interface Member {
   readonly redis: Link | undefined;
   readonly sentinel: Link | undefined;
   readonly events: Link | undefined;
+  archiver?: ArchiverReader | undefined;
   readonly settings: SettingsReader;
   lastRedis: RedisUp | undefined;
   /** the time at which the reads of each server began to fail; undefined if the last read succeeded */

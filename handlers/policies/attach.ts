@@ -130,6 +130,9 @@ function nextMinReplicas(
   if (wanted > current) return inSync.length >= wanted ? wanted : current;
   // Never lower the value during a possible failover, because pods behind a partition may look deleted.
   if (wanted === current || masterMayBeChanging(facts)) return current;
+  // When all pods end, a write that no replica gets reaches neither another master nor the archive.
+  const allEnd = facts.outsiders.length === 0 && redisMembers(facts).every(({ pod }) => pod.terminating);
+  if (allEnd && master.member.pod.settings.archive !== undefined) return current;
   if (facts.at - (smallerSince ?? facts.at) >= ROLL_OUT.replacedMs) return wanted;
   // The group shrank only recently. For now, do not lower the value below the number of remaining replicas.
   const staying = redisMembers(facts).filter((member) => staysReplica(member, master));

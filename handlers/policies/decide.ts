@@ -76,5 +76,8 @@ export function decide(observed: GroupFacts, before: Memory): Plan {
   };
   const stopped = MASTER_POLICIES.some(({ policy }) => take(policy).stop === true);
   for (const { policy, everyRound } of UPKEEP_POLICIES) if (everyRound || !stopped) take(policy);
+  // A wait that no policy has renewed is over.
+  if (memory.restoreWait !== undefined && memory.restoreWait === before.restoreWait)
+    memory = { ...memory, restoreWait: undefined };
   return { actions, notices, state: state ?? "ok", memory };
 }

@@ -4,12 +4,13 @@
  */
 import type { Address, GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../model/facts.ts";
 import { lastAnswer, majority, memberAt, missedAnswer, monitoring, ownRedis, redisUp, sameAddress } from "../../model/members.ts";
+import { holdsGroup } from "../../model/restore.ts";
 
 /**
  * The result of `findMaster`. `kind` is one of:
  * - "confirmed": a sentinel or the master record names an address, and the server there reports the role `master`.
  * - "named": an address is named, but the server there does not answer, reports another role or is loading.
- * - "none": no sentinel or record names a master.
+ * - "none": no sentinel or record names a master, or a restore keeps the group without one.
  */
 export type FoundMaster =
   | {
@@ -71,7 +72,7 @@ function confirm(facts: GroupFacts, { address, epoch }: NamedAddress): FoundMast
  */
 export function findMaster(facts: GroupFacts): FoundMaster {
   const named = mastersNamed(facts);
-  if (named.length === 0) return { kind: "none" };
+  if (named.length === 0 || holdsGroup(facts.masterService?.restoration)) return { kind: "none" };
   const epoch = Math.max(...named.map((one) => one.epoch));
   const top = named.filter((one) => one.epoch === epoch);
   const count = (one: NamedAddress): number => top.filter((other) => sameAddress(other.address, one.address)).length;

@@ -4,6 +4,8 @@
  */
 import { adopt, release } from "./adopt.ts";
 import { annotationProblems } from "./annotation-problems.ts";
+import { recording } from "./archive/recording.ts";
+import { restore } from "./archive/restore.ts";
 import { attach, configure } from "./attach.ts";
 import { bootstrap } from "./bootstrap.ts";
 import { copySettings } from "./copy-settings.ts";
@@ -54,6 +56,11 @@ export const MASTER_POLICIES: readonly MasterPolicy[] = [
     policy: route,
     does: "moves the Service to the confirmed master",
     why: "clients come first: no other policy may stop the round before it",
+  },
+  {
+    policy: restore,
+    does: "restores an archive or a file, or follows a source until `promote`",
+    why: "no policy below may promote a pod that has a part of a restore",
   },
   {
     policy: promoteOnRequest,
@@ -149,6 +156,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
     does: "removes dead peers and replicas from the sentinels",
     everyRound: false,
   },
+  { policy: recording, does: "makes one archiver beside a replica record, and reports its problems", everyRound: true },
   { policy: marks, does: "sets role label, readiness and deletion cost of the pods", everyRound: true },
   {
     policy: endpoints,

@@ -29,6 +29,7 @@ import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { RECOVERY } from "../../model/timing.ts";
 import { CHECKS_OUTSIDERS, mayBeOutside } from "./adopt.ts";
+import { restoreFirst } from "./archive/restore-first.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import {
@@ -92,7 +93,8 @@ function configureSentinelsToVote({ facts, found }: Context): Action[] {
   return watchAll(facts, found.address);
 }
 
-function choose({ facts, memory }: Context, up: readonly RedisMember[], record: MasterRecord): Step {
+function choose(context: Context, up: readonly RedisMember[], record: MasterRecord): Step {
+  const { facts, memory } = context;
   const waitedMs = couldChooseForMs(facts, memory);
   const loading = up.filter(({ redis }) => redis.loading);
   if (loading.length > 0) return waitFor(`${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
@@ -141,18 +143,11 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
     const pending = missing.filter((one) => waitedMs < RECOVERY.pendingMs || (filesMatter && mayHaveFiles(one)));
     if (pending.length > 0) return waitFor(`not up yet: ${listed(pending.map(({ pod }) => pod.name))}`);
   }
-  if (lacking !== undefined) {
-    const halted = halt(
-      REASON.HaltedDataMissing,
-      `no pod has data, and ${lacking}. Bring the data back, or start with an empty master: ${toChoose(facts, best.member.pod.name)}`,
-    );
-    // A StatefulSet may create the pod with the data only after these pods are Ready.
-    return { ...halted, actions: [...halted.actions, ...up.flatMap(readyWhileWaiting)] };
-  }
+  if (lacking !== undefined) return withoutData(context, best, { up, missing }, lacking);
   if (best.redis.keys === 0 && facts.outsidersUnread === true && mayBeOutside(redisMembers(facts), record))
     return waitFor(CHECKS_OUTSIDERS);
   const message = `${nameOf(best.member)} becomes master after a total outage: ${whyChosen(best, newest)}`;
-  return {
+  return restoreFirst(context, best, {
     actions: [
       {
         kind: "promote",
@@ -169,7 +164,19 @@ function choose({ facts, memory }: Context, up: readonly RedisMember[], record: 
     ],
     state: "waiting",
     stop: true,
-  };
+  });
+}
+
+function withoutData(context: Context, best: RedisMember, { up, missing }: Pick<Found, "up" | "missing">, lacking: string): Step {
+  const { facts } = context;
+  const halted = halt(
+    REASON.HaltedDataMissing,
+    `no pod has data, and ${lacking}. Bring the data back, or start with an empty master: ${toChoose(facts, best.member.pod.name)}`,
+  );
+  // A StatefulSet may create the pod with the data only after these pods are Ready.
+  const step = { ...halted, actions: [...halted.actions, ...up.flatMap(readyWhileWaiting)] };
+  // A restore would overwrite data that is still there, and that may be newer than the archive.
+  return missing.some(mayHoldKeys) || up.some(hasUnloadedFiles) ? step : restoreFirst(context, best, step);
 }
 
 /**

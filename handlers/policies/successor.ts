@@ -6,6 +6,7 @@ import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
 import {
   addressOf,
   couldChooseForMs,
+  isRecording,
   lastAnswer,
   lostForMs,
   type RedisMember,
@@ -138,6 +139,8 @@ export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOf
     return (
       score(b) - score(a) ||
       priorityOf(a.member) - priorityOf(b.member) ||
+      // The archiver beside a master cannot go on recording.
+      Number(isRecording(a.member)) - Number(isRecording(b.member)) ||
       b.redis.offset - a.redis.offset ||
       (a.member.pod.name < b.member.pod.name ? -1 : 1)
     );

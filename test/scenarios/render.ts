@@ -1,6 +1,10 @@
 /** Writes an action as a line of text, to compare it with the expected plan in a scenario file. */
+
+import { PLAYER } from "../../model/archive.ts";
 import type { MemberFact } from "../../model/facts.ts";
+import { sameAddress } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
+import { NO_MASTER } from "../../model/restore.ts";
 import { nameAt } from "./words.ts";
 
 const list = (members: readonly MemberFact[]): string => members.map(({ pod }) => pod.name).join(" ") || "none";
@@ -20,6 +24,7 @@ export function render(action: Action): string {
     case "restore-record":
       return `record ${action.pod?.name ?? `none at ${action.address.ip}`} epoch ${action.epoch}`;
     case "promote": {
+      if (action.ends !== undefined) return `promote ${list(action.candidates)} as ${action.ends.step}`;
       const old = action.old === undefined ? "none" : nameAt(action.old.ip);
       const who = `promote ${list(action.candidates)} for ${action.cause} after ${old}`;
       return `${who}: votes ${action.votes} epoch ${action.epoch} others ${list(action.others)} told ${list(action.sentinels)}${action.byMonitor === true ? " by MONITOR" : ""}`;
@@ -67,6 +72,18 @@ export function render(action: Action): string {
       const cleared = action.clearRequests.length === 0 ? "" : ` clear ${action.clearRequests.join(" ")}`;
       return `mark service ${action.halted === undefined ? "not halted" : `halted ${action.halted.split(":")[0] ?? ""}`}${cleared}`;
     }
+    case "order":
+      return `order ${action.pod.name} ${action.order.kind}${action.order.kind === "play" ? ` ${action.order.source}` : ""}`;
+    case "mark-restoration": {
+      const { step, source, pod, kept } = action.restoration;
+      return `${action.takesRequest ? "take request, " : ""}${step} ${source} on ${pod || "none"}${kept ? ` keeps ${kept}` : ""}`;
+    }
+    case "replicate": {
+      const other = sameAddress(action.from, NO_MASTER) ? "none" : nameAt(action.from.ip);
+      return `${action.member.pod.name} follows ${sameAddress(action.from, PLAYER) ? "archiver" : other}`;
+    }
+    case "unmonitor":
+    case "stop-writes":
     case "pause":
     case "unpause":
       return `${action.kind} ${action.member.pod.name}`;

@@ -1,0 +1,113 @@
+/** Takes the request `restore`, and checks it while the group serves as usual. */
+import type { GroupFacts } from "../../../model/facts.ts";
+import {
+  isRecording,
+  majorityAnswers,
+  nameOf,
+  ownRedis,
+  redisMembers,
+  redisUp,
+  sentinelElecting,
+  silentSentinels,
+} from "../../../model/members.ts";
+import { ANNOTATION, REQUEST } from "../../../model/names.ts";
+import type { Action, MarkRestorationAction } from "../../../model/plan.ts";
+import { REASON } from "../../../model/reasons.ts";
+import { holdsGroup, isRunning, parseRestoreRequest, RESTORE_WORD, type Restoration } from "../../../model/restore.ts";
+import { ARCHIVING } from "../../../model/timing.ts";
+import type { Context, Step } from "../policy.ts";
+import { choosePlayer, play, playedBy, playerOf, refusalOf, replayOf } from "./player.ts";
+import { mark, subjectOf, timed } from "./steps.ts";
+
+/** Returns the one action that removes the request. */
+export function takeRequest(facts: GroupFacts, request: string): Action {
+  return { ...answer(facts, request), takesRequest: true };
+}
+
+function answer(facts: GroupFacts, request: string): MarkRestorationAction {
+  const before = facts.masterService?.restoration;
+  const running = isRunning(before) ? before : undefined;
+  const asked = parseRestoreRequest(request);
+  const begun = {
+    id: `request-${Math.floor(facts.wallTime)}`,
+    request,
+    source: "archive",
+    ...asked,
+    since: facts.wallTime,
+  } as const;
+  const refuse = (why: string): MarkRestorationAction => {
+    const message = `${REQUEST.restore}=${request}: ${why}`;
+    // The outcome of the last restore stays if a cancel comes too late.
+    const stays = request === RESTORE_WORD.cancel ? before : running;
+    return mark(stays ?? { ...begun, step: "failed", pod: "", uid: "", message }, { reason: REASON.RequestRefused, message });
+  };
+  if (running?.step === "following") return refuse("the group follows its source. End that with redis-ha promote");
+  if (request === RESTORE_WORD.cancel)
+    return running === undefined ? refuse("no restore runs") : giveUp(facts, running, "a user cancelled it");
+  const isHalted = running?.step === "undoing" && facts.masterService?.halted !== undefined;
+  if (running !== undefined && !isHalted) return refuse(`another restore runs. Wait for it, or request ${RESTORE_WORD.cancel}`);
+  if (asked === undefined) return refuse("the value must be a time such as 2026-03-01T12:00:00Z, latest, file:POD or cancel");
+  if (asked.source === "archive" && facts.settings.archive === undefined) return refuse(`the group has no ${ANNOTATION.archive}`);
+  const player =
+    asked.source === "file"
+      ? redisMembers(facts).find(({ pod }) => pod.name === asked.pod)
+      : choosePlayer(facts, "archive")?.member;
+  if (player === undefined) return refuse(asked.source === "file" ? "the group has no such Redis pod" : "no archiver answers");
+  // After a failed replay the group must stay without a master.
+  return mark({ ...begun, ...playedBy(player), step: isHalted ? "playing" : "checking" });
+}
+
+/** Ends a restore that has changed nothing, or begins to undo it. */
+export function giveUp(facts: GroupFacts, restoration: Restoration, why: string): MarkRestorationAction {
+  const failure = `${subjectOf(facts, restoration)} was not restored: ${why}`;
+  if (holdsGroup(restoration)) return mark({ ...restoration, step: "undoing", message: failure });
+  const message = `${failure}. The data is unchanged`;
+  return mark({ ...restoration, step: "failed", message }, { reason: REASON.RestoreFailed, message });
+}
+
+export function checking(context: Context, restoration: Restoration): Step {
+  const { facts, found } = context;
+  const player = playerOf(facts, restoration);
+  const replay = replayOf(player, restoration.id);
+  const refusal = refusalOf(replay);
+  if (player === undefined || refusal !== undefined)
+    return { actions: [giveUp(facts, restoration, refusal ?? `pod ${restoration.pod} was deleted`)] };
+  const isSilent = player.archiver === undefined || ownRedis(player) === undefined;
+  const unready = replay?.stage === "ready" ? obstacle(context) : (replay?.error ?? "the archiver has not ended its check");
+  const why = isSilent ? `the archiver or the Redis of ${player.pod.name} does not answer` : unready;
+  if (why === undefined) {
+    const recorded = redisUp(facts).some(({ redis }) => redis.keys > 0) ? facts.masterService?.record?.replid : undefined;
+    return {
+      actions: [mark({ ...restoration, step: "playing", kept: found.kind === "confirmed" ? found.redis.replid : recorded })],
+    };
+  }
+  const base = facts.members.find(isRecording)?.archiver?.recording;
+  const progress = [restoration.id, replay?.progress?.done, base?.error === undefined ? base?.progress?.done : undefined];
+  return timed(context, progress.join(), (waitedMs) => {
+    if (waitedMs >= ARCHIVING.giveUpMs) return { actions: [giveUp(facts, restoration, why)] };
+    return {
+      actions: replay === undefined && !isSilent ? [play(facts, player, restoration)] : [],
+      notices: [{ reason: REASON.CheckingArchive, message: `the restore of ${subjectOf(facts, restoration)} waits: ${why}` }],
+    };
+  });
+}
+
+/** Why the writes of the group cannot be stopped safely now. */
+function obstacle({ facts, found }: Context): string | undefined {
+  const [silent] = [
+    ...silentSentinels(facts),
+    ...redisMembers(facts).filter(({ redis }) => redis !== undefined && redis.state !== "up" && redis.state !== "refused"),
+  ];
+  if (silent !== undefined)
+    return `${nameOf(silent)} does not answer, and could bring the former data back. Repair or delete that pod`;
+  if (!majorityAnswers(facts)) return "too few sentinels answer";
+  if (sentinelElecting(facts)) return "the sentinels are electing a master";
+  if (found.kind !== "confirmed" || facts.settings.archive === undefined || redisMembers(facts).length === 1) return undefined;
+  const recordings = facts.members.flatMap(({ archiver }) => archiver?.recording ?? []);
+  if (
+    recordings.some(({ stage, error, replid }) => stage === "streaming" && error === undefined && replid === found.redis.replid)
+  )
+    return undefined;
+  const error = recordings[0]?.error;
+  return `the present data is not in the archive yet${error === undefined ? "" : ` (${error})`}`;
+}

@@ -1,0 +1,37 @@
+/** Carries a restore through the steps of its record on the master Service (model/restore.ts). */
+import { follows } from "../../../model/archive-settings.ts";
+import { holdsGroup, RESTORE_WORD, type Restoration } from "../../../model/restore.ts";
+import { ARCHIVING } from "../../../model/timing.ts";
+import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
+import { following } from "./following.ts";
+import { refusing } from "./held.ts";
+import { playing } from "./playing.ts";
+import { checking, takeRequest } from "./request.ts";
+import { toRequest } from "./steps.ts";
+import { undoing } from "./undoing.ts";
+
+export const restore: Policy = (context): Step => {
+  const { facts, memory } = context;
+  const { restoration, requests } = facts.masterService ?? {};
+  const step = restoration === undefined ? NOTHING : proceed(context, restoration);
+  if (!facts.leading) return { ...step, actions: [] };
+  // A process that has just started does not know yet which archivers answer.
+  if (requests?.restore === undefined || facts.at - memory.firstSeenAt < ARCHIVING.answerMs) return step;
+  return { ...step, actions: [takeRequest(facts, requests.restore)] };
+};
+
+function proceed(context: Context, restoration: Restoration): Step {
+  const { facts } = context;
+  const { promote, handover } = facts.masterService?.requests ?? {};
+  if (restoration.step === "checking") return checking(context, restoration);
+  if (!holdsGroup(restoration)) return NOTHING;
+  const step = (restoration.step === "playing" ? playing : restoration.step === "following" ? following : undoing)(
+    context,
+    restoration,
+  );
+  if (handover !== undefined) return refusing(facts, "handover", "the group has no master while it restores or follows", step);
+  // A follower keeps the request until it has caught up.
+  if (promote === undefined || restoration.step !== "playing" || (restoration.source === "from" && follows(facts.settings)))
+    return step;
+  return refusing(facts, "promote", `a restore runs. To end it: ${toRequest(facts, RESTORE_WORD.cancel)}`, step);
+}

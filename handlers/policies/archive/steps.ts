@@ -1,0 +1,61 @@
+/** The actions, waits and words that the policies of the archive share. */
+import type { Order, PlaySource } from "../../../model/archive.ts";
+import { ARCHIVER, type ArchiveSettings, shortLocation } from "../../../model/archive-settings.ts";
+import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
+import { REQUEST } from "../../../model/names.ts";
+import type { Action, MarkRestorationAction, Notice } from "../../../model/plan.ts";
+import { REASON, type Reason } from "../../../model/reasons.ts";
+import type { Restoration } from "../../../model/restore.ts";
+import { shell } from "../../../model/shell.ts";
+import type { Context, Step } from "../policy.ts";
+
+export const order = ({ pod }: MemberFact, given: Order): Action => ({ kind: "order", pod, order: given });
+
+export const mark = (restoration: Restoration, notice?: Notice): MarkRestorationAction => ({
+  kind: "mark-restoration",
+  restoration,
+  notice,
+});
+
+/** A step of a group that has no master, and gets none from a later policy. */
+export const waiting = (reason: Reason, message: string, actions: readonly Action[] = []): Step => ({
+  actions,
+  notices: [{ reason, message }],
+  state: "waiting",
+  stop: true,
+});
+
+export function halted({ masterService }: GroupFacts, message: string): Step {
+  const text = `${REASON.HaltedArchiveRefused}: ${message}`;
+  const actions: Action[] = masterService?.halted === text ? [] : [{ kind: "mark-service", halted: text, clearRequests: [] }];
+  return { ...waiting(REASON.HaltedArchiveRefused, message, actions), state: "halted" };
+}
+
+/** Gives `step` the time for which every round has waited for the same thing. */
+export function timed({ facts, memory }: Context, what: string, step: (waitedMs: number) => Step): Step {
+  const since = memory.restoreWait?.what === what ? memory.restoreWait.since : facts.at;
+  return { ...step(facts.at - since), memory: { restoreWait: { what, since } } };
+}
+
+/** The item that is best by the first criterion that differs; in a tie, the first. */
+export function bestBy<T>(items: readonly T[], criteria: (item: T) => readonly boolean[]): T | undefined {
+  const score = (item: T): number => criteria(item).reduce((sum, isMet) => 2 * sum + Number(isMet), 0);
+  return items.toSorted((a, b) => score(b) - score(a))[0];
+}
+
+export const timeText = (ms: number): string => new Date(ms).toISOString();
+
+export function sourceName(settings: ArchiveSettings, source: PlaySource): string {
+  const location = source === "file" ? undefined : settings[source];
+  return location === undefined ? `the ${source === "from" ? "source" : source}` : shortLocation(location);
+}
+
+/** What a restore brings, for messages. */
+export const subjectOf = ({ settings }: GroupFacts, { source, time }: Restoration): string =>
+  `${sourceName(settings, source)}${time === undefined ? "" : ` as of ${timeText(time)}`}`;
+
+export const toSeeLog = ({ group }: GroupFacts, pod: string): string =>
+  `See: ${shell`kubectl -n ${group.namespace} logs ${pod} -c ${ARCHIVER.container}`}`;
+
+export const toRequest = ({ group, masterService }: GroupFacts, value: string): string =>
+  shell`kubectl -n ${group.namespace} annotate service ${masterService?.name ?? ""} ${REQUEST.restore}=${value}`;

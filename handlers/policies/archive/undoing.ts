@@ -1,0 +1,61 @@
+/** The step "undoing": after a failed replay, promotes a server that has kept the former data, or halts. */
+import { isReplayId, PLAYER } from "../../../model/archive.ts";
+import { missedAnswer, type RedisMember, redisMembers, redisUp, sameAddress } from "../../../model/members.ts";
+import { REASON } from "../../../model/reasons.ts";
+import { NO_MASTER, type Restoration } from "../../../model/restore.ts";
+import type { Context, Step } from "../policy.ts";
+import { toChoose } from "../promote-on-request.ts";
+import { rankForRecovery } from "../rank-for-recovery.ts";
+import { end, refusing, replicate } from "./held.ts";
+import { halted, toRequest, waiting } from "./steps.ts";
+
+export function undoing(context: Context, restoration: Restoration): Step {
+  const { facts } = context;
+  const { message: failure = "the restore has failed" } = restoration;
+  const up = redisUp(facts).filter(({ member, redis }) => !member.pod.orphan && !redis.loading);
+  const detach = replicate(
+    up.filter(({ redis }) => sameAddress(redis.master, PLAYER)),
+    NO_MASTER,
+  );
+  if (detach.length > 0 || redisMembers(facts).some(({ redis }) => missedAnswer(redis)))
+    return waiting(REASON.Restoring, failure, detach);
+  const endWith = (master: RedisMember, outcome: string): Step =>
+    end(context, master, { ...restoration, step: "failed", message: `${failure}. ${outcome}` });
+
+  // After a restart a server has only what it had saved. The archive may have more, so then a person chooses.
+  const isWhole = ({ redis }: RedisMember): boolean =>
+    facts.settings.archive === undefined || (redis.report?.bootedAt ?? 0) <= restoration.since;
+  const keepers = up.filter((one) => hasKept(one, restoration) && isWhole(one));
+  const best = keepers.find(({ redis }) => redis.role === "master") ?? rankForRecovery(keepers, facts.masterService?.record)[0];
+  if (best !== undefined) return endWith(best, "The group has its former data");
+
+  const again =
+    facts.settings.archive === undefined ? "Restore a file" : `Restore a time, or latest: ${toRequest(facts, "TIME")}`;
+  const halt = halted(
+    facts,
+    `${failure}. No pod is known to have complete data, and ${restoration.pod} may have a part of the restore. ${again}. Or choose a master: ${toChoose(facts)}`,
+  );
+  const asked = facts.masterService?.requests.promote;
+  if (asked === undefined) return halt;
+  const chosen = up.find(({ member }) => member.pod.name === asked);
+  if (chosen === undefined) return refusing(facts, "promote", `no Redis pod ${asked} answers`, halt);
+  // The only pod is the only way out.
+  if (mayBePartial(chosen, restoration) && up.some((one) => !mayBePartial(one, restoration)))
+    return refusing(facts, "promote", `${asked} may have a part of the restore. Choose another pod`, halt);
+  return endWith(chosen, `A user chose the data of ${asked} (${chosen.redis.keys} keys)`);
+}
+
+function hasKept(one: RedisMember, restoration: Restoration): boolean {
+  const { replid, replid2, keys } = one.redis;
+  const { kept } = restoration;
+  if (kept === undefined || (replid !== kept && replid2 !== kept)) return false;
+  // A server that has dropped its data for a base that it could not load may still show the former ID.
+  return keys > 0 || !isPlayer(one, restoration);
+}
+
+const isPlayer = ({ member: { pod } }: RedisMember, { uid, volume }: Restoration): boolean =>
+  pod.uid === uid || (volume !== undefined && pod.volume === volume);
+
+/** An append-only file keeps no replication ID. */
+const mayBePartial = (one: RedisMember, restoration: Restoration): boolean =>
+  one.redis.keys > 0 && (isReplayId(one.redis.replid) || isPlayer(one, restoration));
