@@ -1,0 +1,90 @@
+/** The histories in one location, and which of them a group gets. Pure. */
+import type { ArchiveSummary } from "../../model/archive.ts";
+import { History, type Refusal } from "./history.ts";
+import { dateOf, type Entry, folderOf, sizeOf } from "./names.ts";
+
+export interface Asker {
+  /** the history that the group writes; absent for a clone */
+  readonly owner?: string | undefined;
+  /** the option `history` */
+  readonly history?: string | undefined;
+}
+
+const overlap = (one: History, other: History): boolean => one !== other && one.from < other.until && other.from < one.until;
+const namesOf = (histories: readonly History[]): string => histories.map(({ name }) => name).join(", ");
+
+export class Catalog {
+  readonly entries: readonly Entry[];
+  /** those that have or had a base, oldest first */
+  readonly histories: readonly History[];
+
+  constructor(entries: readonly Entry[]) {
+    this.entries = entries;
+    this.histories = [...Map.groupBy(entries, ({ history }) => history)]
+      .map(([name, own]) => new History(name, own))
+      .filter(({ terms }) => terms.length > 0)
+      .sort((a, b) => a.from - b.from);
+  }
+
+  named(name: string | undefined): History | undefined {
+    return this.histories.find((one) => one.name === name);
+  }
+
+  /**
+   * Returns undefined only if there is no archive.
+   * @param time Infinity: the end
+   */
+  choose({ owner, history }: Asker, time: number): History | Refusal | undefined {
+    const own = this.named(owner);
+    if (own !== undefined && own.from <= time) return own;
+    // The option stays in the manifest of a group that returned with it. Its next return must get its own data.
+    const wished = this.histories.filter(({ name, bases }) => name === history || bases.some(({ chosen }) => chosen === history));
+    if (history !== undefined && own === undefined && wished.length === 0)
+      return { refusal: `there is no history ${history}; the archive has ${namesOf(this.histories) || "none"}` };
+    const anchor = own ?? wished[0];
+    const pools = [wished.filter((one) => !own || one.until <= own.from), anchor ? this.before(anchor) : this.histories];
+    const begun = pools.map((pool) => pool.filter(({ from }) => from <= time)).find((pool) => pool.length > 0) ?? [];
+    const running = begun.filter(({ until }) => until >= time);
+    const candidates = running.length > 0 ? running : begun;
+    const last = candidates.at(-1);
+    if (last === undefined) return pools[1]?.[0] ?? anchor;
+    const rivals = candidates.filter((one) => one === last || overlap(one, last));
+    if (rivals.length === 1) return last;
+    const listed = rivals.map(({ name, from }) => `${name} (from ${dateOf(from)})`).join(", ");
+    return {
+      refusal: `several groups wrote here at the same time; add the option history=NAME to the URL, with one of ${listed}`,
+    };
+  }
+
+  /** The histories that had ended when this one began. */
+  before(history: History): History[] {
+    return this.histories.filter((one) => one !== history && one.until <= history.from);
+  }
+
+  /** Says which other groups have written since this one began. */
+  shared(history: History | undefined): string | undefined {
+    const others = this.histories.filter((one) => history !== undefined && one !== history && one.until > history.from);
+    if (history === undefined || others.length === 0) return undefined;
+    const folders = others.map(({ name }) => folderOf(name)).join(", ");
+    return (
+      `another group has written to this place, in ${folders}. Nothing is lost, but after a total loss this group returns only ` +
+      `with the option history=${history.name}. Give the other group its own path, then move or delete that folder`
+    );
+  }
+
+  /** @param idleUntil the recorder knows that there was no write between its last piece and this time */
+  summary(history: History | undefined, idleUntil = 0): ArchiveSummary {
+    const line: History[] = [];
+    for (let one = history; one !== undefined && !line.includes(one); one = this.before(one).at(-1)) line.unshift(one);
+    const periods = line.flatMap((one) => one.periods);
+    const last = periods.pop();
+    if (last !== undefined) periods.push({ from: last.from, until: Math.max(last.until, idleUntil) });
+    return {
+      restorableUntil: periods.at(-1)?.until,
+      bytes: sizeOf(this.entries),
+      periods,
+      gaps: periods.slice(1).map(({ from }, index) => ({ from: periods[index]?.until ?? from, until: from })),
+      forks: line.flatMap(({ terms }) => terms.map(({ from }) => from)).slice(1),
+    };
+  }
+}

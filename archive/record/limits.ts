@@ -1,0 +1,31 @@
+/** The limits of a recorder. */
+import { FORMAT, MIB } from "../format/limits.ts";
+
+export const RECORD = {
+  /** A piece ends this long after its first write. The rest of a second is for the store. */
+  pieceMs: 700,
+  /** It ends sooner at this size before compression. */
+  pieceBytes: 7 * MIB,
+  /** After this time without writes, a piece tells readers that the group is idle. */
+  quietMs: 1_200,
+  idleMs: FORMAT.idleMs as number,
+  tickMs: 50,
+  /** With so many compressed bytes waiting for the store, the recorder leaves its Redis. */
+  bufferBytes: 32 * MIB,
+  /** A larger command or transaction is not held in memory. A new base has its effect. */
+  commandBytes: 32 * MIB,
+  /** The pause before another try of the link, and of the store. */
+  linkRetryMs: 100,
+  storeRetryMs: 1_000,
+  /** Each base costs the replica a fork, so the pause after one that was not stored doubles up to the second value. */
+  baseRetryMs: 1_000,
+  longestBaseRetryMs: 300_000,
+  /** Every failover breaks the link. Only a longer break is an error. */
+  linkPatienceMs: 5_000,
+  stopMs: 10_000,
+  /** How often it lists, merges and deletes: with writes, and without them for each page of the listing. */
+  upkeepMs: 30_000,
+  idleUpkeepMs: 300_000,
+};
+
+export type RecordLimits = Readonly<typeof RECORD>;

@@ -1,0 +1,267 @@
+/**
+ * Records the stream of the pod's replica. A base comes over a second link, so the replica never buffers the stream
+ * while a base is stored.
+ */
+import { randomBytes } from "node:crypto";
+import type { ArchiveSummary, Recording } from "../../model/archive.ts";
+import { framesOfFile } from "../format/blocks.ts";
+import { History, sinceOf } from "../format/history.ts";
+import { FORMAT, MIB } from "../format/limits.ts";
+import { type Base, keyOf, sizeOf } from "../format/names.ts";
+import { needsBase } from "../format/upkeep-plan.ts";
+import { STORE } from "../store/limits.ts";
+import type { Store } from "../store/store.ts";
+import { type Endpoint, LinkError } from "../stream/connection.ts";
+import type { Link, Position } from "../stream/link.ts";
+import { Clock, Cutter } from "./cutter.ts";
+import { Inventory } from "./inventory.ts";
+import { RECORD, type RecordLimits } from "./limits.ts";
+import { Outbox, pause } from "./outbox.ts";
+import { attach, sharedPlace } from "./replica.ts";
+import { keepUp } from "./upkeep.ts";
+
+export interface RecorderOptions {
+  readonly store: Store;
+  readonly owner: string;
+  readonly retentionMs: number;
+  /** called for each connection, because passwords and certificates change */
+  readonly endpoint: () => Endpoint | Promise<Endpoint>;
+  readonly log?: ((message: string) => void) | undefined;
+  /** for tests */
+  readonly limits?: Partial<RecordLimits>;
+  readonly now?: () => number;
+}
+
+const textOf = (error: unknown): string => (error as Error).message;
+
+export class Recorder {
+  readonly #options: RecorderOptions;
+  readonly #limits: RecordLimits;
+  readonly #names: Pick<Base, "history" | "writer">;
+  readonly #clock: Clock;
+  readonly #inventory: Inventory;
+  readonly #outbox: Outbox;
+  readonly #stopping = new AbortController();
+  readonly #givenUp = new AbortController();
+  readonly #running: Promise<void>;
+  readonly #problems: Partial<Record<"list" | "link" | "base" | "upkeep" | "command", string | undefined>> = {};
+  /** present while it has a link */
+  #cutter: Cutter | undefined;
+  #replid = "";
+  /** the stream after the archive's end cannot be recorded */
+  #mustSkip = false;
+  #wantsBase = false;
+  /** how much it has read of the base that it is storing */
+  #baseBytes: number | undefined;
+  #baseRetry = { at: 0, pauseMs: 0 };
+
+  /** Begins at once. */
+  constructor(options: RecorderOptions) {
+    this.#options = options;
+    this.#limits = { ...RECORD, ...options.limits };
+    this.#names = { history: options.owner, writer: randomBytes(6).toString("hex") };
+    this.#clock = new Clock(options.now ?? Date.now);
+    this.#inventory = new Inventory(options.store);
+    this.#outbox = new Outbox(this.#inventory, this.#limits.storeRetryMs, this.#givenUp.signal);
+    this.#running = this.#run(this.#stopping.signal);
+  }
+
+  get recording(): Recording {
+    const { list, link, base } = this.#problems;
+    const { last, error } = this.#outbox;
+    const isRestorable = last?.replid === this.#replid && last.since > 0 && this.#own?.chain.route(last) !== undefined;
+    const linked = isRestorable && this.#cutter?.since !== 0 ? "streaming" : "base";
+    const stage = this.#cutter === undefined ? "waiting" : linked;
+    return {
+      owner: this.#options.owner,
+      stage: this.#stopping.signal.aborted ? "stopping" : stage,
+      replid: this.#replid,
+      storedOffset: isRestorable ? (this.#stored() ?? last).offset : 0,
+      progress: this.#baseBytes === undefined ? undefined : { done: this.#baseBytes },
+      error: list ?? error ?? link ?? (stage === "base" ? base : undefined),
+      shared: this.#inventory.catalog.shared(this.#own),
+      warning: (stage === "streaming" ? base : undefined) ?? this.#warning(),
+    };
+  }
+
+  get summary(): ArchiveSummary | undefined {
+    const { catalog, isListed } = this.#inventory;
+    return isListed ? catalog.summary(this.#own ?? catalog.histories.at(-1), this.#stored() && this.#clock.now()) : undefined;
+  }
+
+  /** Stores what has arrived, without the usual delay. */
+  flush(): void {
+    this.#cutter?.flush();
+  }
+
+  /** Stores what has arrived, or gives up after a while. Never rejects. */
+  async stop(): Promise<void> {
+    const timer = setTimeout(() => this.#givenUp.abort(), this.#limits.stopMs);
+    this.#stopping.abort();
+    await this.#running;
+    await this.#outbox.emptied;
+    clearTimeout(timer);
+    if (this.#outbox.waiting.length > 0) this.#options.log?.(`the last pieces were not stored: ${this.#outbox.error}`);
+  }
+
+  get #own(): History | undefined {
+    return this.#inventory.catalog.named(this.#options.owner);
+  }
+
+  /** The link's place, if every write before it is restorable. */
+  #stored(): Position | undefined {
+    const [cutter, { last, error, waiting }] = [this.#cutter, this.#outbox];
+    if (!cutter?.since || cutter.hasWrites || error || waiting.some(({ kind }) => kind !== "idle")) return undefined;
+    return last && this.#own?.chain.route(last) && cutter;
+  }
+
+  #warning(): string | undefined {
+    const [damaged] = this.#inventory.damaged;
+    const damage = damaged ? `the object ${keyOf(damaged)} is damaged` : this.#own?.missing()[0]?.message;
+    if (damage) return `${damage}; \`redis-ha archive --verify\` shows what is restorable`;
+    if (this.#clock.aheadMs > FORMAT.skewMs)
+      return "the archive has times that this node has not reached; check the nodes' clocks";
+    return this.#problems.upkeep ?? this.#problems.command;
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    while (!this.#inventory.isListed && !signal.aborted) {
+      this.#problems.list = await this.#inventory.list(signal).then(() => undefined, textOf);
+      if (this.#problems.list) await pause(this.#limits.storeRetryMs, signal);
+    }
+    // A group that returns must not seem to overlap with its former life.
+    const latest = this.#clock.now() + FORMAT.skewMs;
+    for (const { until } of this.#inventory.catalog.histories) this.#clock.pass(Math.min(until, latest));
+    await Promise.all([this.#keepLinked(signal), this.#keepUp(signal)]);
+  }
+
+  async #keepLinked(signal: AbortSignal): Promise<void> {
+    let linkedAt = performance.now();
+    while (!signal.aborted) {
+      if (this.#isFull()) await this.#outbox.emptied;
+      try {
+        await this.#record(signal);
+        linkedAt = performance.now();
+      } catch (error) {
+        if (!signal.aborted && performance.now() - linkedAt > this.#limits.linkPatienceMs) this.#problems.link = textOf(error);
+      }
+      await pause(this.#problems.link ? this.#limits.storeRetryMs : this.#limits.linkRetryMs, signal);
+    }
+  }
+
+  #isFull(): boolean {
+    return sizeOf(this.#outbox.waiting) > this.#limits.bufferBytes;
+  }
+
+  /** Records for the life of one link. Rejects if it gets none. */
+  async #record(signal: AbortSignal): Promise<void> {
+    const history = new History(this.#options.owner, [...(this.#own?.entries ?? []), ...this.#outbox.waiting]);
+    let place: Position | undefined;
+    const { link, head } = await attach(await this.#options.endpoint(), signal, (state) => {
+      place = this.#mustSkip ? undefined : sharedPlace(history, state);
+      return place ?? state;
+    });
+    this.#clock.pass(history.until);
+    const end = place && history.end;
+    const resumption = end && { end, head, since: sinceOf(end) || (history.chain.route(end)?.origin.time ?? 0) };
+    const context = { names: this.#names, clock: this.#clock, outbox: this.#outbox, limits: this.#limits };
+    const cutter = new Cutter(context, link, resumption);
+    this.#cutter = cutter;
+    this.#replid = link.replid;
+    this.#wantsBase = resumption === undefined;
+    this.#problems.link = undefined;
+    this.#options.log?.(`${resumption ? "continues" : "begins with a new base"} at offset ${link.offset} of ${link.replid}`);
+
+    const ended = new AbortController();
+    const ticks = setInterval(() => cutter.tick(), this.#limits.tickMs);
+    const bases = this.#keepBases(cutter, ended.signal);
+    const why = await this.#read(link, cutter);
+    if (!signal.aborted) this.#options.log?.(`the recording is interrupted: ${why}`);
+    clearInterval(ticks);
+    ended.abort();
+    cutter.close();
+    this.#cutter = undefined;
+    await bases;
+  }
+
+  /** Returns why the link has ended. */
+  async #read(link: Link, cutter: Cutter): Promise<string> {
+    const { commandBytes } = this.#limits;
+    try {
+      for await (const batch of link.commands()) {
+        cutter.add(batch);
+        if (batch.heldBytes > commandBytes) throw new Error(`a command or transaction had more than ${commandBytes / MIB} MiB`);
+        if (this.#isFull()) break;
+      }
+      this.#problems.link = `the store of ${this.#options.store.name} is too slow for the writes`;
+      return this.#outbox.error ?? this.#problems.link;
+    } catch (error) {
+      if (!(error instanceof LinkError)) {
+        this.#mustSkip = true;
+        this.#problems.command = `${textOf(error)}, which costs a gap and a new base`;
+      }
+      return textOf(error);
+    }
+  }
+
+  async #keepBases(cutter: Cutter, signal: AbortSignal): Promise<void> {
+    const { tickMs, baseRetryMs, longestBaseRetryMs } = this.#limits;
+    for (; !signal.aborted; await pause(tickMs, signal)) {
+      // The replica forks only for a store that takes pieces.
+      if (!this.#wantsBase || this.#outbox.error || !this.#outbox.last || performance.now() < this.#baseRetry.at) continue;
+      try {
+        const base = await this.#storeBase(cutter.replid, signal);
+        if (!signal.aborted) cutter.follow(base);
+        this.#options.log?.(`stored the base ${keyOf(base)}`);
+        if (!this.#mustSkip) this.#problems.command = undefined;
+        this.#problems.base = undefined;
+        this.#wantsBase = false;
+        this.#mustSkip = false;
+        this.#baseRetry = { at: 0, pauseMs: 0 };
+      } catch (error) {
+        if (!signal.aborted) this.#problems.base = `a base was not stored: ${textOf(error)}`;
+        const pauseMs = Math.min(2 * this.#baseRetry.pauseMs || baseRetryMs, longestBaseRetryMs);
+        this.#baseRetry = { at: performance.now() + pauseMs, pauseMs };
+      }
+      this.#baseBytes = undefined;
+    }
+  }
+
+  async #storeBase(replid: string, signal: AbortSignal): Promise<Base> {
+    const { endpoint, store, retentionMs } = this.#options;
+    const { link } = await attach(await endpoint(), signal);
+    try {
+      if (link.replid !== replid) throw new Error("its Redis has another master now");
+      const [time, chosen] = [this.#clock.unique(), store.location.history ?? ""];
+      const base: Base = { ...this.#names, kind: "base", time, replid, offset: link.offset, retentionMs, chosen, bytes: 0 };
+      await this.#inventory.put(base, framesOfFile(this.#counted(link.snapshot())), signal);
+      return base;
+    } finally {
+      link.close();
+    }
+  }
+
+  async *#counted(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
+    for await (const chunk of chunks) {
+      this.#baseBytes = (this.#baseBytes ?? 0) + chunk.length;
+      yield chunk;
+    }
+  }
+
+  async #keepUp(signal: AbortSignal): Promise<void> {
+    const [{ owner, retentionMs, now = Date.now }, { upkeepMs, idleUpkeepMs }] = [this.#options, this.#limits];
+    for (let doneAt = 0; ; ) {
+      await pause(upkeepMs, signal);
+      if (signal.aborted) return;
+      const pages = Math.ceil(this.#inventory.catalog.entries.length / STORE.pageSize);
+      const isBusy = this.#problems.upkeep || this.#own?.entries.some(({ kind, time }) => kind !== "idle" && time >= doneAt);
+      if (!isBusy && now() - doneAt < idleUpkeepMs * pages) continue;
+      doneAt = now();
+      const failure = await keepUp({ inventory: this.#inventory, owner, retentionMs, now: doneAt, signal }).catch(textOf);
+      this.#problems.upkeep = failure && !signal.aborted ? `merging or retention has failed: ${failure}` : undefined;
+      // A piece from before the last base or fork says nothing about the next base.
+      const { last } = this.#outbox;
+      if (last?.since && last.since === this.#cutter?.since) this.#wantsBase ||= needsBase(this.#own, last, now(), retentionMs);
+    }
+  }
+}
