@@ -1,5 +1,6 @@
 /** Builds the `redis-ha` command line from its subcommands. */
 import { Command } from "commander";
+import { archiverCommand } from "./archiver/archiver-command.ts";
 import { commandFirst, globalOptions } from "./global-flags.ts";
 import { serveCommand } from "./serve/serve-command.ts";
 import { VERSION } from "./version.ts";
@@ -15,6 +16,7 @@ export function createProgram(commands: readonly Command[]): Command {
     .showHelpAfterError("(see redis-ha --help)");
   for (const command of commands) program.addCommand(command);
   program.addCommand(serveCommand());
+  program.addCommand(archiverCommand(), { hidden: true });
   program
     .command("version")
     .description("print the version")

@@ -108,6 +108,8 @@ export const ARCHIVER_ENV = {
   fromTime: "REDIS_HA_FROM_TIME",
   fromFollow: "REDIS_HA_FROM_FOLLOW",
   workFolder: "REDIS_HA_WORK_FOLDER",
+  /** as in the boot scripts, for tests that run several pods on one machine */
+  address: "REDIS_HA_LOCAL",
 } as const;
 
 /** What the sidecar knows. */
@@ -115,6 +117,9 @@ export interface ArchiverSettings {
   readonly namespace: string;
   readonly cluster: string;
   readonly podName: string;
+  readonly podUid: string;
+  /** the only address of the pod's Redis and of the archiver; absent: they listen on all */
+  readonly address?: string;
   /** the port of the pod's Redis */
   readonly port: number;
   /** the password of the user `default` when the container started; absent with `auth: none` */
@@ -179,9 +184,11 @@ export function settingsFromEnv(env: Readonly<Record<string, string | undefined>
     namespace: text(ARCHIVER_ENV.namespace) ?? "",
     cluster: text(ENV.cluster) ?? "",
     podName: text(ENV.podName) ?? "",
+    podUid: text(ENV.podUid) ?? "",
     port: read(ENV.port, positive) ?? REDIS_PORT,
     workFolder: text(ARCHIVER_ENV.workFolder) ?? ARCHIVER.workPath,
     ...present({
+      address: text(ARCHIVER_ENV.address),
       password: text(ENV.password),
       systemPassword: text(ENV.systemPassword),
       tlsFolder: text(ENV.tlsFolder),

@@ -1,0 +1,51 @@
+/** Starts and stops the recorder as the orders say. A new one begins only when the former has stored its rest. */
+import type { ArchiverStatus } from "../../model/archive.ts";
+import type { ArchiverSettings } from "../../model/archive-settings.ts";
+import { Recorder } from "../record/recorder.ts";
+import type { Store } from "../store/store.ts";
+import type { Endpoint } from "../stream/connection.ts";
+import { storeOf, whyMissing } from "./sources.ts";
+
+export class RecordingSwitch {
+  readonly #settings: ArchiverSettings;
+  readonly #endpoint: () => Endpoint;
+  readonly #log: (message: string) => void;
+  #wanted: string | undefined;
+  #running: { readonly owner: string; readonly recorder: Recorder; readonly store: Store } | undefined;
+  #stopping: Promise<void> | undefined;
+
+  constructor(settings: ArchiverSettings, endpoint: () => Endpoint, log: (message: string) => void) {
+    this.#settings = settings;
+    this.#endpoint = endpoint;
+    this.#log = log;
+  }
+
+  get status(): Pick<ArchiverStatus, "recording" | "archive"> {
+    if (this.#running) return { recording: this.#running.recorder.recording, archive: this.#running.recorder.summary };
+    if (this.#wanted === undefined) return {};
+    const error = whyMissing(this.#settings, "archive");
+    return { recording: { owner: this.#wanted, stage: "waiting", replid: "", storedOffset: 0, error } };
+  }
+
+  /** Records for this owner, or for none. Resolves when a former recorder has ended. */
+  async set(owner: string | undefined): Promise<void> {
+    this.#wanted = owner;
+    const [running, { archive }] = [this.#running, this.#settings];
+    if (running !== undefined && running.owner !== owner)
+      this.#stopping ??= running.recorder.stop().then(() => {
+        running.store.close();
+        [this.#running, this.#stopping] = [undefined, undefined];
+        return this.set(this.#wanted);
+      });
+    if (running === undefined && owner !== undefined && archive !== undefined) {
+      const store = storeOf(this.#settings, "archive");
+      const recorder = new Recorder({ store, owner, retentionMs: archive.retentionMs, endpoint: this.#endpoint, log: this.#log });
+      this.#running = { owner, recorder, store };
+    }
+    await this.#stopping;
+  }
+
+  flush(): void {
+    this.#running?.recorder.flush();
+  }
+}
