@@ -31,6 +31,8 @@ interface Entry {
   readonly description: string;
   readonly options: readonly { readonly flag: string; readonly description: string }[];
   readonly takesGroup: boolean;
+  /** a file name may follow the group */
+  readonly takesFile: boolean;
   /** the possible values of the first argument, if they are fixed */
   readonly choices: readonly string[];
 }
@@ -41,6 +43,7 @@ function entries(program: Command): Entry[] {
     description: command.description(),
     options: command.options.flatMap(({ long, description }) => (long == null ? [] : [{ flag: long, description }])),
     takesGroup: command.registeredArguments[0]?.name() === GROUP_ARGUMENT,
+    takesFile: command.registeredArguments[1]?.name() === "file" || command.options.some(({ long }) => long === "--file"),
     choices: command.registeredArguments[0]?.argChoices ?? [],
   }));
 }
@@ -63,21 +66,22 @@ const groupsOf = (name: string): string =>
   `${name} status --json 2>/dev/null | sed -n 's/^    "cluster": "\\([-a-z0-9]*\\)",$/\\1/p'`;
 
 function bash(name: string, all: readonly Entry[]): string {
-  const cases = all.map(({ name: command, options, takesGroup, choices }) => {
+  const cases = all.map(({ name: command, options, takesGroup, takesFile, choices }) => {
     const flags = options.map(({ flag }) => flag).join(" ");
     const first = takesGroup ? `$(${groupsOf(name)})` : choices.join(" ");
-    return `    ${command}) if [[ $word == -* ]]; then words="${flags}"; else words="${first}"; fi ;;`;
+    const files = takesGroup && takesFile ? `[[ $COMP_CWORD == 2 ]] || files=-f; ` : "";
+    return `    ${command}) ${files}if [[ $word == -* ]]; then words="${flags}"; else words="${first}"; fi ;;`;
   });
   return [
     `_${name.replaceAll("-", "_")}() {`,
     // biome-ignore lint/suspicious/noTemplateCurlyInString: this is shell syntax
-    '  local word="${COMP_WORDS[COMP_CWORD]}" words=""',
+    '  local word="${COMP_WORDS[COMP_CWORD]}" words="" files=""',
     // biome-ignore lint/suspicious/noTemplateCurlyInString: this is shell syntax
     '  case "${COMP_WORDS[1]}" in',
     ...cases,
     "  esac",
     `  if [[ $COMP_CWORD == 1 ]]; then words="${all.map((one) => one.name).join(" ")}"; fi`,
-    '  COMPREPLY=($(compgen -W "$words" -- "$word"))',
+    '  COMPREPLY=($(compgen $files -W "$words" -- "$word"))',
     // biome-ignore lint/suspicious/noTemplateCurlyInString: this is shell syntax
     '  if [[ ${#COMPREPLY[@]} == 0 && $COMP_CWORD -gt 1 ]]; then COMPREPLY=($(compgen -f -- "$word")); fi',
     "}",
@@ -104,10 +108,12 @@ const quoted = (text: string): string => `'${text.replaceAll("\\", "\\\\").repla
 
 function fish(name: string, all: readonly Entry[]): string {
   return all
-    .flatMap(({ name: command, description, options, takesGroup, choices }) => [
+    .flatMap(({ name: command, description, options, takesGroup, takesFile, choices }) => [
       `complete -c ${name} -n __fish_use_subcommand -f -a ${command} -d ${quoted(description)}`,
       ...(takesGroup
-        ? [`complete -c ${name} -n '__fish_seen_subcommand_from ${command}' -f -a '(${groupsOf(name).replaceAll("'", "\\'")})'`]
+        ? [
+            `complete -c ${name} -n '__fish_seen_subcommand_from ${command}' ${takesFile ? "-F" : "-f"} -a '(${groupsOf(name).replaceAll("'", "\\'")})'`,
+          ]
         : []),
       ...(choices.length > 0
         ? [`complete -c ${name} -n '__fish_seen_subcommand_from ${command}' -f -a '${choices.join(" ")}'`]

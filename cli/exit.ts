@@ -4,7 +4,7 @@ import { visible } from "./terminal.ts";
 /**
  * The exit codes of all commands.
  * - `findings`: `doctor` has warnings.
- * - `broken`: `doctor` found something that does not work.
+ * - `broken`: `doctor` found something that does not work, or `archive` found damage.
  * - `failed`: an error occurred.
  * - `refused`: redis-ha or the user refused the action, or a change timed out.
  */

@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { connectKube, type Kube } from "../kube/client.ts";
 import { impersonating } from "../kube/impersonation.ts";
 import { SYSTEM_NAMESPACE } from "../model/names.ts";
+import { shell } from "../model/shell.ts";
 import { Problem } from "./exit.ts";
 import { findCluster } from "./find-cluster.ts";
 import { allNamespacesOption, clusterOptions, namespaceOption } from "./global-flags.ts";
@@ -63,6 +64,12 @@ export function withTarget(command: Command, all = false): Command {
   return withCluster(command);
 }
 
+/** The flags that make a suggested command go to the same cluster as this one. */
+export const targetWords = ({ kubeconfig, context }: TargetFlags): string[] => [
+  ...(kubeconfig === undefined ? [] : [shell`--kubeconfig ${kubeconfig}`]),
+  ...(context === undefined ? [] : [shell`--context ${context}`]),
+];
+
 /** The time limit for an API request. It allows for a slow connection to a distant cluster. */
 const TIMEOUT_MS = 15_000;
 
@@ -93,6 +100,7 @@ const withHarmlessTexts = (kube: Kube): Kube => ({
   replace: <T>(...args: Parameters<Kube["replace"]>) => kube.replace<T>(...args).catch(throwHarmless),
   jsonPatch: <T>(...args: Parameters<Kube["jsonPatch"]>) => kube.jsonPatch<T>(...args).catch(throwHarmless),
   mergePatch: <T>(...args: Parameters<Kube["mergePatch"]>) => kube.mergePatch<T>(...args).catch(throwHarmless),
+  exec: (wanted) => kube.exec(wanted).catch(throwHarmless),
   remove: (...args) => kube.remove(...args).catch(throwHarmless),
 });
 

@@ -130,14 +130,14 @@ export async function confirm(question: string): Promise<boolean> {
 }
 
 /** Waits for `work`. Meanwhile prints `what` and the elapsed time to standard error: after 2 s, then every 5 s. */
-export async function progress<T>(what: string, work: Promise<T>): Promise<T> {
+export async function progress<T>(what: string | (() => string), work: Promise<T>): Promise<T> {
   const start = performance.now();
   let next = 2;
   const ticking = setInterval(() => {
     const seconds = Math.round((performance.now() - start) / 1000);
     if (seconds < next) return;
     next = seconds + 5;
-    stderr.write(`  ${what} (${seconds} s)\n`);
+    stderr.write(`  ${typeof what === "string" ? what : what()} (${seconds} s)\n`);
   }, 500);
   try {
     return await work;

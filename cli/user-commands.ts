@@ -1,5 +1,8 @@
 /** The commands for users, in the order of the help. program.ts adds `serve` and `version`. */
 import type { Command } from "commander";
+import { archiveCommand } from "./archive/archive-command.ts";
+import { backupCommand } from "./archive/backup-command.ts";
+import { restoreCommand } from "./archive/restore-command.ts";
 import { historyCommand } from "./change/history-command.ts";
 import { promoteCommand } from "./change/promote-command.ts";
 import { switchoverCommand } from "./change/switchover-command.ts";
@@ -17,6 +20,9 @@ export const userCommands = (): Command[] => [
   statusCommand(),
   switchoverCommand(),
   historyCommand(),
+  backupCommand(),
+  restoreCommand(),
+  archiveCommand(),
   dashboardCommand(),
   doctorCommand(),
   explainCommand(),

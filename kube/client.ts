@@ -9,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseJson } from "../model/limits/long-values.ts";
 import { type Access, inClusterAccess } from "./access.ts";
 import { errorFromAnswer } from "./error.ts";
+import type { Exec } from "./exec.ts";
 import { ByteBudget } from "./limits/byte-budget.ts";
 import { fewAtOnce, type Wait } from "./limits/few-at-once.ts";
 import { LARGE, largeReadsInTurns } from "./limits/large-reads.ts";
@@ -88,6 +89,8 @@ export interface Kube {
    * destroy the answer. Used to reach a pod through the proxy of the API server.
    */
   open(path: string, options?: OpenOptions): Promise<IncomingMessage>;
+  /** Runs a command in a container, and returns its exit code. */
+  exec(wanted: Exec): Promise<number>;
   /** Opens this many connections in advance. Call it regularly to keep them open. Never throws. */
   warm(connections?: number): Promise<void>;
   /**
@@ -245,6 +248,8 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     },
     stream: (stream) => streamLines(transport, stream, options.limitValues === true ? budget : undefined),
     open: (path, { timeoutMs = defaultTimeoutMs, ...rest } = {}) => transport.open({ method: "GET", path, timeoutMs, ...rest }),
+    // Imported only here, because the server never needs it.
+    exec: async (wanted) => (await import("./exec.ts")).exec(await transport.endpoint(), wanted, defaultTimeoutMs),
     warm,
     keepWarm: () => {
       keepWarm().catch(() => undefined);

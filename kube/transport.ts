@@ -35,10 +35,16 @@ export interface RawResponse {
   body: string;
 }
 
+export interface Endpoint extends Credentials {
+  readonly server: URL;
+}
+
 export interface Transport {
   send(request: RawRequest): Promise<RawResponse>;
   /** Sends a request and returns the answer when its headers have arrived, for streams. */
   open(request: RawRequest): Promise<IncomingMessage>;
+  /** The server's address and the current credentials, for a connection that is not plain HTTP. */
+  endpoint(): Promise<Endpoint>;
   close(): void;
 }
 
@@ -212,6 +218,10 @@ export function createTransport(findAccess: () => Promise<Access>, userAgent: st
       // Read new credentials now, so that the next try of the caller has them.
       if (message.statusCode === 401) current(true).catch(() => undefined);
       return message;
+    },
+    endpoint: async () => {
+      const { headers, ...rest } = await load(false);
+      return { ...rest, server: base as URL, headers: { "user-agent": userAgent, ...headers } };
     },
     close: () => {
       for (const agent of Object.values(agents ?? {})) agent.destroy();

@@ -15,6 +15,7 @@ export type Raw<T> = T extends Date
       : T;
 
 export type Pod = Raw<k8s.V1Pod>;
+export type Container = Raw<k8s.V1Container>;
 export type ContainerStatus = Raw<k8s.V1ContainerStatus>;
 export type Service = Raw<k8s.V1Service>;
 export type EndpointSlice = Raw<k8s.V1EndpointSlice>;

@@ -3,10 +3,12 @@
  * and the admin port serves it at `/groups`. It contains no passwords, and no Redis keys or values. Unless stated
  * otherwise, times are in ms since 1970, by the clock of the handlers pod that read the facts.
  */
+import type { ArchiveSummary, Recording, Replay } from "./archive.ts";
 import type { GroupId } from "./facts.ts";
 import type { GuardReport } from "./guard.ts";
 import type { Plan } from "./plan.ts";
 import type { Level } from "./reasons.ts";
+import type { Restoration } from "./restore.ts";
 import type { Timeline } from "./timeline.ts";
 
 /**
@@ -46,6 +48,8 @@ export interface GroupSummary extends GroupId {
   /** the largest lag among the replicas; absent if no master is confirmed or no replica is connected to the master */
   readonly lagBytes?: number;
   readonly lagSeconds?: number;
+  /** set while the group has no master on purpose: it loads a restore, or is a read-only copy of its source */
+  readonly mode?: "restoring" | "following";
 }
 
 /** Everything about one group. */
@@ -71,7 +75,11 @@ export interface GroupStatus extends GroupSummary {
   readonly record?: MasterPeriod;
   /** the earlier master records, newest first */
   readonly history: readonly MasterPeriod[];
-  readonly requests: { readonly handover?: string; readonly promote?: string };
+  readonly requests: { readonly handover?: string; readonly promote?: string; readonly restore?: string };
+  /** absent: the group has no archive */
+  readonly archive?: ArchiveStatus | undefined;
+  /** the restore that runs, or the last one */
+  readonly restore?: RestoreStatus | undefined;
   readonly settings: { readonly downAfterMs: number; readonly recovery: string; readonly port: number };
   readonly members: readonly MemberStatus[];
   /** Redis pods without redis-ha; the group copies its data from them (adoption) or back to them (release) */
@@ -200,4 +208,28 @@ export interface Candidate {
   readonly filesAt?: number;
   /** it is the last master's pod, or has its volume */
   readonly lastMaster: boolean;
+}
+
+/** Only a recorder knows what the store contains, so those fields are absent without one. */
+export interface ArchiveStatus extends Partial<ArchiveSummary>, Pick<Recording, "progress" | "error"> {
+  /** `s3://BUCKET/PATH` */
+  readonly location: string;
+  /** the pod that has the order to record */
+  readonly recorder?: string | undefined;
+  readonly stage?: Recording["stage"] | undefined;
+}
+
+/** The alert RedisHaArchiveBehind has the same limit. */
+export const ARCHIVE_BEHIND_MS = 60_000;
+
+export const isBehind = ({ restorableUntil }: ArchiveStatus, now: number): boolean =>
+  restorableUntil === undefined || now - restorableUntil > ARCHIVE_BEHIND_MS;
+
+export interface RestoreStatus
+  extends Pick<Restoration, "id" | "step" | "source" | "time" | "pod" | "since" | "message">,
+    Pick<Replay, "progress" | "error"> {
+  /** the URL of the source; absent for a file */
+  readonly location?: string | undefined;
+  /** the time of the last write that it will play, or as a follower has played */
+  readonly lastWriteAt?: number | undefined;
 }

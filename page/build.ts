@@ -15,7 +15,7 @@ const folder = join(import.meta.dirname, "browser");
 /** The oldest browsers that the page supports. The build adds no polyfills. */
 const TARGET = ["chrome111", "firefox113", "safari16.4"];
 /** The parts of the style sheet, in order. A later rule overrides an earlier one. */
-const STYLES = ["base", "header", "tones", "overview", "group", "picture", "events", "changes", "screens"];
+const STYLES = ["base", "header", "tones", "overview", "group", "picture", "events", "changes", "archive", "screens"];
 
 /** The page's files. The script and the style sheet are minified. */
 export async function buildPage(): Promise<Asset[]> {

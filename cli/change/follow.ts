@@ -110,6 +110,10 @@ function tooLate({ group, service, withinMs }: Following, reported: readonly { r
   );
 }
 
+/** The handlers' reason for their last refusal of a request. */
+export const lastRefusal = async (target: Target, group: GroupName, service: string): Promise<string | undefined> =>
+  (await events(target, group, service)).findLast(({ reason = "" }) => REFUSALS.has(reason))?.message;
+
 async function events(target: Target, { namespace }: GroupName, service: string): Promise<CoreEvent[]> {
   const fieldSelector = `involvedObject.kind=Service,involvedObject.name=${service}`;
   const { items } = await target.kube.list<CoreEvent>(PATH.events(namespace), { query: { fieldSelector } });

@@ -3,6 +3,7 @@ import { Command } from "commander";
 import { runCommand } from "../exit.ts";
 import { onCluster, requireDefaultNamespace, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
+import { archiveLines } from "./archive-check.ts";
 import { beforeInstall } from "./before-install/before-install-command.ts";
 import { examine, exitCode, renderFindings } from "./examine.ts";
 import { gather } from "./gather.ts";
@@ -31,7 +32,7 @@ export function doctorCommand(): Command {
           print(
             flags.json === true
               ? JSON.stringify({ findings, notLookedAt: facts.unread }, null, 2)
-              : renderFindings(findings, facts.unread, facts.groups.length, colorsFor()),
+              : [...archiveLines(facts.groups), ...renderFindings(findings, facts.unread, facts.groups.length, colorsFor())],
           );
           return exitCode(findings, facts.unread.length === 0);
         }),

@@ -1,6 +1,7 @@
 /** Runs all checks on all facts, sorts the findings by severity, and makes the lines to print. Pure. */
 import { EXIT } from "../exit.ts";
 import type { Colors } from "../terminal.ts";
+import { archives } from "./archive-check.ts";
 import { certificates, clocks, dns, permissions, versions } from "./checks.ts";
 import { exposure } from "./exposure-check.ts";
 import { bySeverity, type Check, type Facts, type Finding } from "./findings.ts";
@@ -30,6 +31,7 @@ const CHECKS: readonly Check[] = [
   injection,
   networks,
   guards,
+  archives,
   proxies,
   selectors,
   exposure,

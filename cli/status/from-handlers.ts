@@ -26,6 +26,8 @@ export function fromHandlers(status: GroupStatus, readAt: number): PrintedGroup 
     outside: service.outside,
     leadsTo: service.leadsTo === undefined ? [] : [service.leadsTo],
     requests: Object.entries(status.requests).map(([key, value]) => `${key}=${value}`),
+    archive: status.archive,
+    restore: status.restore,
     pods: status.members.map((member) => printedPod(member, master, readAt)),
     sentinels: { answering: sentinels.up, known: sentinels.all, needed: sentinels.needed },
     last: changes[0],

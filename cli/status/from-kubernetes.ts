@@ -64,6 +64,7 @@ export function fromKubernetes(objects: Objects, group: GroupName, problem: stri
     outside: service?.outside,
     leadsTo: names,
     requests: Object.entries(service?.requests ?? {}).map(([key, value]) => `${key}=${value}`),
+    restore: service?.restoration,
     pods,
     sentinels: undefined,
     last: undefined,

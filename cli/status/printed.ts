@@ -2,7 +2,7 @@
  * Defines the data that `redis-ha status` prints for one group, as text or as JSON. The data comes from the handlers,
  * or from Kubernetes objects alone.
  */
-import type { GroupState, GuardStatus, MemoryStatus, Note } from "../../model/status.ts";
+import type { ArchiveStatus, GroupState, GuardStatus, MemoryStatus, Note, RestoreStatus } from "../../model/status.ts";
 import type { Timeline } from "../../model/timeline.ts";
 
 /** Source of the status: the handlers, which ask every Redis and Sentinel, or the Kubernetes objects alone. */
@@ -72,6 +72,10 @@ export interface PrintedGroup {
   readonly leadsTo: readonly string[];
   /** pending requests on the Service, such as `handover=any` */
   readonly requests: readonly string[];
+  /** absent: the group has no archive, or `source` is "kubernetes" */
+  readonly archive?: ArchiveStatus | undefined;
+  /** the restore that runs, or the last one */
+  readonly restore?: RestoreStatus | undefined;
   readonly pods: readonly PrintedPod[];
   readonly sentinels: PrintedSentinels | undefined;
   readonly last: Timeline | undefined;

@@ -3,10 +3,13 @@
 import { NAMES_A_CAUSE } from "../../model/causes.ts";
 import { memoryText } from "../../model/pod-remarks.ts";
 import { REASON } from "../../model/reasons.ts";
+import { holdsGroup } from "../../model/restore.ts";
 import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
+import { isBehind } from "../../model/status.ts";
 import type { Timeline } from "../../model/timeline.ts";
 import { bytes, type Colors, duration, milliseconds, table } from "../terminal.ts";
+import { archiveText, restoreText } from "./archive-words.ts";
 import { guardLines } from "./guard-words.ts";
 import type { PrintedGroup, PrintedPod } from "./printed.ts";
 
@@ -15,6 +18,7 @@ const NONE = "-";
 /** One line for each group. Groups that need attention come first. */
 export function renderList(groups: readonly PrintedGroup[], colors: Colors, now: number): string[] {
   const sorted = groups.toSorted((a, b) => Number(a.state === "ok") - Number(b.state === "ok"));
+  const hasArchives = groups.some(({ archive, restore }) => archive !== undefined || holdsGroup(restore));
   const rows = sorted.map((group) => [
     group.namespace,
     group.cluster,
@@ -24,8 +28,10 @@ export function renderList(groups: readonly PrintedGroup[], colors: Colors, now:
     group.sentinels === undefined ? NONE : `${group.sentinels.answering}/${group.sentinels.known}`,
     group.masterSince === undefined ? NONE : duration(now - Date.parse(group.masterSince)),
     group.masterReason ?? NONE,
+    ...(hasArchives ? [archiveCell(group, colors)] : []),
   ]);
   const head = ["NAMESPACE", "GROUP", "STATE", "MASTER", "REPLICAS", "SENTINELS", "SINCE", "BECAUSE"].map(colors.dim);
+  if (hasArchives) head.push(colors.dim("ARCHIVE"));
   const notLive = groups.filter(({ source }) => source === "kubernetes");
   const names = listed(notLive.map(({ namespace, cluster }) => `${namespace}/${cluster}`));
   const which = notLive.length > 0 && notLive.length < groups.length ? [`  This applies only to ${names}`] : [];
@@ -35,6 +41,14 @@ export function renderList(groups: readonly PrintedGroup[], colors: Colors, now:
       .map(({ reason, message }) => `  ${colors.red("!")} ${namespace}/${cluster} ${colors.bold(reason)}: ${message}`),
   );
   return [...table([head, ...rows]), ...sourceLines(notLive[0] ?? groups[0], colors), ...which, ...causes];
+}
+
+function archiveCell({ archive, restore, seenAt }: PrintedGroup, colors: Colors): string {
+  if (holdsGroup(restore)) return restore?.step === "following" ? "following" : "restoring";
+  if (archive === undefined) return NONE;
+  if (archive.restorableUntil === undefined) return colors.yellow(archive.stage === "base" ? "first base" : "not recording");
+  const text = `until ${duration(seenAt - archive.restorableUntil)} ago`;
+  return isBehind(archive, seenAt) ? colors.yellow(text) : text;
 }
 
 /** Returns the detailed status of one group. */
@@ -66,6 +80,8 @@ function masterLines(group: PrintedGroup, now: number): string[] {
     `  master   ${group.master ?? "none"}${group.master === undefined ? "" : since}`,
     `  Service  ${group.service === "" ? "none yet" : `${group.service} → ${leads}`}`,
     ...(group.outside === undefined ? [] : [`  outside  ${group.outside}`]),
+    ...(group.archive === undefined ? [] : [`  archive  ${archiveText(group.archive, now)}`]),
+    ...(group.restore === undefined ? [] : [`  restore  ${restoreText(group.restore, now)}`]),
     ...(group.requests.length === 0 ? [] : [`  request  ${group.requests.join(", ")}`]),
   ];
 }
@@ -124,7 +140,7 @@ export function stepLines(steps: Timeline["steps"], colors: Colors): string[] {
 function problemLines(group: PrintedGroup, colors: Colors): string[] {
   const problems = [
     ...(group.halted === undefined ? [] : [{ reason: "halted", message: group.halted }]),
-    ...group.notices.filter(({ message }) => message !== group.halted),
+    ...group.notices.filter(({ reason, message }) => message !== group.halted && reason !== REASON.Following),
   ];
   const next = nextStep(group);
   return [
@@ -142,6 +158,8 @@ function nextStep(group: PrintedGroup): string | undefined {
   if (group.halted?.startsWith(REASON.HaltedInvalidSettings)) return "correct the annotation that the message names";
   if (group.halted?.startsWith(REASON.HaltedServiceMissing)) return "give the group a Service, as the message above says";
   if (group.halted?.startsWith(REASON.HaltedTlsSuspended)) return "check the TLS Secrets and the pods with TLS in this namespace";
+  if (group.halted?.startsWith(REASON.HaltedArchiveRefused))
+    return shell`see what is restorable: redis-ha archive ${name} --verify; then follow docs/runbooks.md under HaltedArchiveRefused`;
   if (group.source === "kubernetes") return "redis-ha doctor";
   const has = (reason: string): boolean => group.notices.some((notice) => notice.reason === reason);
   if (group.state === "halted")

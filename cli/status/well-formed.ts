@@ -25,6 +25,17 @@ const server = object(
 );
 const guard = object({ state: name, connected: number, peers: number, pauses: number });
 const steps = list(object({ step: text, ms: number }));
+/** A Date cannot hold a larger time. */
+const time = { type: "number", minimum: 0, maximum: 8.64e15 };
+const work = { progress: object({ done: number }, { total: number }), error: text };
+const archive = object(
+  { location: text },
+  { recorder: name, stage: name, restorableUntil: time, bytes: number, gaps: list({}), ...work },
+);
+const restore = object(
+  { step: name, source: name, pod: text, since: time },
+  { location: text, time, lastWriteAt: time, message: text, ...work },
+);
 const GROUP = Compile(
   object(
     {
@@ -46,7 +57,15 @@ const GROUP = Compile(
       changes: list(object({ kind: name, cause: text, startedAt: text, from: text, to: text, outcome: text, steps })),
       candidates: list(object({ pod: name })),
     },
-    { readAt: number, master: name, since: text, halted: text, record: object({ pod: text, since: text, reason: name }) },
+    {
+      readAt: number,
+      master: name,
+      since: text,
+      halted: text,
+      archive,
+      restore,
+      record: object({ pod: text, since: text, reason: name }),
+    },
   ),
 );
 

@@ -6,6 +6,7 @@ import { Counter, Gauge, type Registry } from "prom-client";
 import { ownRedis } from "../../model/members.ts";
 import type { GroupState, GroupSummary } from "../../model/status.ts";
 import type { GroupView } from "../group/loop.ts";
+import { archiveStatus, restoreStatus } from "./archive-status.ts";
 import { groupSummary } from "./group-summary.ts";
 
 const STATES: readonly Exclude<GroupState, "unknown">[] = ["ok", "degraded", "waiting", "masterless", "halted", "handover"];
@@ -71,6 +72,38 @@ const GAUGES: readonly GroupGauge[] = [
       const guard = member && ownRedis(member)?.guard;
       return guard && Number(guard.state === "armed");
     },
+  },
+  {
+    name: "redis_ha_group_archive_recording",
+    help: "1 if a pod stores the writes in the archive, 0 if none does. Absent without an archive, and while restoring or following.",
+    value: ({ mode }, { facts }) => {
+      const archive = facts && mode === undefined ? archiveStatus(facts) : undefined;
+      return archive && Number(archive.stage === "streaming" && archive.error === undefined);
+    },
+  },
+  {
+    name: "redis_ha_group_archive_restorable_until_timestamp_seconds",
+    help: "Up to when the archive has the writes, as Unix time. Absent while no pod records.",
+    value: (_, { facts }) => {
+      const until = facts && archiveStatus(facts)?.restorableUntil;
+      return until && until / 1000;
+    },
+  },
+  {
+    name: "redis_ha_group_archive_bytes",
+    help: "The size of the archive in its store. Absent while no pod records.",
+    value: (_, { facts }) => facts && archiveStatus(facts)?.bytes,
+  },
+  {
+    name: "redis_ha_group_restoring",
+    help: "1 while the group has no master because it loads a restore. Absent otherwise.",
+    value: ({ mode }) => (mode === "restoring" ? 1 : undefined),
+  },
+  {
+    name: "redis_ha_group_following",
+    help: "For a standby or an import: 1 while it can read its source, 0 while it cannot. Absent for other groups.",
+    value: ({ mode }, { facts }) =>
+      facts && mode === "following" ? Number(restoreStatus(facts)?.error === undefined) : undefined,
   },
 ];
 

@@ -11,6 +11,7 @@ import type { Candidate, GroupStatus, MasterPeriod, Note } from "../../model/sta
 import { findMaster } from "../policies/find-master.ts";
 import { fileTime, isLastMaster, rankForRecovery, unlessReplaced } from "../policies/rank-for-recovery.ts";
 import { handoverCandidates } from "../policies/successor.ts";
+import { archiveStatus, restoreStatus } from "./archive-status.ts";
 import { groupSummary, isBlocked, type Seen } from "./group-summary.ts";
 import { memberStatus } from "./member-status.ts";
 
@@ -51,6 +52,8 @@ export function groupStatus(seen: Seen): GroupStatus {
     ...(record === undefined || isClaim(record) ? {} : { record: periodOf(record) }),
     history: history.filter((one) => !isClaim(one)).map(periodOf),
     requests,
+    archive: archiveStatus(facts),
+    restore: restoreStatus(facts),
     settings: { downAfterMs, recovery, port },
     members: facts.members.map((member) => memberStatus(member, facts, found)).sort(byName),
     outsiders: facts.outsiders.map(({ pod }) => pod),

@@ -5,6 +5,7 @@
 import type { GroupFacts } from "../../model/facts.ts";
 import { majority, monitoring, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
 import { HALTED, isClaim } from "../../model/reasons.ts";
+import { holdsGroup } from "../../model/restore.ts";
 import type { GroupState, GroupSummary } from "../../model/status.ts";
 import type { GroupView } from "../group/source.ts";
 import { type FoundMaster, findMaster } from "../policies/find-master.ts";
@@ -45,6 +46,7 @@ export function groupSummary(seen: Seen): GroupSummary {
       needed: majority(facts),
     },
     ...largestLag(facts, found),
+    ...modeOf(facts),
   };
 }
 
@@ -63,6 +65,11 @@ function masterOf({ masterService }: GroupFacts, found: FoundMaster): Pick<Group
   const { name, uid } = found.member.pod;
   const record = masterService?.record;
   return { master: name, ...(record?.uid === uid && !isClaim(record) ? { since: record.since } : {}) };
+}
+
+function modeOf({ masterService }: GroupFacts): Pick<GroupSummary, "mode"> {
+  const restoration = masterService?.restoration;
+  return holdsGroup(restoration) ? { mode: restoration?.step === "following" ? "following" : "restoring" } : {};
 }
 
 function largestLag(facts: GroupFacts, found: FoundMaster): Pick<GroupSummary, "lagBytes" | "lagSeconds"> {

@@ -1,4 +1,5 @@
 /** Computes the status of one pod of a group. The functions have no side effects. */
+import { PLAYER } from "../../model/archive.ts";
 import type { Usage } from "../../model/causes.ts";
 import type { Address, GroupFacts, MemberFact, RedisDown, ServerDown } from "../../model/facts.ts";
 import { hasGuard } from "../../model/guard.ts";
@@ -62,7 +63,7 @@ function redisStatus(member: MemberFact, facts: GroupFacts, found: FoundMaster):
   return {
     state: "up",
     role,
-    ...(waits ? {} : { of: podOrAddress(facts, master) }),
+    ...(waits ? {} : { of: sameAddress(master, PLAYER) ? "its archiver" : podOrAddress(facts, master) }),
     linkUp,
     ...(role === "master" || linkUp || linkDownMs === Number.MAX_SAFE_INTEGER ? {} : { linkDownMs }),
     syncing,

@@ -7,6 +7,7 @@ import { pictureOf } from "../model/picture.ts";
 import { type Banner, bannerOf, isLive, replicaText, staleBanner } from "../model/stale-banner.ts";
 import { verdictOf } from "../model/verdict.ts";
 import type { GroupDetail, NewsItem, Overview } from "../wire.ts";
+import { archiveView } from "./archive.ts";
 import { changesView, historyView } from "./changes.ts";
 import { Stream } from "./connection.ts";
 import { copyOnClick } from "./copy-button.ts";
@@ -157,6 +158,7 @@ function groupView(wanted: string, now: number, live: boolean): Piece[] {
       todoView(verdict),
       pictureView(pictureOf(group), group, !live || stale !== undefined),
       newsView(items, overview?.replica),
+      archiveView(group, now),
       changesView(group, now),
       historyView(group, now),
       detailsView(group, now),

@@ -46,6 +46,7 @@ export function adviceFor(group: GroupDetail): Advice[] {
   if (group.notes.some(({ reason }) => reason === REASON.HaltedServiceMissing)) return [serviceMissing(group)];
   if (group.notes.some(({ reason }) => reason === REASON.HaltedTlsSuspended))
     return [{ text: "Check the TLS Secrets and the pods with TLS in this namespace.", commands: [pods(group)] }];
+  if (group.notes.some(({ reason }) => reason === REASON.HaltedArchiveRefused)) return [archiveRefused(group)];
   if (group.state === "halted") return [halted(group)];
   const advice = [...group.notes.flatMap(({ reason }) => byReason(group, reason))];
   // Advice to wait would contradict this warning.
@@ -80,6 +81,13 @@ function secretMissing(group: GroupDetail): Advice {
   return {
     text: "redis-ha cannot log in without the Secret. Running servers keep their password, but no server can start. Put the Secret back, as docs/runbooks.md says under HaltedSecretMissing.",
     commands: [harmless("See the Secrets", kubectl(group, "get secrets"))],
+  };
+}
+
+function archiveRefused({ namespace, cluster }: GroupDetail): Advice {
+  return {
+    text: "The archive cannot be restored as asked. Choose an earlier time, as docs/runbooks.md says under HaltedArchiveRefused.",
+    commands: [harmless("See what is restorable", shell`redis-ha archive ${namespace}/${cluster} --verify`)],
   };
 }
 

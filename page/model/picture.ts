@@ -65,18 +65,18 @@ export function pictureOf(group: GroupDetail): Picture {
   const yOf = (at: number): number => heights.slice(0, at).reduce((sum, height) => sum + height + CARD.gap, 0);
   const middle = (at: number): number => yOf(at) + (heights[at] ?? 0) / 2;
   const cards = shown.map((member, at) => ({ ...cardOf(member, group), y: yOf(at), height: heights[at] ?? 0 }));
-  const masterAt = shown.findIndex(({ pod, redis }) => pod === group.master && redis !== undefined);
+  const head = group.mode === "following" ? group.restore?.pod : group.master;
+  const masterAt = shown.findIndex(({ pod, redis }) => pod === head && redis !== undefined);
   const links: Link[] = [];
   shown.forEach(({ pod, redis }, at) => {
-    if (masterAt < 0 || at === masterAt || redis?.state !== "up" || redis.role !== "replica" || redis.of !== group.master) return;
+    if (masterAt < 0 || at === masterAt || redis?.state !== "up" || redis.role !== "replica" || redis.of !== head) return;
     const distance = Math.abs(at - masterAt) - 1;
     const reach = Math.min(REACH.first + REACH.each * distance, REACH.most);
     links.push({ to: pod, fromY: middle(masterAt), toY: middle(at), reach, state: linkState(redis) });
   });
   const selectedAt = shown.findIndex(({ pod }) => pod === group.service.leadsTo);
   const selected = shown[selectedAt];
-  const arrow =
-    selected === undefined ? undefined : { to: selected.pod, y: middle(selectedAt), good: selected.pod === group.master };
+  const arrow = selected === undefined ? undefined : { to: selected.pod, y: middle(selectedAt), good: selected.pod === head };
   return {
     height: Math.max(0, yOf(shown.length) - CARD.gap),
     cards,
@@ -152,7 +152,8 @@ function sentinelOf({ sentinel }: MemberStatus, group: GroupDetail): Card["senti
     return { text: `sentinel ${downWord(sentinel.state)}`, tone: sentinel.state === "unknown" ? "mute" : "bad" };
   if (sentinel.tilt) return { text: "sentinel in TILT: its clock jumped", tone: "warn" };
   if (sentinel.electing) return { text: "sentinel is electing", tone: "warn" };
-  if (sentinel.names === undefined) return { text: "sentinel has no master yet", tone: "warn" };
+  if (sentinel.names === undefined)
+    return { text: "sentinel has no master yet", tone: group.mode === undefined ? "warn" : "mute" };
   if (sentinel.suspects) return { text: `sentinel: ${short(sentinel.names, group)} is down`, tone: "warn" };
   if (sentinel.names !== group.master) return { text: `sentinel names ${sentinel.names}`, tone: "warn" };
   return { text: "sentinel agrees", tone: "ok" };
@@ -161,10 +162,11 @@ function sentinelOf({ sentinel }: MemberStatus, group: GroupDetail): Card["senti
 const short = (name: string, group: GroupDetail): string => (name === group.master ? "the master" : name);
 
 function inWords(group: GroupDetail, arrow: Arrow | undefined, links: readonly Link[]): string {
+  const role = group.mode === "following" ? ", which follows the source" : ", the master";
   const leads =
     arrow === undefined
       ? `Service ${group.service.name} selects no pod.`
-      : `Service ${group.service.name} leads to ${arrow.to}${arrow.good ? ", the master" : ", which is not confirmed as master"}.`;
+      : `Service ${group.service.name} leads to ${arrow.to}${arrow.good ? role : ", which is not confirmed as master"}.`;
   const live = links.filter(({ state }) => state === "live").length;
   const follow = links.length === 0 ? "There is no replication link." : `${live} of ${links.length} replication links are up.`;
   const { up, all, needed } = group.sentinels;

@@ -3,10 +3,10 @@
 import { NAMES_A_CAUSE } from "../../model/causes.ts";
 import { changeOf, reasonOfChange } from "../../model/change-reason.ts";
 import { REASON } from "../../model/reasons.ts";
-import type { Note } from "../../model/status.ts";
+import type { Note, RestoreStatus } from "../../model/status.ts";
 import type { GroupDetail, NewsItem } from "../wire.ts";
 import { type Advice, adviceFor } from "./advice.ts";
-import { clock } from "./format.ts";
+import { bytes, clock } from "./format.ts";
 import { type Loss, lossOf } from "./loss.ts";
 import { because, downWord, STATE, type StateWord, wordOf } from "./words.ts";
 
@@ -91,10 +91,18 @@ const RANK = { halted: 0, warning: 1, info: 2 } as const;
 
 const WARNS = "The master works, but there is a warning below.";
 
+function restoreHeadline({ step, location = "a file", progress }: RestoreStatus): string {
+  if (step === "following") return `The group is a read-only copy of ${location}, until you promote it.`;
+  if (step === "undoing") return "The restore did not finish, and the data from before comes back.";
+  const amount = progress?.total === undefined ? "" : ` (${bytes(progress.done)} of ${bytes(progress.total)})`;
+  return `The group loads ${location}${amount}, and takes no writes meanwhile.`;
+}
+
 function headlineOf(group: GroupDetail): string {
   const { redis, sentinels, state, staleSince } = group;
   if (staleSince !== undefined)
     return `The state at ${clock(staleSince)}, when redis-ha last read the group, was: ${STATE[state].word.toLowerCase()}.`;
+  if (group.mode !== undefined && group.restore !== undefined && state !== "halted") return restoreHeadline(group.restore);
   const warns = group.notes.some(({ reason }) => NAMES_A_CAUSE.has(reason));
   switch (state) {
     case "ok":

@@ -29,8 +29,11 @@ export const STATE: Readonly<Record<GroupState, StateWord>> = {
 export const STALE: StateWord = { word: "Stale", tone: "mute", shape: "question", urgency: 2.5 };
 
 /** The current state of a group in a word. */
-export const wordOf = ({ state, staleSince }: Pick<GroupRow, "state" | "staleSince">): StateWord =>
-  staleSince === undefined ? STATE[state] : STALE;
+export function wordOf({ state, staleSince, mode }: Pick<GroupRow, "state" | "staleSince" | "mode">): StateWord {
+  if (staleSince !== undefined) return STALE;
+  if (mode === "following" && state === "ok") return { ...STATE.ok, word: "Following" };
+  return mode === "restoring" && state === "waiting" ? { ...STATE.waiting, word: "Restoring", tone: "busy" } : STATE[state];
+}
 
 /** Why a pod is the master, by the reason of the master record. An unknown reason is shown as it is. */
 const BECAUSE: Readonly<Record<string, string>> = {
@@ -41,6 +44,7 @@ const BECAUSE: Readonly<Record<string, string>> = {
   [REASON.HandedOver]: "A planned hand-over.",
   [REASON.Recovered]: "It had the best data after a total outage.",
   [REASON.PromotedByPerson]: "A user chose it.",
+  [REASON.Restored]: "It loaded the data of a restore.",
   [REASON.Adopted]: "It took over from the plain Redis that ran before the group.",
 };
 

@@ -302,3 +302,26 @@ tests:
         alertname: RedisHaUnhandledErrors
         exp_alerts:
           - exp_labels: { severity: warning }
+
+  - name: an archive that stands still, one without a recorder, and one whose recorder moves
+    interval: 15s
+    input_series:
+      - { series: 'redis_ha_group_archive_recording{pod="one",namespace="shop",group="stuck"}', values: "1x60" }
+      - {
+          series: 'redis_ha_group_archive_restorable_until_timestamp_seconds{pod="one",namespace="shop",group="stuck"}',
+          values: "0x60",
+        }
+      - { series: 'redis_ha_group_archive_recording{pod="one",namespace="shop",group="alone"}', values: "0x60" }
+      - { series: 'redis_ha_group_archive_recording{pod="one",namespace="shop",group="moves"}', values: "1x20 0 0 1x38" }
+      - { series: 'redis_ha_group_archive_recording{pod="two",namespace="shop",group="moves"}', values: "0x60" }
+      - {
+          series: 'redis_ha_group_archive_restorable_until_timestamp_seconds{pod="one",namespace="shop",group="moves"}',
+          values: "0+15x20 stale _ 345+15x38",
+        }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: RedisHaArchiveBehind, exp_alerts: [] }
+      - eval_time: 12m
+        alertname: RedisHaArchiveBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop, group: stuck }
+          - exp_labels: { severity: warning, namespace: shop, group: alone }

@@ -10,7 +10,7 @@ import { createNews } from "../../page/server/news.ts";
 import { servePage } from "../../page/server/routes.ts";
 import type { PageSource } from "../../page/server/server-sent-events.ts";
 import type { Situation } from "../scenarios/expand.ts";
-import { failover, handover, recordOf, viewOf } from "./group-view.ts";
+import { failover, handover, recorder, recordOf, STORE, viewOf } from "./group-view.ts";
 
 const A = "cache-6f9d7b5c4-x8k2a";
 const B = "cache-6f9d7b5c4-m4t7b";
@@ -202,7 +202,9 @@ function others(now: number): GroupView[] {
     {
       namespace: "shop",
       cluster: "sessions",
+      archivers: { "sessions-replica-b": recorder(now) },
       situation: {
+        settings: { archive: STORE },
         redis: {
           "sessions-first-a": "master 91200 keys=820",
           "sessions-replica-b": "replica sessions-first-a 91200 keys=820",

@@ -5,8 +5,10 @@
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import type { GroupView } from "../../handlers/group/loop.ts";
 import { decide } from "../../handlers/policies/decide.ts";
+import type { ArchiverStatus } from "../../model/archive.ts";
 import type { GroupFacts, MasterRecord } from "../../model/facts.ts";
 import { freshMemory, type Memory } from "../../model/memory.ts";
+import type { Restoration } from "../../model/restore.ts";
 import { expand, type Situation } from "../scenarios/expand.ts";
 
 export interface GroupSample {
@@ -16,6 +18,9 @@ export interface GroupSample {
   readonly leading?: boolean;
   readonly since?: { readonly at: number; readonly reason: string };
   readonly history?: readonly MasterRecord[];
+  /** by the name of the pod */
+  readonly archivers?: Readonly<Record<string, Omit<ArchiverStatus, "podUid">>>;
+  readonly restoration?: Restoration;
   readonly timelines?: readonly Timeline[];
 }
 
@@ -33,13 +38,18 @@ export function viewOf(
     ...plain,
     group: { namespace, cluster },
     at,
-    members: plain.members.map((member) => ({ ...member, pod: { ...member.pod, createdAt: at - 7_400_000 } })),
+    members: plain.members.map((member) => ({
+      ...member,
+      pod: { ...member.pod, createdAt: at - 7_400_000 },
+      ...(sample.archivers?.[member.pod.name] && { archiver: { podUid: member.pod.uid, ...sample.archivers[member.pod.name] } }),
+    })),
     masterService:
       service === undefined
         ? undefined
         : {
             ...service,
             name: `${cluster}-master`,
+            ...(sample.restoration && { restoration: sample.restoration }),
             history: sample.history ?? [],
             record:
               record === undefined || sample.since === undefined
@@ -49,6 +59,26 @@ export function viewOf(
   };
   const plan = decide(facts, memory);
   return { group: { namespace, cluster }, facts, plan, timelines, memory: plan.memory };
+}
+
+export const STORE = { kind: "s3", bucket: "backups", path: "shop", pathStyle: false } as const;
+
+/** A recorder whose archive spans the 100 hours before `until`, with a gap from hour 50 to hour 55 and two failovers. */
+export function recorder(until: number): Omit<ArchiverStatus, "podUid"> {
+  const hour = (count: number): number => until - (100 - count) * 3_600_000;
+  return {
+    recording: { owner: "uid-service", stage: "streaming", replid: "", storedOffset: 0 },
+    archive: {
+      restorableUntil: until,
+      bytes: 48_000_000,
+      periods: [
+        { from: hour(0), until: hour(50) },
+        { from: hour(55), until },
+      ],
+      gaps: [{ from: hour(50), until: hour(55) }],
+      forks: [hour(25), hour(90)],
+    },
+  };
 }
 
 /** Returns an entry of the group's history. */

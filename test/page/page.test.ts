@@ -84,6 +84,22 @@ test("every view fits the screen, also on the narrowest phone", async () => {
   }
 });
 
+test("the time line shows the periods, the gap and the failovers of an archive at their places", async () => {
+  const { page, close } = await openPage(browser, `${address}#/shop/sessions`);
+  expect(await page.locator(".archive-reach").textContent()).toContain("Restorable until");
+  const places = (kind: string): Promise<number[]> =>
+    page
+      .locator(`rect.archive-${kind}`)
+      .evaluateAll((rects) => rects.map((rect) => Math.round((100 * rect.getBBox().x) / rect.parentNode.clientWidth)));
+  expect([await places("period"), await places("gap"), await places("fork")]).toEqual([[0, 55], [50], [25, 90]]);
+  await page.getByText("Times", { exact: true }).click();
+  expect(await page.locator(".archive li").nth(2).textContent()).toMatch(/^Gap: .* \(5 h\)$/);
+  await page.goto(`${address}#/shop/cache`);
+  await page.getByRole("heading", { name: /^cache/ }).waitFor();
+  expect(await page.locator(".archive").count()).toBe(0);
+  await close();
+});
+
 test("the page loads only from its own server, and keeps to its content-security-policy", async () => {
   const { page, errors, hosts, close } = await openPage(browser, address);
   for (const view of VIEWS) {

@@ -87,6 +87,17 @@ spec:
             summary: "{{ "{{" }} $labels.namespace {{ "}}" }}/{{ "{{" }} $labels.group {{ "}}" }}: {{ "{{" }} $value | humanize {{ "}}" }} failovers within an hour"
             description: "The master fails again and again, or the sentinels report a working master as down."
             runbook_url: {{ .Values.monitoring.docs }}docs/runbooks.md#redishaflapping
+        - alert: RedisHaArchiveBehind
+          # With `unless`, it also fires if no pod records, and so none reports a time.
+          expr: >-
+            max by (namespace, group) (redis_ha_group_archive_recording) unless
+            time() - max by (namespace, group) (redis_ha_group_archive_restorable_until_timestamp_seconds) <= 60
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: "{{ "{{" }} $labels.namespace {{ "}}" }}/{{ "{{" }} $labels.group {{ "}}" }}: new writes do not reach the archive"
+            description: "They cannot be restored. redis-ha status {{ "{{" }} $labels.namespace {{ "}}" }}/{{ "{{" }} $labels.group {{ "}}" }} shows the reason."
+            runbook_url: {{ .Values.monitoring.docs }}docs/runbooks.md#redishaarchivebehind
     - name: redis-ha.server
       rules:
         - alert: RedisHaDown

@@ -1,0 +1,117 @@
+/** The temporary pod of `backup --to`. Its server loads the archive, so the group's memory is not touched. */
+import { isNotFound } from "../../kube/error.ts";
+import { PATH } from "../../kube/paths.ts";
+import type { Container, Pod } from "../../kube/types.ts";
+import { ARCHIVER, ARCHIVER_ENV } from "../../model/archive-settings.ts";
+import { ENV, INJECTED, PREFIX, REDIS_PORT } from "../../model/names.ts";
+import { END_OF_LOG } from "../../webhook/inject/redis-container.ts";
+import { Problem } from "../exit.ts";
+import type { Target } from "../target.ts";
+import { type Group, type Member, statusOf } from "./group.ts";
+import { needs, type Place, placeOf, untilRunning } from "./in-pod.ts";
+import { warn } from "./output.ts";
+
+const SERVER = "server";
+/** The user of the official images. The server needs a number, because those images start as root. */
+const SERVER_USER = 999;
+const START_SERVER = 'exec "$(command -v valkey-server || command -v redis-server)" "$@"';
+const KEPT_ENV: readonly string[] = [
+  ENV.cluster,
+  ENV.podName,
+  ENV.podUid,
+  ARCHIVER_ENV.namespace,
+  ARCHIVER_ENV.archive,
+  ARCHIVER_ENV.archiveSecretFolder,
+];
+const DROPPED_VOLUMES: readonly string[] = [INJECTED.tlsVolume, ARCHIVER.fromSecretVolume];
+/** What decides where a pod may run, who it is, and how it finds the store. */
+const KEPT_SPEC = [
+  "serviceAccountName",
+  "automountServiceAccountToken",
+  "imagePullSecrets",
+  "securityContext",
+  "nodeSelector",
+  "tolerations",
+  "runtimeClassName",
+  "dnsConfig",
+  "dnsPolicy",
+  "hostAliases",
+] as const;
+
+/** It has no label or annotation of the group, so no workload, Service or webhook takes it for a member. Pure. */
+export function exportPod(
+  { namespace, cluster, service }: Group,
+  { pod: { spec }, redis, archiver }: Member & { readonly archiver: Container },
+  serverArguments: readonly string[],
+  deadlineSeconds: number,
+): object {
+  const mounts = (archiver.volumeMounts ?? []).filter(({ name }) => !DROPPED_VOLUMES.includes(name));
+  const { name, uid } = service?.metadata ?? {};
+  const runAsUser = redis.securityContext?.runAsUser || spec?.securityContext?.runAsUser || SERVER_USER;
+  const listen = ["--port", String(REDIS_PORT), "--bind", "127.0.0.1"];
+  const files = ["--save", "", "--dir", INJECTED.mountPath, "--repl-diskless-sync-delay", "0"];
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      namespace,
+      generateName: `${cluster}-backup-`,
+      labels: { [`${PREFIX}backup-of`]: cluster },
+      // If the command is killed, the pod ends at its deadline and is removed with the group.
+      ownerReferences: uid === undefined ? [] : [{ apiVersion: "v1", kind: "Service", name, uid }],
+    },
+    spec: {
+      ...Object.fromEntries(KEPT_SPEC.map((key) => [key, spec?.[key]])),
+      affinity: { nodeAffinity: spec?.affinity?.nodeAffinity },
+      restartPolicy: "Never",
+      activeDeadlineSeconds: deadlineSeconds,
+      terminationGracePeriodSeconds: 0,
+      enableServiceLinks: false,
+      containers: [
+        {
+          name: SERVER,
+          image: redis.image,
+          imagePullPolicy: redis.imagePullPolicy,
+          command: ["sh", "-c", START_SERVER, SERVER, ...listen, ...files, ...serverArguments],
+          resources: redis.resources,
+          securityContext: { ...archiver.securityContext, runAsUser },
+          volumeMounts: [{ name: INJECTED.volume, mountPath: INJECTED.mountPath }],
+          terminationMessagePolicy: END_OF_LOG,
+        },
+        {
+          ...archiver,
+          ports: [],
+          env: archiver.env?.filter(({ name }) => KEPT_ENV.includes(name) || !name.startsWith("REDIS_HA_")),
+          volumeMounts: mounts,
+        },
+      ],
+      volumes: spec?.volumes?.filter((volume) => mounts.some(({ name }) => name === volume.name)),
+    },
+  };
+}
+
+/** Creates the pod, runs `work` on its archiver, and always removes the pod. */
+export async function withExportPod<T>(
+  target: Target,
+  namespace: string,
+  manifest: object,
+  signal: AbortSignal,
+  work: (archiver: Place) => Promise<T>,
+): Promise<T> {
+  const { kube } = target;
+  const pod = await kube.create<Pod>(PATH.pods(namespace), manifest).catch(needs("create and delete pods", namespace));
+  const place = placeOf(pod, ARCHIVER.container);
+  const path = PATH.pods(namespace, place.pod);
+  try {
+    for (const container of [SERVER, ARCHIVER.container]) await untilRunning(target, { ...place, container }, signal);
+    return await work(place).catch(async (error: Error) => {
+      const now = await kube.get<Pod>(path).catch(() => pod);
+      const reason = now.status?.reason ?? statusOf(now, SERVER)?.state?.terminated?.reason;
+      throw reason === undefined ? error : new Problem(`${error.message}\nThe temporary server has ended: ${reason}`);
+    });
+  } finally {
+    await kube.remove(path).catch((error: Error) => {
+      if (!isNotFound(error)) warn(`${error.message}. Remove the pod with: kubectl -n ${namespace} delete pod ${place.pod}`);
+    });
+  }
+}

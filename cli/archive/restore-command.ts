@@ -1,0 +1,119 @@
+/** `redis-ha restore GROUP --to TIME | --file FILE | --cancel`: replaces the data of a running group. */
+import { Command } from "commander";
+import { REQUEST } from "../../model/names.ts";
+import { isRunning, RESTORE_WORD } from "../../model/restore.ts";
+import { EXIT, Problem, runCommand } from "../exit.ts";
+import { restoreText } from "../status/archive-words.ts";
+import { onCluster, type Target, type TargetFlags, targetWords, withTarget } from "../target.ts";
+import { colorsFor, progress } from "../terminal.ts";
+import { wholeNumber } from "../whole-number.ts";
+import { findGroup, type Group, idOf, readerOf, restorationOf } from "./group.ts";
+import { askPlan } from "./in-pod.ts";
+import { type AskingFlags, agreed, printResult } from "./output.ts";
+import { checkRdb } from "./rdb-file.ts";
+import { requestAndFollow, requireRight, withdraw } from "./request.ts";
+import { filePlan, receiverOf, requireIdle, timePlan } from "./restore-plan.ts";
+import { sendFile } from "./send-file.ts";
+import { iso, readMoment, TIME_FORMS } from "./time.ts";
+
+interface Flags extends TargetFlags, AskingFlags {
+  to?: string;
+  file?: string;
+  cancel?: boolean;
+  image?: string;
+  timeout: number;
+}
+
+export function restoreCommand(): Command {
+  return withTarget(new Command("restore").argument("<group>", "GROUP or NAMESPACE/GROUP"))
+    .description("replace the data of a group by that of an earlier time or of an RDB file; shows what will happen and asks")
+    .option("--to <time>", `from the archive: ${TIME_FORMS}`)
+    .option("--file <file>", "from an RDB file; needs no archive")
+    .option("--cancel", "stop the restore that runs")
+    .option("--image <image>", "with --file in a group without an archive: the image of redis-ha (default: the installed one)")
+    .option("-y, --yes", "do not ask")
+    .option("--dry-run", "only show what would happen")
+    .option("--timeout <seconds>", "how long to wait", wholeNumber, 3600)
+    .option("--json", "print the result as JSON")
+    .action((group: string, flags: Flags) => runCommand(() => restore(group, flags)));
+}
+
+function restore(text: string, flags: Flags): Promise<number> {
+  const { to, file, cancel } = flags;
+  if ([to, file, cancel].filter((flag) => flag !== undefined).length !== 1)
+    throw new Problem("give one of --to TIME, --file FILE and --cancel");
+  if (to !== undefined) return toTime(text, to, flags);
+  return file === undefined ? onCluster(flags, (target) => cancelRestore(target, text, flags)) : fromFile(text, file, flags);
+}
+
+const QUESTION = "Replace the data?";
+
+function toTime(text: string, to: string, flags: Flags): Promise<number> {
+  const moment = readMoment(to, Date.now());
+  return onCluster(flags, async (target) => {
+    const group = await idleGroup(target, text, flags);
+    const planned = await askPlan(target, group, readerOf(group), moment);
+    const value = typeof moment === "number" ? iso(moment) : moment;
+    const plan = { ...idOf(group), to: value, lastWrite: iso(planned.last.at), bytes: planned.bytes, warning: planned.warning };
+    if (!(await agreed(flags, plan, timePlan(group, moment, planned, Date.now()), QUESTION))) return EXIT.ok;
+    return await carryOut(target, group, value, plan, flags);
+  });
+}
+
+async function fromFile(text: string, path: string, flags: Flags): Promise<number> {
+  const file = await progress(`checking ${path}`, checkRdb(path));
+  return await onCluster(flags, async (target) => {
+    const group = await idleGroup(target, text, flags);
+    const receiver = receiverOf(group);
+    const plan = { ...idOf(group), file: path, ...file };
+    if (!(await agreed(flags, plan, filePlan(group, receiver, path, file), QUESTION))) return EXIT.ok;
+    await sendFile(target, receiver, path, file, flags.image);
+    return await carryOut(target, group, `${RESTORE_WORD.file}${receiver.name}`, plan, flags);
+  });
+}
+
+async function idleGroup(target: Target, text: string, { dryRun }: Flags): Promise<Group> {
+  const group = await findGroup(target, text);
+  requireIdle(group, Date.now());
+  if (dryRun !== true) await requireRight(target, group);
+  return group;
+}
+
+async function carryOut(target: Target, group: Group, value: string, plan: object, flags: Flags): Promise<number> {
+  const { step, pod, message, before } = await requestAndFollow(target, group, { key: REQUEST.restore, value }, flags);
+  if (step !== "done") {
+    printResult(flags, { ...plan, outcome: "failed", message }, []);
+    throw new Problem(`${group.name}: ${message}`, EXIT.refused);
+  }
+  const back = before === undefined ? undefined : iso(before);
+  const undo = back && ["redis-ha restore", group.name, "--to", back, ...targetWords(flags)].join(" ");
+  printResult(flags, { ...plan, outcome: "done", master: pod, message, before: back, undo }, [
+    `${colorsFor().green("done")}: ${message}`,
+    ...(undo === undefined ? [] : [`  To return to the state before: ${undo}`]),
+  ]);
+  return EXIT.ok;
+}
+
+async function cancelRestore(target: Target, text: string, flags: Flags): Promise<number> {
+  const group = await findGroup(target, text);
+  const { name, service } = group;
+  const record = restorationOf(service);
+  const end = (outcome: string, message = ""): number => {
+    printResult(flags, { ...idOf(group), outcome, message }, [`${outcome}: ${message}`]);
+    return EXIT.ok;
+  };
+  if (record === undefined || !isRunning(record)) {
+    if (service?.metadata?.annotations?.[REQUEST.restore] === undefined)
+      throw new Problem(`no restore of ${name} runs`, EXIT.refused);
+    if (flags.dryRun === true) return end("planned", "the request would be withdrawn");
+    const isWithdrawn = await withdraw(target, group, REQUEST.restore, service);
+    return isWithdrawn ? end("cancelled", "the restore had not begun") : await cancelRestore(target, text, flags);
+  }
+  if (record.step === "following")
+    throw new Problem(`${name} follows its source. To end that: redis-ha promote ${name}`, EXIT.refused);
+  if (flags.dryRun === true) return end("planned", `this would be stopped: ${restoreText(record, Date.now())}`);
+  const request = { key: REQUEST.restore, value: RESTORE_WORD.cancel, ends: record.id };
+  const { step, message } = await requestAndFollow(target, group, request, flags);
+  if (step === "done") throw new Problem(`the restore was complete before it could be cancelled: ${message}`, EXIT.refused);
+  return end("cancelled", message);
+}

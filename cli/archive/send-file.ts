@@ -1,0 +1,63 @@
+/** Brings an RDB file to the archiver of a pod. A pod without an archiver gets one as an ephemeral container. */
+import { randomBytes } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { PATH } from "../../kube/paths.ts";
+import type { Deployment, Pod } from "../../kube/types.ts";
+import { ARCHIVER, imageBeside } from "../../model/archive-settings.ts";
+import { DEPLOYMENT, INJECTED } from "../../model/names.ts";
+import { ephemeralArchiver } from "../../webhook/inject/archiver-container.ts";
+import type { JsonObject } from "../../webhook/json.ts";
+import { Problem } from "../exit.ts";
+import { ARCHIVER_IMAGE_VARIABLE } from "../install/manifests.ts";
+import type { Target } from "../target.ts";
+import { type Member, statusOf, variablesOf } from "./group.ts";
+import { askArchiver, needs, type Place, placeOf, runIn, untilRunning } from "./in-pod.ts";
+import type { RdbFile } from "./rdb-file.ts";
+
+/** @param image replaces the installation's image in a new ephemeral container */
+export async function sendFile(target: Target, member: Member, path: string, file: RdbFile, image?: string): Promise<void> {
+  const present = archiverIn(member.pod);
+  const place = present === undefined ? await addArchiver(target, member, image) : placeOf(member.pod, present);
+  await untilRunning(target, place);
+  const words = ["receive", "--size", String(file.bytes), "--sha256", file.sha256];
+  const stdin = { [Symbol.asyncIterator]: () => createReadStream(path, { end: file.bytes - 1 })[Symbol.asyncIterator]() };
+  await askArchiver(target, place, words, `sending ${path} to ${member.name}`, { stdin });
+}
+
+/** The sidecar, or an ephemeral archiver that still runs. A second archiver would find its port taken. */
+export function archiverIn(pod: Pod): string | undefined {
+  if (pod.spec?.containers.some(({ name }) => name === ARCHIVER.container)) return ARCHIVER.container;
+  const names = (pod.spec?.ephemeralContainers ?? []).map(({ name }) => name);
+  return names.find((name) => name.startsWith(ARCHIVER.container) && statusOf(pod, name)?.state?.running !== undefined);
+}
+
+async function addArchiver(target: Target, { pod, redis }: Member, image: string | undefined): Promise<Place> {
+  // An ephemeral container cannot be removed, so first see that the user may use it.
+  await runIn(target, placeOf(pod, redis.name), ["sh", "-c", ":"]);
+  const place = placeOf(pod, `${ARCHIVER.container}-${randomBytes(3).toString("hex")}`);
+  const container = ephemeralArchiver(
+    pod as JsonObject,
+    redis as JsonObject,
+    place.container,
+    image ?? (await imageFor(target, pod)),
+  );
+  await target.kube
+    .request({
+      method: "PATCH",
+      path: PATH.pods(place.namespace, place.pod, "ephemeralcontainers"),
+      contentType: "application/strategic-merge-patch+json",
+      body: { spec: { ephemeralContainers: [container] } },
+    })
+    .catch(needs("patch pods/ephemeralcontainers", place.namespace));
+  return place;
+}
+
+/** Prefers the installation's image: the pod may be from a version without the archiver. A tenant sees only the pod. */
+async function imageFor({ kube, system }: Target, pod: Pod): Promise<string> {
+  const webhook = await kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.webhook)).catch(() => undefined);
+  const own = webhook?.spec?.template.spec?.containers[0];
+  const boot = pod.spec?.initContainers?.find(({ name }) => name === INJECTED.bootContainer);
+  const image = variablesOf(own)[ARCHIVER_IMAGE_VARIABLE] || own?.image || imageBeside(boot?.image ?? "");
+  if (image === undefined) throw new Problem("the image of redis-ha, which loads the file, is not known; name it with --image");
+  return image;
+}

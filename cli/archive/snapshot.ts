@@ -1,0 +1,51 @@
+/** Reads from a pod's Redis with the command line tool of its own image, so the pod needs no archiver. */
+import { INJECTED } from "../../model/names.ts";
+import { Problem } from "../exit.ts";
+import type { Target } from "../target.ts";
+import { bytes, progress } from "../terminal.ts";
+import type { Member } from "./group.ts";
+import { lastLines, placeOf, runIn } from "./in-pod.ts";
+import type { Download } from "./rdb-file.ts";
+
+/** The boot scripts know the port, the login and TLS. Use only names that every released docker/boot/lib.sh has. */
+const withBootScripts = (script: string): string[] => [
+  "sh",
+  "-c",
+  `. "\${REDIS_HA_HOME:-${INJECTED.mountPath}}/bin/lib.sh"\n${script}`,
+];
+
+const SNAPSHOT = withBootScripts(`
+[ -n "$HA_CLI" ] || { echo "the image has neither redis-cli nor valkey-cli" >&2; exit 1; }
+if [ -n "$HA_SYSTEM_PASSWORD" ]; then
+  export REDISCLI_AUTH="$HA_SYSTEM_PASSWORD" VALKEYCLI_AUTH="$HA_SYSTEM_PASSWORD"
+  set -- --user "$HA_SYSTEM_USER"
+fi
+exec "$HA_CLI" $HA_CLI_TLS -h "$HA_LOCAL" -p "$HA_PORT" "$@" --rdb -`);
+
+export const snapshotOf =
+  (target: Target, { name, pod, redis }: Member, signal: AbortSignal): Download =>
+  async (write) => {
+    let received = 0;
+    const stdout = (piece: Buffer): Promise<void> => {
+      received += piece.length;
+      return write(piece);
+    };
+    const running = runIn(target, placeOf(pod, redis.name), SNAPSHOT, { stdout, signal });
+    const { code, errors } = await progress(() => `copying the data of ${name}, ${bytes(received)}`, running);
+    if (code !== 0) throw new Problem(`pod ${name} gave no snapshot: ${lastLines(errors)}`);
+    const [, size] = /(?:writing|after) (\d+) bytes/.exec(errors) ?? [];
+    return size === undefined ? {} : { bytes: Number(size) };
+  };
+
+const SETTINGS = withBootScripts(`
+cli 10 "$HA_LOCAL" "$HA_PORT" config get databases
+cli 10 "$HA_LOCAL" "$HA_PORT" module list`);
+
+/** The arguments with which another server of the same image can load this server's data. */
+export async function serverArguments(target: Target, { pod, redis }: Member): Promise<string[]> {
+  const { output } = await runIn(target, placeOf(pod, redis.name), SETTINGS);
+  return [
+    ...[...output.matchAll(/^databases\n(\d+)$/gm)].flatMap(([, count = ""]) => ["--databases", count]),
+    ...[...output.matchAll(/^path\n(\/.+)$/gm)].flatMap(([, path = ""]) => ["--loadmodule", path]),
+  ];
+}

@@ -1,0 +1,63 @@
+/** Reads and writes the times of the archive's commands. */
+import { parseTime } from "../../model/archive-settings.ts";
+import { RESTORE_WORD } from "../../model/restore.ts";
+import { Problem } from "../exit.ts";
+import { duration } from "../terminal.ts";
+
+/** A time in ms since 1970, or the end of the archive. */
+export type Moment = number | typeof RESTORE_WORD.latest;
+
+export const TIME_FORMS = '10m (ago), 14:30, "2026-03-01 14:30:05" (local time), 2026-03-01T14:30:05Z or latest';
+
+const UNITS: readonly (readonly [RegExp, number])[] = [
+  [/^(s|secs?|seconds?)$/, 1000],
+  [/^(m|mins?|minutes?)$/, 60_000],
+  [/^(h|hours?)$/, 3_600_000],
+  [/^(d|days?)$/, 86_400_000],
+];
+
+/** @throws Problem if the text is no time, or names two */
+export function readMoment(typed: string, now: number): Moment {
+  const text = typed.trim();
+  if (text === RESTORE_WORD.latest) return text;
+  const time = timeAgo(text, now) ?? timeOfDate(text.toUpperCase(), now);
+  if (time === undefined || !(time >= 0)) throw new Problem(`"${typed}" is not a time. Use ${TIME_FORMS}`);
+  if (time > now) throw new Problem(`${iso(time)} is in the future; it is ${iso(now)} now. For the newest data, use latest`);
+  return time;
+}
+
+/** Reads `10m`, `1h30m` or `2 hours ago`. */
+function timeAgo(text: string, now: number): number | undefined {
+  const [, parts] = /^-?((?:\d+ ?[a-z]+ ?)+)$/.exec(text.replace(/ ago$/, "")) ?? [];
+  if (parts === undefined) return undefined;
+  const unitMs = (unit: string): number => UNITS.find(([names]) => names.test(unit))?.[1] ?? Number.NaN;
+  return [...parts.matchAll(/(\d+) ?([a-z]+)/g)].reduce((time, [, count, unit = ""]) => time - Number(count) * unitMs(unit), now);
+}
+
+const DATE = /^(?:(\d{4}-\d\d-\d\d)(?:[T ]|$))?(?:(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?))? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?$/;
+
+/** Without a day it is today, without a clock time midnight, and without a zone local time. */
+function timeOfDate(text: string, now: number): number | undefined {
+  const [, day, hour, rest = ":00", zone] = DATE.exec(text) ?? [];
+  if (day === undefined && hour === undefined) return undefined;
+  const offsetAt = (time: number): number =>
+    zone === undefined ? -new Date(time).getTimezoneOffset() * 60_000 : offsetOfZone(zone);
+  if (Number.isNaN(offsetAt(now))) return undefined;
+  const wall = parseTime(`${day ?? iso(now + offsetAt(now)).slice(0, 10)}T${(hour ?? "").padStart(2, "0")}${rest}Z`);
+  if (wall === undefined) return undefined;
+  // When the clocks change, one local hour comes twice or not at all.
+  const offsets = new Set([-86_400_000, 86_400_000].map((away) => offsetAt(wall + away)));
+  const times = [...offsets].map((offset) => wall - offset).filter((time) => time + offsetAt(time) === wall);
+  if (times.length > 1) throw new Problem(`the clocks changed at ${text}. Use ${times.map(iso).join(" or ")}`);
+  return times[0];
+}
+
+function offsetOfZone(zone: string): number {
+  const [, hours = "+00", minutes = "00"] = /^([+-]\d\d):?(\d\d)?$/.exec(zone) ?? [];
+  return -Date.parse(`1970-01-01T00:00${hours}:${minutes}`);
+}
+
+/** The form that `--to` reads back without loss. */
+export const iso = (time: number): string => new Date(time).toISOString().replace(".000Z", "Z");
+
+export const withAge = (time: number, now: number): string => `${iso(time)} (${duration(now - time)} ago)`;

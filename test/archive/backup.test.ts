@@ -1,0 +1,94 @@
+/** The files of `redis-ha backup` and `restore --file`, with real servers and boot scripts. A child process stands in for exec. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdir, readFile, stat, symlink, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { expect, test } from "vitest";
+import type { Member } from "../../cli/archive/group.ts";
+import { checkRdb, type Download, RdbReader, saveRdb } from "../../cli/archive/rdb-file.ts";
+import { serverArguments, snapshotOf } from "../../cli/archive/snapshot.ts";
+import type { Target } from "../../cli/target.ts";
+import type { Exec } from "../../kube/exec.ts";
+import { ALL_VERSIONS, programOf, type Server, Servers } from "./lib/redis.ts";
+
+const MEMBER = { name: "a", pod: {}, redis: { name: "redis" } } as Member;
+const LOCKED = { args: ["--requirepass", "a b", "--masterauth", "a b", "--databases", "40"], client: { password: "a b" } };
+
+async function podOf(servers: Servers, server: Server, more: Record<string, string> = {}): Promise<Target> {
+  const home = await servers.folder();
+  await symlink(join(import.meta.dirname, "../../docker/boot"), join(home, "bin"));
+  const PATH = `${dirname(await programOf(servers.version, "cli"))}:/usr/bin:/bin`;
+  const env = { PATH, REDIS_HA_HOME: home, REDIS_HA_LOCAL: server.host, REDIS_HA_PASSWORD: "a b", ...more };
+  const exec = async ({ command: [program = "", ...words], stdout, stderr }: Exec): Promise<number> => {
+    const child = spawn(program, words, { env });
+    const closed = once(child, "close");
+    child.stderr.on("data", stderr);
+    for await (const piece of child.stdout) await stdout(piece);
+    return (await closed)[0];
+  };
+  return { kube: { exec } } as Target;
+}
+
+const snapshot = (target: Target): Download => snapshotOf(target, MEMBER, new AbortController().signal);
+
+test.each(ALL_VERSIONS)(
+  "a replica of %s gives a file that a server loads, with and without a diskless transfer",
+  async (version) => {
+    await using servers = new Servers(version);
+    const { master, replica } = await servers.pair(LOCKED);
+    await master.call("EVAL", "redis.call('select', 30) for i = 1, 20000 do redis.call('set', 'key' .. i, i) end", 0);
+    await replica.catchUp(master);
+    const target = await podOf(servers, replica);
+    for (const diskless of ["yes", "no"]) {
+      await replica.call("CONFIG", "SET", "repl-diskless-sync", diskless);
+      const rdb = join(await servers.folder(), "dump.rdb");
+      const saved = await saveRdb(rdb, snapshot(target));
+      expect(await stat(rdb)).toMatchObject({ size: saved.bytes, mode: 0o100600 });
+      expect(await checkRdb(rdb)).toEqual(saved);
+      const loaded = await servers.start({ rdb, args: await serverArguments(target, MEMBER) });
+      expect(await loaded.digest()).toBe(await master.digest());
+    }
+  },
+);
+
+test("with separate users it logs in as redis-ha; a refused or broken transfer keeps the earlier file", async () => {
+  await using servers = new Servers("redis 7.4");
+  const [server, folder] = [await servers.start(LOCKED), await servers.folder()];
+  await server.call("ACL", "SETUSER", "redis-ha", "on", ">system", "~*", "+@all");
+  await server.call("ACL", "SETUSER", "default", "-sync", "-psync");
+  const path = join(folder, "backup.rdb");
+  await saveRdb(path, snapshot(await podOf(servers, server, { REDIS_HA_SYSTEM_PASSWORD: "system" })));
+  const whole = await readFile(path);
+
+  await expect(saveRdb(path, snapshot(await podOf(servers, server)))).rejects.toThrow(/gave no snapshot.*NOPERM/);
+  await expect(saveRdb(path, (write) => write(whole.subarray(0, 60)).then(() => ({})))).rejects.toThrow("cut off");
+  await expect(saveRdb(path, (write) => write(whole).then(() => ({ sha256: "0" })))).rejects.toThrow("changed on its way");
+  await expect(saveRdb(folder, async () => ({}))).rejects.toThrow("not a regular file");
+  await expect(saveRdb(join(folder, "no/file"), async () => ({}))).rejects.toThrow(/cannot write .*: no such file or directory$/);
+  expect(await readdir(folder)).toEqual(["backup.rdb"]);
+  expect(await readFile(path)).toEqual(whole);
+});
+
+test("each kind of wrong file is named, and the output of `redis-cli --rdb -` is accepted", async () => {
+  await using servers = new Servers("redis 7.4");
+  const path = join(await servers.folder(), "file");
+  const saved = await saveRdb(path, snapshot(await podOf(servers, await servers.start(LOCKED))));
+  const whole = await readFile(path);
+  const commands = Buffer.from("*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n");
+  for (const [content, problem] of [
+    ["", "is empty"],
+    ["hello", "is not an RDB file"],
+    [gzipSync(whole), "gzip"],
+    [commands, "append-only"],
+    [Buffer.concat([whole, commands]), "other bytes after its end"],
+    [whole.subarray(0, 40), "cut off"],
+    [Buffer.from(whole).fill("#", 12, 13), "checksum is wrong"],
+  ] as const) {
+    await writeFile(path, content);
+    await expect(checkRdb(path)).rejects.toThrow(problem);
+  }
+  const reader = new RdbReader();
+  for (const byte of Buffer.concat([whole, Buffer.alloc(40, "5e")])) reader.push(Buffer.of(byte));
+  expect(reader.end("file")).toEqual(saved);
+});
