@@ -4,6 +4,7 @@
  */
 import type { GroupFacts, MemberFact, PodFact } from "../../model/facts.ts";
 import { type GroupSettings, minReplicasFor, parseSettings } from "../../model/settings.ts";
+import { archiverOf } from "./archiver-facts.ts";
 import { podOf } from "./pod-facts.ts";
 import { outsiderOf, redisOf } from "./redis-facts.ts";
 import { sentinelOf } from "./sentinel-facts.ts";
@@ -24,6 +25,7 @@ export interface Situation {
   readonly pods?: Lines;
   readonly redis?: Lines;
   readonly sentinels?: Lines;
+  readonly archivers?: Lines;
   readonly service?: Service | null;
   readonly outside?: Outside;
   /** true if the handlers failed to list the `outside` pods */
@@ -46,6 +48,7 @@ export function change(before: Situation, after: Situation): Situation {
     settings: { ...before.settings, ...after.settings },
     pods: merged(before.pods, after.pods),
     redis: merged(before.redis, after.redis),
+    archivers: merged(before.archivers, after.archivers),
     sentinels: merged(before.sentinels, after.sentinels),
     ...(after.service === undefined || after.service === null ? {} : { service: { ...before.service, ...after.service } }),
   };
@@ -53,7 +56,8 @@ export function change(before: Situation, after: Situation): Situation {
 
 const DEFAULTS = parseSettings({ "redis-ha.io/cluster": "cache" }).settings;
 
-export function expand(situation: Situation): GroupFacts {
+/** @param ordered the ID of the replay that the handlers have ordered last */
+export function expand(situation: Situation, ordered = ""): GroupFacts {
   const lines = { pods: situation.pods ?? {}, redis: situation.redis ?? {}, sentinels: situation.sentinels ?? {} };
   const settings: GroupSettings = { ...DEFAULTS, ...situation.settings };
   const names = [...new Set([...Object.keys(lines.redis), ...Object.keys(lines.sentinels), ...Object.keys(lines.pods)])];
@@ -71,11 +75,17 @@ export function expand(situation: Situation): GroupFacts {
     sentinels: sentinelPods,
     settings,
   };
+  const masterService = situation.service == null ? undefined : serviceOf(situation.service, pods);
+  const archiver = (pod: PodFact): Pick<MemberFact, "archiver"> => {
+    const line = situation.archivers?.[pod.name];
+    return line == null ? {} : { archiver: archiverOf(pod, line, masterService?.restoration?.id ?? ordered) };
+  };
   const members = pods.map(
     (pod): MemberFact => ({
       pod,
       redis: redisOf(pod, lines.redis[pod.name], group, pods),
       sentinel: sentinelOf(pod, lines.sentinels[pod.name], group),
+      ...archiver(pod),
     }),
   );
   return {
@@ -89,7 +99,7 @@ export function expand(situation: Situation): GroupFacts {
     outsiderSelector: undefined,
     proxiesFreeInMs: situation.proxiesFreeInMs ?? 0,
     outsidersUnread: situation.outsideUnread ?? false,
-    masterService: situation.service == null ? undefined : serviceOf(situation.service, pods),
+    masterService,
     endpoints: endpointsOf(situation.service, pods),
     hint: hintOf(situation.hint),
     epochHeard: situation.epochHeard ?? 0,

@@ -1,7 +1,10 @@
 /** A scenario describes each Redis server in one line, such as `master 1000`. This file turns that line into facts. */
+
+import { PLAYER } from "../../model/archive.ts";
 import type { OutsiderFact, PodFact, RedisFact, RedisUp, ReplicaSeen } from "../../model/facts.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
+import { idOf } from "./archiver-facts.ts";
 import { podOf } from "./pod-facts.ts";
 import { ipOf, type Lines, START, split, Words } from "./words.ts";
 
@@ -61,15 +64,15 @@ export function redisOf(
   const found: RedisUp = {
     state: "up",
     role: kind,
-    master: kind === "master" ? undefined : master,
+    master: kind === "master" ? undefined : of === "archiver" ? PLAYER : master,
     linkUp: kind === "replica" && !noMaster && down === undefined && !words.has("syncing"),
     syncing: words.has("syncing"),
     loading: words.has("loading"),
     cannotSave: words.has("cannot-save"),
     saves: !words.has("never-saves"),
     offset,
-    replid: words.text("replid") ?? "history-1",
-    replid2: words.text("replid2") ?? "",
+    replid: idOf(words.text("replid") ?? "history-1"),
+    replid2: idOf(words.text("replid2") ?? ""),
     secondOffset: words.number("second", 0),
     keys: words.number("keys", offset > 0 ? 100 : 0),
     parameters,

@@ -1,6 +1,6 @@
 /** Writes an action as a line of text, to compare it with the expected plan in a scenario file. */
 
-import { PLAYER } from "../../model/archive.ts";
+import { PLAYER, REPLAY_ID_PREFIX } from "../../model/archive.ts";
 import type { MemberFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
@@ -76,7 +76,7 @@ export function render(action: Action): string {
       return `order ${action.pod.name} ${action.order.kind}${action.order.kind === "play" ? ` ${action.order.source}` : ""}`;
     case "mark-restoration": {
       const { step, source, pod, kept } = action.restoration;
-      return `${action.takesRequest ? "take request, " : ""}${step} ${source} on ${pod || "none"}${kept ? ` keeps ${kept}` : ""}`;
+      return `${action.takesRequest ? "take request, " : ""}${step} ${source} on ${pod || "none"}${kept ? ` keeps ${kept.replace(REPLAY_ID_PREFIX, "replay")}` : ""}`;
     }
     case "replicate": {
       const other = sameAddress(action.from, NO_MASTER) ? "none" : nameAt(action.from.ip);

@@ -60,10 +60,12 @@ describe.each(files)("%s", (file) => {
       inheritedFor: scenario.memory?.leadsNew === true ? undefined : START - 60_000,
     };
     let situation: Situation = {};
+    let ordered = "";
     const found: unknown[] = [];
     for (const round of scenario.rounds) {
       situation = change(situation, round);
-      const plan = decide(expand(situation), memory);
+      const plan = decide(expand(situation, ordered), memory);
+      for (const action of plan.actions) if (action.kind === "order" && action.order.kind === "play") ordered = action.order.id;
       memory = plan.memory;
       const quiet = QUIET.filter((kind) => scenario.show?.includes(kind) !== true);
       found.push({
@@ -91,5 +93,6 @@ function expected({ plan, says, because, state }: Round): object {
 
 function words(plan: Plan): string {
   const acts = plan.actions.map((action) => ("message" in action ? action.message : "cause" in action ? action.cause : ""));
-  return [...plan.notices.map(({ message }) => message), ...acts].join("\n");
+  const marked = plan.actions.flatMap((action) => (action.kind === "mark-restoration" ? (action.notice ?? []) : []));
+  return [...[...plan.notices, ...marked].map(({ message }) => message), ...acts].join("\n");
 }

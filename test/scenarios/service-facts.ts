@@ -1,6 +1,7 @@
 /** Builds a ServiceFact from a scenario's short description of the master Service. */
 import type { MasterRecord, PodFact, ServiceFact } from "../../model/facts.ts";
 import { LABEL } from "../../model/names.ts";
+import { restorationOf } from "./archiver-facts.ts";
 import { ipOf, START, split, Words } from "./words.ts";
 
 export interface Service {
@@ -20,6 +21,9 @@ export interface Service {
   readonly history?: readonly string[];
   readonly halted?: string;
   readonly handover?: string | null;
+  readonly restore?: string | null;
+  /** `STEP SOURCE POD [asked] [flushed] [kept=…]` */
+  readonly restoration?: string;
   readonly promote?: string | null;
   /** the Service's resourceVersion; default 1 */
   readonly version?: number;
@@ -40,7 +44,9 @@ export function serviceOf(service: Service, pods: readonly PodFact[]): ServiceFa
     history: (service.history ?? []).map((line) => recordOf(line, pods)),
     originalSelector: undefined,
     halted: service.halted,
+    ...(service.restoration === undefined ? {} : { restoration: restorationOf(service.restoration) }),
     requests: {
+      ...(service.restore == null ? {} : { restore: service.restore }),
       ...(service.handover == null ? {} : { handover: service.handover }),
       ...(service.promote == null ? {} : { promote: service.promote }),
     },

@@ -45,6 +45,7 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "clock jump"; readonly target: Target; readonly byMs: number }
   | { readonly kind: "handler clock jump"; readonly who: Who; readonly byMs: number }
   | { readonly kind: "ask for a handover" }
+  | { readonly kind: "ask for a restore"; readonly value: "latest" | "cancel" }
   | { readonly kind: "drain"; readonly target: Target; readonly ms: number }
   | { readonly kind: "rollout" }
   | { readonly kind: "kill all redis" }

@@ -190,6 +190,9 @@ export class Faults {
       case "ask for a handover":
         this.#service.annotate(REQUEST.handover, "any");
         return;
+      case "ask for a restore":
+        this.#service.annotate(REQUEST.restore, fault.value);
+        return;
       case "api":
         api.become(fault.state);
         this.#whenOver(fault.ms, () => api.become("well"));

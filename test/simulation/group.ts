@@ -3,7 +3,8 @@
 import { serviceFact } from "../../handlers/service/service-fact.ts";
 import type { Service } from "../../kube/types.ts";
 import type { MasterRecord } from "../../model/facts.ts";
-import { ANNOTATION, MARK, masterServiceName, REDIS_PORT, SECRET_KEY, secretName } from "../../model/names.ts";
+import { ANNOTATION, MARK, masterServiceName, REDIS_PORT, REQUEST, SECRET_KEY, secretName } from "../../model/names.ts";
+import { isRunning, parseRestoration } from "../../model/restore.ts";
 import { maxLagDefaultS } from "../../model/settings.ts";
 import { Writer } from "./clients.ts";
 import { ApiServer, type Thing } from "./cluster/api.ts";
@@ -20,6 +21,7 @@ import { HandlerReplica } from "./handlers.ts";
 import { layout, podSettings, SENTINELS } from "./layout.ts";
 import { Ledger } from "./ledger.ts";
 import type { Plan } from "./plan.ts";
+import { SimStore } from "./servers/archiver.ts";
 import type { RedisServer } from "./servers/redis.ts";
 import type { Shape } from "./shape.ts";
 import { Network } from "./world/network.ts";
@@ -42,6 +44,7 @@ export class SimGroup {
   readonly handlers: HandlerReplica[];
   readonly writers: Writer[];
   readonly proxies: NodeProxy[];
+  readonly store = new SimStore();
   readonly ledger: Ledger;
   /** set if the workload can leave the group */
   readonly membership: Membership | undefined;
@@ -111,6 +114,7 @@ export class SimGroup {
       world,
       network: this.network,
       api: this.api,
+      store: this.store,
       settings: podSettings(shape, SERVICE),
       workload:
         shape.plain === true
@@ -264,6 +268,11 @@ export class SimGroup {
 
   get halted(): string | undefined {
     return this.api.get("services", NAMESPACE, SERVICE)?.metadata.annotations?.[MARK.halted];
+  }
+
+  get isRestoring(): boolean {
+    const annotations = this.api.get("services", NAMESPACE, SERVICE)?.metadata.annotations ?? {};
+    return REQUEST.restore in annotations || isRunning(parseRestoration(annotations[MARK.restoration]));
   }
 
   /** The selector of the master Service. */

@@ -45,6 +45,7 @@ export function unwell(group: SimGroup): string | undefined {
   );
   if (unmarked !== undefined) return `the label of ${unmarked.name} is wrong`;
   if (group.halted !== undefined) return `still marked as halted: ${group.halted}`;
+  if (group.isRestoring) return "a restore runs";
   return group.neighbour?.unwell(group.proxies);
 }
 

@@ -12,7 +12,7 @@ import { ARMED_AFTER_MS, type Plan } from "./plan.ts";
 import type { RedisServer } from "./servers/redis.ts";
 
 export interface Breach {
-  /** the law's name in test/README.md: LEASE, VOTES, HELD, PAUSE, ROUTED, FENCED, KEPT or QUIET */
+  /** the law's name in test/README.md: LEASE, VOTES, HELD, PAUSE, ROUTED, FENCED, KEPT, QUIET or RESTORED */
   readonly law: string;
   readonly why: string;
 }
@@ -137,6 +137,7 @@ export class Laws {
   promoted(server: RedisServer, by: string, linkDownMs: number): void {
     if (this.#onlyBusy) this.#broken("KEPT", `${server.name} was promoted although the master was only busy`);
     this.#promotions += 1;
+    this.#restored(server);
     if (by === "redis-ha") this.#tookOver(server);
     this.#pauseAtPromotion.set(server, server.pausedUntil);
     if (this.#onlyCut && this.#promotions > 1)
@@ -164,6 +165,14 @@ export class Laws {
     );
     if (votes < needed)
       this.#broken("VOTES", `${server.name} was promoted by the handlers with ${votes} votes, ${needed} are a majority`);
+  }
+
+  /** Checks the law RESTORED: no server becomes master empty while the archive has data, or with a part of a replay. */
+  #restored({ name, head, replid2 }: RedisServer): void {
+    const { store } = this.#group;
+    const needed = store.replays.get(replid2)?.keys ?? Math.min(1, store.head.keys);
+    if (head.keys < needed)
+      this.#broken("RESTORED", `${name} was promoted with ${head.keys} keys, and the archive has ${store.head.keys}`);
   }
 
   /** Notes the old master if `server` was promoted in a planned change. From then on, checks the law QUIET. */

@@ -29,6 +29,7 @@ export function podSettings(shape: Shape, service: string): PodSettings {
     graceS: 30,
     diskMs: shape.diskMs ?? 0,
     annotations: {
+      ...(shape.archive === true ? { [ANNOTATION.archive]: "s3://backups/cache" } : {}),
       [ANNOTATION.downAfter]: `${shape.downAfterMs}ms`,
       [ANNOTATION.failoverTimeout]: `${shape.failoverTimeoutMs}ms`,
       [ANNOTATION.guard]: shape.guard === true ? "enabled" : "disabled",

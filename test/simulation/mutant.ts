@@ -20,6 +20,7 @@ export const KINDS = {
   "shared node": ({ shape }) => shape.nodes !== undefined || shape.apart === true,
   "slow disk": ({ shape }) => shape.diskMs !== undefined,
   "second group": ({ shape }) => shape.neighbour === true,
+  archive: ({ shape }) => shape.archive === true,
   guard: ({ shape }) => shape.guard === true,
 } as const satisfies Record<string, (plan: Plan) => boolean>;
 

@@ -6,6 +6,20 @@ import { change, type Mutant } from "./mutant.ts";
 
 export const MUTANTS_OF_KINDS: readonly Mutant[] = [
   {
+    name: "a recovery ignores the archive",
+    law: "a group with an archive does not start empty",
+    needs: "archive",
+    changes: [
+      change("handlers/policies/archive/restore-first.ts", "const step = consider(context, best);", "const step = NOTHING;"),
+    ],
+  },
+  {
+    name: "a replay of the archive ends with its base",
+    law: "partly played data does not become master",
+    needs: "archive",
+    changes: [change("handlers/policies/archive/player.ts", 'replay?.stage === "done"', 'replay?.stage === "playing"')],
+  },
+  {
     name: "the guard pauses too late",
     law: "a master that is cut off stops before another one is promoted",
     needs: "guard",

@@ -7,7 +7,7 @@ import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
 import type { Fault } from "./fault.ts";
 import { drawAny, drawEarly, drawFault, drawOtherFault, drawSentinelLoss, span } from "./random-faults.ts";
 import { drawOtherShape, drawShape, type Shape } from "./shape.ts";
-import { drawLostCommandOrMergedSelector, drawPlannedChange, drawSituation } from "./situations.ts";
+import { drawLostCommandOrMergedSelector, drawPlannedChange, drawRestore, drawSituation } from "./situations.ts";
 import { Random } from "./world/random.ts";
 
 export interface Plan {
@@ -30,6 +30,9 @@ const JOINED_MS = 12_000;
  * Each added kind of plan uses its own random stream, so adding a kind does not change the plans of the other seeds.
  */
 export function drawPlan(seed: number): Plan {
+  const archiveRandom = new Random(seed, 22);
+  if (archiveRandom.chance(1 / 20))
+    return { seed, shape: { ...drawShape(archiveRandom), archive: true }, faults: drawRestore(archiveRandom) };
   const plan = drawWithoutGuard(seed);
   const random = new Random(seed, 13);
   if (random.chance(1 / 40)) return drawForGuard(seed, random);

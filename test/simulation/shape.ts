@@ -28,6 +28,8 @@ export interface Shape {
   readonly neighbour?: boolean;
   /** pods that have both a Redis and a sentinel run the guard; default: false */
   readonly guard?: boolean;
+  /** the group has an archive; default: false */
+  readonly archive?: boolean;
 }
 
 /** Returns a random shape with 2, 3 or 5 Redis pods. */

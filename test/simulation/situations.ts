@@ -182,3 +182,26 @@ export function drawPlannedChange(random: Random): Fault[] {
     moveMaster(random, at),
   ];
 }
+
+/** All servers are lost, or a user asks for a restore. In most runs another fault hits that restore. */
+export function drawRestore(random: Random): Fault[] {
+  const at = round(random.between(2000, 4000));
+  const ms = round(random.between(100, 4000));
+  const then = at + round(random.between(0, 9000));
+  const target = random.pick<Target>(["0", "1", "2"]);
+  return [
+    random.pick<Fault>([
+      { at, kind: "power off all", ms },
+      { at, kind: "ask for a restore", value: "latest" },
+    ]),
+    ...random.pick<Fault[]>([
+      [],
+      [{ at: then, kind: "kill redis", target }],
+      [{ at: then, kind: "delete pod", target }],
+      [{ at: then, kind: "kill handler", who: "leader", ms }],
+      [{ at: 0, kind: "kill handler at", command: "REPLICAOF NO", afterMs: tenth(random.between(0, 3)), ms }],
+      [{ at: then, kind: "power off all", ms }],
+      [{ at: then, kind: "ask for a restore", value: "cancel" }],
+    ]),
+  ];
+}

@@ -27,13 +27,13 @@ export function restoreFirst(context: Context, best: RedisMember, otherwise: Ste
 
 function consider(context: Context, best: RedisMember): Step {
   const { facts } = context;
-  const { record, restoration } = facts.masterService ?? {};
+  const { record, restoration, requests } = facts.masterService ?? {};
   const isPartial = isReplayId(best.redis.replid) && restoration?.step !== "done";
   const data = best.redis.keys > 0 && !isPartial ? best : undefined;
   // Data that is in use, or that ends with its pod, does not wait for a store.
   if (data !== undefined && (data.redis.role === "master" || data.member.pod.terminating)) return NOTHING;
   // The archiver checks a user's request, and has one replay at a time.
-  if (isRunning(restoration)) return { actions: [], state: "waiting", stop: true };
+  if (isRunning(restoration) || requests?.restore !== undefined) return { actions: [], state: "waiting", stop: true };
   const isNew = data === undefined && (record === undefined || isClaim(record));
   // The replay of `from` replaces the one that has found the group's own archive empty.
   const isPastOwn = isNew && replayOf(choosePlayer(facts, "from")?.member, replayId(facts, "from")) !== undefined;
@@ -64,9 +64,7 @@ function check(context: Context, source: Source, best: RedisMember, data: RedisM
   const checking = (actions: readonly Action[]): Step =>
     waiting(REASON.CheckingArchive, `redis-ha reads ${name} before it chooses a master`, actions);
   if (player !== undefined && replay !== undefined && ["ready", "playing", "following", "done"].includes(replay.stage))
-    return checking([
-      mark({ id, step: "playing", source, ...playedBy(player), since: facts.wallTime, kept: data?.redis.replid }),
-    ]);
+    return checking([mark({ id, step: "playing", source, ...playedBy(player), since: facts.wallTime })]);
 
   const goOn = (why: string): Step => {
     const message = `the group goes on with the data of ${best.member.pod.name}, although ${name} may have later writes: ${why}`;

@@ -1,13 +1,16 @@
 /** The step "undoing": after a failed replay, promotes a server that has kept the former data, or halts. */
 import { isReplayId, PLAYER } from "../../../model/archive.ts";
+import type { GroupFacts } from "../../../model/facts.ts";
 import { missedAnswer, type RedisMember, redisMembers, redisUp, sameAddress } from "../../../model/members.ts";
+import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { NO_MASTER, type Restoration } from "../../../model/restore.ts";
 import type { Context, Step } from "../policy.ts";
 import { toChoose } from "../promote-on-request.ts";
 import { rankForRecovery } from "../rank-for-recovery.ts";
 import { end, refusing, replicate } from "./held.ts";
-import { halted, toRequest, waiting } from "./steps.ts";
+import { choosePlayer, playedBy, playerOf } from "./player.ts";
+import { halted, mark, toRequest, waiting } from "./steps.ts";
 
 export function undoing(context: Context, restoration: Restoration): Step {
   const { facts } = context;
@@ -24,7 +27,7 @@ export function undoing(context: Context, restoration: Restoration): Step {
 
   // After a restart a server has only what it had saved. The archive may have more, so then a person chooses.
   const isWhole = ({ redis }: RedisMember): boolean =>
-    facts.settings.archive === undefined || (redis.report?.bootedAt ?? 0) <= restoration.since;
+    redis.role === "master" || facts.settings.archive === undefined || (redis.report?.bootedAt ?? 0) <= restoration.since;
   const keepers = up.filter((one) => hasKept(one, restoration) && isWhole(one));
   const best = keepers.find(({ redis }) => redis.role === "master") ?? rankForRecovery(keepers, facts.masterService?.record)[0];
   if (best !== undefined) return endWith(best, "The group has its former data");
@@ -33,7 +36,7 @@ export function undoing(context: Context, restoration: Restoration): Step {
     facts.settings.archive === undefined ? "Restore a file" : `Restore a time, or latest: ${toRequest(facts, "TIME")}`;
   const halt = halted(
     facts,
-    `${failure}. No pod is known to have complete data, and ${restoration.pod} may have a part of the restore. ${again}. Or choose a master: ${toChoose(facts)}`,
+    `${failure}. No pod is known to have complete data, and ${restoration.pod} may have a part of the restore.${byNewPod} ${again}. Or choose a master: ${toChoose(facts)}`,
   );
   const asked = facts.masterService?.requests.promote;
   if (asked === undefined) return halt;
@@ -45,12 +48,20 @@ export function undoing(context: Context, restoration: Restoration): Step {
   return endWith(chosen, `A user chose the data of ${asked} (${chosen.redis.keys} keys)`);
 }
 
+/** A restore that redis-ha began is tried again when the pods change, because a user may have removed the cause. */
+function retryOf(facts: GroupFacts, restoration: Restoration): Action | undefined {
+  const { request, source } = restoration;
+  const next = request === undefined && source !== "file" ? choosePlayer(facts, source)?.member : undefined;
+  if (next === undefined || next.pod.revision === playerOf(facts, restoration)?.pod.revision) return undefined;
+  return mark({ ...restoration, ...playedBy(next), step: "playing", message: undefined });
+}
+
 function hasKept(one: RedisMember, restoration: Restoration): boolean {
-  const { replid, replid2, keys } = one.redis;
+  const { replid, replid2, keys, role } = one.redis;
   const { kept } = restoration;
   if (kept === undefined || (replid !== kept && replid2 !== kept)) return false;
   // A server that has dropped its data for a base that it could not load may still show the former ID.
-  return keys > 0 || !isPlayer(one, restoration);
+  return keys > 0 || role === "master" || !isPlayer(one, restoration);
 }
 
 const isPlayer = ({ member: { pod } }: RedisMember, { uid, volume }: Restoration): boolean =>

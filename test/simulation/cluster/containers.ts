@@ -1,5 +1,6 @@
 /** Simulates the processes in a pod's containers: the shell scripts of redis-ha, Redis and the sentinel. */
 import { ANNOTATION, MARK, REDIS_PORT } from "../../../model/names.ts";
+import { SimArchiver } from "../servers/archiver.ts";
 import { RedisServer } from "../servers/redis.ts";
 import type { SentinelFile } from "../servers/sentinel.ts";
 import { SentinelServer } from "../servers/sentinel-commands.ts";
@@ -128,6 +129,18 @@ export class Containers {
       await new Watcher(pod).run();
     };
     script.after(50 + world.random.next() * 100, () => void start());
+  }
+
+  /** Does nothing in a group without an archive. */
+  startArchiver(site: Site): void {
+    const { world, network, settings, store } = this.#shared;
+    if (settings.annotations[ANNOTATION.archive] === undefined) return;
+    const proc = new Proc(world, `${this.#pod.name}/archiver`, this.#pod.host);
+    this.#procs.push(proc);
+    proc.after(
+      300 + world.random.next() * 1500,
+      () => new SimArchiver(proc, network, site, { podUid: this.#pod.uid, store, redis: () => this.redis }),
+    );
   }
 
   /** Starts the container of the sentinel: the boot script, then the sentinel. */

@@ -1,4 +1,5 @@
 /** Builds the Pod object for the simulated API server, with or without the changes of the redis-ha webhook. */
+import { ARCHIVER, ARCHIVER_ENV } from "../../../model/archive-settings.ts";
 import {
   ANNOTATION,
   ENV,
@@ -62,6 +63,9 @@ export function podObject(made: {
     { name: ENV.cluster, value: settings.cluster },
     { name: ENV.password, valueFrom: { secretKeyRef: { name: secretName(settings.cluster), key: SECRET_KEY } } },
   ];
+  const archive = settings.annotations[ANNOTATION.archive];
+  const archiver =
+    archive === undefined ? [] : [{ name: ARCHIVER.container, env: [{ name: ARCHIVER_ENV.archive, value: archive }] }];
   const command = part.redis ? INJECTED.redisCommand : INJECTED.sentinelCommand;
   return {
     metadata: {
@@ -88,7 +92,7 @@ export function podObject(made: {
       nodeName: made.node,
       terminationGracePeriodSeconds: settings.graceS,
       ...(part.redis ? { readinessGates: [{ conditionType: IN_SYNC_GATE }] } : {}),
-      containers: [{ name: "redis", command: [command], env, volumeMounts: mounts }],
+      containers: [{ name: "redis", command: [command], env, volumeMounts: mounts }, ...archiver],
       volumes: claim === undefined ? [] : [{ name: "data", persistentVolumeClaim: { claimName: claim } }],
     },
     status: { phase: "Pending", conditions: [] },

@@ -1,4 +1,5 @@
 /** Defines the interfaces between a simulated pod and the rest of the simulation. */
+import type { SimStore } from "../servers/archiver.ts";
 import type { Disk } from "../servers/data.ts";
 import type { RedisServer } from "../servers/redis.ts";
 import type { Network, Site } from "../world/network.ts";
@@ -29,6 +30,7 @@ export interface PodWorld {
   readonly world: World;
   readonly network: Network;
   readonly api: ApiServer;
+  readonly store: SimStore;
   readonly settings: PodSettings;
   /** the pods' labels and owner references; set only in runs in which the workload can leave the group */
   readonly workload?: Pick<Meta, "labels" | "ownerReferences"> | undefined;

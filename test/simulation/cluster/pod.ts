@@ -93,6 +93,7 @@ export class SimPod implements PodState {
     network.sites.set(site.ip, site);
     if (this.part.sentinel) this.#containers.startSentinel();
     if (this.part.redis) this.#containers.startRedis();
+    this.#containers.startArchiver(site);
   }
 
   /** Kills the Redis process. The kubelet restarts the container. Without a volume the data is lost. */

@@ -1,4 +1,5 @@
 /** The replica's side of a replication link (redis 7 replication.c). */
+import { ARCHIVER_PORT } from "../../../model/archive.ts";
 import { End } from "../world/network.ts";
 import type { Entry } from "./data.ts";
 import { type Ack, NO_HISTORY, type Psync, type ReplicationServer, type Stream, TIMEOUT_MS } from "./replication.ts";
@@ -108,9 +109,10 @@ export class Following {
     this.#heardAt = server.proc.world.now;
     // A replica that has no master yet points to a loopback address, which never replies (docs/design/recovery.md). So stay in the
     // state "connecting".
-    if (master.ip.startsWith("127.")) return;
+    const isLocal = master.ip.startsWith("127.");
+    if (isLocal && master.port !== ARCHIVER_PORT) return;
     const attempt = ++this.#attempt;
-    server.network.dial(server.proc, master.ip, master.port, (end) => {
+    server.network.dial(server.proc, isLocal ? server.site.ip : master.ip, master.port, (end) => {
       if (attempt !== this.#attempt) {
         if (end instanceof End) end.close();
         return;

@@ -1,0 +1,57 @@
+/** Turns the lines about archivers and about the record of a restore into facts (README.md). */
+import { type ArchiverStatus, type PlaySource, REPLAY_ID_PREFIX, type Recording, type ReplayStage } from "../../model/archive.ts";
+import type { PodFact } from "../../model/facts.ts";
+import type { Restoration } from "../../model/restore.ts";
+import { START, Words } from "./words.ts";
+
+/** In a scenario, an ID that begins with `replay` is that of a replay. */
+export const idOf = (text: string): string => text.replace(/^replay/, REPLAY_ID_PREFIX);
+
+/** @param id the replay that the handlers have ordered or recorded last */
+export function archiverOf(pod: PodFact, line: string, id: string): ArchiverStatus {
+  const words = new Words(line);
+  const [records, plays] = [
+    words.text("records") as Recording["stage"] | undefined,
+    words.text("plays") as ReplayStage | undefined,
+  ];
+  const [error, offset, gap] = [words.text("error"), words.number("offset", 1000), words.time("gap")];
+  const gaps = gap === undefined ? [] : [{ from: START + gap - 5000, until: START + gap }];
+  return {
+    podUid: pod.uid,
+    recording: records && {
+      owner: words.text("owner") ?? "service-uid",
+      stage: records,
+      replid: "history-1",
+      storedOffset: offset,
+      error,
+      shared: words.text("shared"),
+    },
+    archive: records && { restorableUntil: START, bytes: 0, periods: [], gaps, forks: [] },
+    replay: plays && {
+      id,
+      source: "archive",
+      stage: plays,
+      replid: idOf(words.text("replid") ?? "replay-1"),
+      offset,
+      error,
+      last: ["checking", "empty", "unreachable"].includes(plays) ? undefined : { at: START, replid: "history-1", offset },
+    },
+  };
+}
+
+export function restorationOf(line: string): Restoration {
+  const words = new Words(line);
+  const [step, source, pod = ""] = words.plain;
+  const kept = words.text("kept");
+  return {
+    id: "recorded",
+    step: step as Restoration["step"],
+    source: source as PlaySource,
+    pod,
+    uid: `uid-${pod}`,
+    since: START,
+    request: words.has("asked") ? "latest" : undefined,
+    before: words.has("flushed") ? START : undefined,
+    kept: kept && idOf(kept),
+  };
+}

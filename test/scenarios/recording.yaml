@@ -1,0 +1,61 @@
+one archiver beside a replica records:
+  about: a master would count the archiver as a replica
+  rounds:
+    - &group
+      settings: { archive: { kind: s3, bucket: backups, path: cache } }
+      redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      archivers: { a: idle, b: idle, c: idle }
+      service: { selects: a, record: a epoch 7 }
+      plan: [order b record]
+    - { archivers: { c: records=streaming }, plan: [], says: [ArchiveRecording], state: ok }
+    - { when: the recorder is silent, archivers: { c: null }, plan: [order b record] }
+    - { when: it is back, archivers: { b: records=base, c: records=streaming }, plan: [order b stop] }
+    - { when: the Service is new, archivers: { b: idle, c: records=streaming owner=former }, plan: [order c record] }
+    - { leading: false, plan: [] }
+
+the recorder's pod is deleted:
+  about: it records until another one does
+  rounds:
+    - *group
+    - { pods: { b: terminating }, archivers: { b: records=streaming }, plan: [order c record] }
+    - { archivers: { c: records=base }, plan: [] }
+    - { archivers: { c: records=streaming }, plan: [order b stop] }
+
+all pods are deleted:
+  about: the recorder goes on to the end, and the master takes no write that would miss the archive
+  show: [configure-redis]
+  rounds:
+    - *group
+    - pods: { a: terminating, b: terminating, c: terminating }
+      redis: { a: master 1000 min=1, b: replica a 1000 min=1, c: replica a 1000 min=1 }
+      archivers: { c: records=streaming }
+      plan: []
+
+the master changes:
+  about: of equal replicas the recorder's stays a replica; otherwise another archiver takes over
+  rounds:
+    - *group
+    - archivers: { b: records=streaming }
+      redis: { a: refused, b: replica a 1000 down=0s, c: replica a 1000 down=0s }
+      plan: ["promote c b for failover after a: votes 2 epoch 8 others b told a b c"]
+    - redis: { b: master 1000, c: replica b 1000 }
+      sentinels: { a: b 8, b: b 8, c: b 8 }
+      service: { selects: b, record: b epoch 8 }
+      plan: [order c record, order b stop]
+
+problems of the archive are reported:
+  about: none of them changes the group
+  rounds:
+    - *group
+    - {
+        archivers: { b: records=streaming error=AccessDenied },
+        plan: [],
+        says: [ArchiveFailing],
+        because: [AccessDenied],
+        state: ok,
+      }
+    - { archivers: { b: records=streaming gap=-1s shared=other }, plan: [], says: [ArchiveRecording, ArchiveShared, ArchiveGap] }
+    - { archivers: { b: null, c: null }, plan: [], says: [] }
+    - { at: 30s, plan: [], says: [ArchiveFailing], because: [does not answer] }
+    - { redis: { b: refused, c: refused }, plan: [], says: [ArchiveNoReplica] }

@@ -1,0 +1,94 @@
+a running group goes back in time:
+  about: the replay is checked, Sentinel forgets the group, writes stop and are stored, and only then data is replaced
+  rounds:
+    - &asked
+      settings: { archive: { kind: s3, bucket: backups, path: cache } }
+      redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      archivers: { a: idle, b: records=streaming offset=900, c: idle }
+      service: { selects: a, record: a epoch 7, restore: "2025-12-31T23:00:00Z" }
+      plan: ["take request, checking archive on c"]
+    - &checking { service: { restore: null, restoration: checking archive c asked }, plan: [order c play archive], state: ok }
+    - { archivers: { c: plays=ready }, plan: [playing archive on c keeps history-1] }
+    - { service: { restoration: playing archive c asked kept=history-1 }, plan: [unmonitor a, unmonitor b, unmonitor c] }
+    - { sentinels: &idle { a: idle, b: idle, c: idle }, plan: [stop-writes a] }
+    - &stopped
+      service: { restore: null, restoration: playing archive c asked kept=history-1 }
+      sentinels: *idle
+      redis: { a: replica none 1000 }
+      plan: [order b flush]
+    - {
+        when: the time of the former data is noted,
+        archivers: { b: records=streaming },
+        plan: [playing archive on c keeps history-1],
+      }
+    - { service: { restoration: playing archive c asked flushed kept=history-1 }, plan: [order b stop] }
+    - { archivers: { b: idle }, plan: [b follows none] }
+    - { redis: { b: replica none 1000 }, plan: [c follows archiver] }
+    - { redis: { c: replica archiver 1000 replid=replay-1 }, archivers: { c: plays=done }, plan: [promote c as done] }
+    - redis: { a: replica c 1000, b: replica c 1000, c: master 1000 }
+      sentinels: { a: c 0, b: c 0, c: c 0 }
+      service: { selects: c, record: c epoch 8, restoration: done archive c }
+      plan: [order c cancel, order a record]
+
+requests that are refused:
+  about: the group is not touched
+  rounds:
+    - *asked
+    - { service: { restore: yesterday }, plan: ["take request, failed archive on none"], because: [must be a time] }
+    - { service: { restore: "file:z" }, plan: ["take request, failed file on none"], because: [no such Redis pod] }
+    - *checking
+    - { service: { restore: latest }, plan: ["take request, checking archive on c"], because: [another restore runs] }
+    - { service: { restore: cancel }, plan: ["take request, failed archive on c"] }
+    - {
+        service: { restore: null },
+        archivers: { c: plays=refused error=piece-7 },
+        plan: [failed archive on c],
+        because: [piece-7],
+      }
+
+a restore does not begin while it is unsafe:
+  about: a silent sentinel could elect, and the present data must be restorable
+  rounds:
+    - *asked
+    - *checking
+    - { archivers: { c: plays=ready }, sentinels: { b: timeout }, plan: [], because: [does not answer] }
+    - { sentinels: { b: a 7 }, archivers: { b: records=streaming error=full }, plan: [] }
+    - { at: 60s, plan: [failed archive on c], because: [not in the archive yet (full)] }
+
+a restore fails midway:
+  about: the former data comes back
+  rounds:
+    - *asked
+    - *stopped
+    - { at: 15s, plan: &undo [undoing archive on c keeps history-1] }
+    - { archivers: { b: idle, c: plays=refused }, redis: { c: replica archiver 5000 replid=replay-1 }, plan: *undo }
+    - { archivers: { c: plays=playing }, pods: { c: terminating }, plan: *undo }
+    - { pods: { c: "" }, service: { restore: cancel }, plan: ["take request, undoing archive on c keeps history-1"] }
+    - { service: { restore: null, restoration: undoing archive c asked kept=history-1 }, plan: [c follows none] }
+    - { redis: { c: replica none 5000 replid=replay-1 }, plan: [promote a as failed] }
+    - when: all servers have restarted, and only the player has files
+      redis: { a: replica none 0 replid=x, b: replica none 0 replid=y, c: replica none 5000 replid=z aof=1s }
+      plan: [mark service halted HaltedArchiveRefused]
+    - { service: { promote: c }, plan: [mark service not halted clear promote, mark service halted HaltedArchiveRefused] }
+    - { service: { promote: a }, plan: [promote a as failed] }
+    - { service: { promote: null, halted: HaltedArchiveRefused, restore: latest }, plan: ["take request, playing archive on c"] }
+
+one pod without an archive restores a file:
+  about: the Service leads nowhere while its only pod loads
+  rounds:
+    - redis: { a: master 1000 }
+      sentinels: { a: a 0 }
+      service: { selects: a, record: a epoch 0, restore: latest }
+      plan: ["take request, failed archive on none"]
+    - { service: { restore: "file:a" }, plan: ["take request, checking file on a"] }
+    - {
+        service: { restore: null, restoration: checking file a asked },
+        archivers: { a: plays=ready },
+        plan: [playing file on a keeps history-1],
+      }
+    - service: { restoration: playing file a asked kept=history-1 }
+      sentinels: { a: idle }
+      redis: { a: replica none 1000 }
+      plan: [route a epoch 0 Restoring]
+    - { service: { selects: nobody }, plan: [a follows archiver] }
