@@ -32,6 +32,9 @@ export function undoing(context: Context, restoration: Restoration): Step {
   const best = keepers.find(({ redis }) => redis.role === "master") ?? rankForRecovery(keepers, facts.masterService?.record)[0];
   if (best !== undefined) return endWith(best, "The group has its former data");
 
+  const retry = retryOf(facts, restoration);
+  if (retry !== undefined) return waiting(REASON.Restoring, failure, [retry]);
+  const byNewPod = restoration.request === undefined ? " To try again, delete that pod." : "";
   const again =
     facts.settings.archive === undefined ? "Restore a file" : `Restore a time, or latest: ${toRequest(facts, "TIME")}`;
   const halt = halted(
