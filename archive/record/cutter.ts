@@ -52,6 +52,10 @@ export interface Resumption {
   readonly head: number;
 }
 
+/** A new master sends SELECT also before a message of the sentinels. That is no write. */
+const isSelect = (data: Buffer): boolean =>
+  data.length < 32 && /^\*2\r\n\$6\r\nSELECT\r\n\$\d\r\n\d+\r\n$/.test(data.toString("latin1"));
+
 export class Cutter implements Position {
   readonly replid: string;
   offset: number;
@@ -91,7 +95,7 @@ export class Cutter implements Position {
     for (const segment of segments) this.#records.add(time, segment);
     this.offset = offset;
     const head = this.#resumption?.head;
-    if (head !== undefined && segments.some((segment) => segment.offset < head)) this.#hasLateWrites = true;
+    if (head !== undefined && segments.some((one) => one.offset < head && !isSelect(one.data))) this.#hasLateWrites = true;
     const hasArrived = offset >= (head ?? this.#base?.offset ?? Infinity);
     if (hasArrived || this.#records.bytes >= limits.pieceBytes) this.#cut("idle");
   }

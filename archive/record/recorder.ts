@@ -219,7 +219,8 @@ export class Recorder {
         this.#mustSkip = false;
         this.#baseRetry = { at: 0, pauseMs: 0 };
       } catch (error) {
-        if (!signal.aborted) this.#problems.base = `a base was not stored: ${textOf(error)}`;
+        const why = signal.aborted ? "the recording was interrupted" : textOf(error);
+        if (!signal.aborted || this.#baseRetry.pauseMs > 0) this.#problems.base = `a base was not stored: ${why}`;
         const pauseMs = Math.min(2 * this.#baseRetry.pauseMs || baseRetryMs, longestBaseRetryMs);
         this.#baseRetry = { at: performance.now() + pauseMs, pauseMs };
       }

@@ -1,7 +1,7 @@
 /** Makes the SDK's client from the files of a Secret, and makes a new one when they change. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { rootCertificates } from "node:tls";
+import { createSecureContext, rootCertificates } from "node:tls";
 import type { S3 } from "@aws-sdk/client-s3";
 import { SECRET_FILES, type StoreLocation, shortLocation } from "../../model/archive-settings.ts";
 import { StoreError } from "./errors.ts";
@@ -42,7 +42,7 @@ export class Client {
       logger: { debug: quiet, info: quiet, warn: quiet, error: quiet },
       requestHandler: {
         connectionTimeout: STORE.connectMs,
-        httpsAgent: authority ? { ca: [...rootCertificates, authority] } : {},
+        httpsAgent: authority ? { secureContext: createSecureContext({ ca: [...rootCertificates, authority] }) } : {},
       },
     });
     // The former client is not destroyed, because it may be in the middle of a request.

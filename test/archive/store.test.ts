@@ -1,0 +1,142 @@
+/** The S3 client against real stores. */
+import { randomBytes } from "node:crypto";
+import { cp, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { buffer, text } from "node:stream/consumers";
+import { CreateMultipartUploadCommand, HeadObjectCommand, ListMultipartUploadsCommand } from "@aws-sdk/client-s3";
+import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
+import { archiveSource } from "../../archive/read/source.ts";
+import { STORE } from "../../archive/store/limits.ts";
+import { openStore, type Store } from "../../archive/store/store.ts";
+import { issueLeaf, makeAuthority } from "../../certs/authority.ts";
+import { SECRET_FILES } from "../../model/archive-settings.ts";
+import { forwardTo, listen } from "./lib/archived.ts";
+import { Servers, THOROUGH } from "./lib/redis.ts";
+import { STORE_KINDS, startStore } from "./lib/stores.ts";
+
+const [minio, garage] = await Promise.all([startStore("minio"), startStore("garage")]);
+const folders = new Servers("redis 7.4");
+afterAll(() => Promise.all([minio, garage, folders].map((one) => one[Symbol.asyncDispose]())));
+afterEach(() => void vi.unstubAllEnvs());
+
+const SMALL = [Buffer.from("small")];
+const LARGE = randomBytes(STORE.partBytes + 1);
+const plan = (store: Store) => archiveSource(store).plan(new AbortController().signal);
+const unreachable = (message: RegExp) => ({ problem: "unreachable", message: expect.stringMatching(message) });
+
+describe.each(STORE_KINDS)("%s", (kind) => {
+  const s3 = { minio, garage }[kind];
+
+  test("stores an object whole or not at all", async () => {
+    const store = openStore(s3.location("a=b+c/d"), s3.secretFolder);
+    await store.put("whole", [LARGE]);
+    expect((await buffer(store.get("whole"))).equals(LARGE)).toBe(true);
+    const broken = function* () {
+      yield LARGE;
+      throw new Error("the source broke");
+    };
+    await expect(store.put("half", broken())).rejects.toThrow("the source broke");
+    expect(await store.list("")).toEqual([{ key: "whole", bytes: LARGE.length }]);
+    await store.delete(["whole"]);
+    expect(await store.list("")).toEqual([]);
+  });
+
+  test("is empty only with the bucket and the right credentials, which may come later", async () => {
+    const elsewhere = openStore({ ...s3.location(), bucket: "absent" }, s3.secretFolder);
+    await expect(plan(elsewhere)).rejects.toMatchObject(unreachable(/no such bucket/));
+    const folder = await folders.folder();
+    const store = openStore(s3.location(), folder);
+    await expect(plan(store)).rejects.toMatchObject(unreachable(/Secret .* is missing/));
+    for (const file of [SECRET_FILES.accessKeyId, SECRET_FILES.secretAccessKey]) {
+      await cp(s3.secretFolder, folder, { recursive: true });
+      await writeFile(join(folder, file), "GKwrong\n");
+      await expect(plan(store)).rejects.toMatchObject(unreachable(/^(?!.*GK).*refuses the credentials/));
+    }
+    await cp(s3.secretFolder, folder, { recursive: true });
+    await expect(plan(store)).rejects.toMatchObject({ problem: "empty" });
+  });
+});
+
+test("a web server that is no store is not an empty archive", async () => {
+  using web = await listen((_, answer) => answer.end("<html><body>Welcome</body></html>"));
+  const store = openStore({ ...minio.location(), endpoint: web.endpoint }, minio.secretFolder);
+  await expect(plan(store)).rejects.toMatchObject(unreachable(/does not answer like S3/));
+});
+
+test.runIf(THOROUGH)("lists more than a page", async () => {
+  const store = openStore(garage.location(), garage.secretFolder);
+  const keys = Array.from({ length: STORE.pageSize + 10 }, (_, index) => String(10_000 + index));
+  for (let at = 0; at < keys.length; at += 10) await Promise.all(keys.slice(at, at + 10).map((key) => store.put(key, SMALL)));
+  expect((await store.list("", undefined, keys[0])).map(({ key }) => key)).toEqual(keys.slice(1));
+});
+
+test("drops only old uploads", async () => {
+  const store = openStore(garage.location("uploads"), garage.secretFolder);
+  await garage.client.send(new CreateMultipartUploadCommand({ Bucket: garage.bucket, Key: "uploads/v1/left" }));
+  const query = new ListMultipartUploadsCommand({ Bucket: garage.bucket, Prefix: "uploads/" });
+  await store.dropUploads("v1/", Date.now() - 3_600_000);
+  expect((await garage.client.send(query)).Uploads).toHaveLength(1);
+  await store.dropUploads("v1/", Date.now() + 3_600_000);
+  expect((await garage.client.send(query)).Uploads).toBeUndefined();
+});
+
+test("continues a broken download, and deletes one by one where it must", async () => {
+  using front = await listen((asked, answer) => {
+    if (asked.url?.includes("?delete")) answer.writeHead(501).end();
+    else if (!asked.url?.includes("GetObject") || asked.headers.range) forwardTo(minio)(asked, answer);
+    else answer.writeHead(200, { "content-length": LARGE.length, connection: "close" }).end(LARGE.subarray(0, 1_000_000));
+  });
+  const store = openStore({ ...minio.location(), endpoint: front.endpoint }, minio.secretFolder);
+  await store.put("one", [LARGE]);
+  expect((await buffer(store.get("one"))).equals(LARGE)).toBe(true);
+  await store.delete(["one"]);
+  expect(await store.list("")).toEqual([]);
+});
+
+test("trusts the CA of the Secret", async () => {
+  const authority = await makeAuthority(3_600_000, Date.now());
+  using front = await listen(forwardTo(minio), await issueLeaf(authority, ["localhost"], 3_600_000, Date.now()));
+  const folder = await folders.folder();
+  await cp(minio.secretFolder, folder, { recursive: true });
+  const store = openStore({ ...minio.location(), endpoint: front.endpoint }, folder);
+  await expect(store.put("one", SMALL)).rejects.toThrow(/not trusted.*ca\.crt/);
+  await writeFile(join(folder, SECRET_FILES.authority), authority.cert);
+  await store.put("one", SMALL);
+  expect(await text(store.get("one"))).toBe("small");
+});
+
+test.for([{ sse: "AES256" }, { sse: "aws:kms", kmsKey: "test-key" }] as const)(
+  "asks for encryption with $sse",
+  async (options) => {
+    const store = openStore({ ...minio.location(), ...options }, minio.secretFolder);
+    for (const content of [SMALL, [LARGE]]) {
+      await store.put("one", content);
+      const head = await minio.client.send(new HeadObjectCommand({ Bucket: minio.bucket, Key: `${store.location.path}/one` }));
+      expect(head.ServerSideEncryption).toBe(options.sse);
+      expect((await buffer(store.get("one"))).equals(Buffer.concat(content))).toBe(true);
+    }
+  },
+);
+
+test("without a Secret it trades the pod's token at a stand-in for STS", async () => {
+  const tokens: unknown[] = [];
+  using sts = await listen(async (asked, answer) => {
+    tokens.push(new URLSearchParams(await text(asked)).get("WebIdentityToken"));
+    answer.end(`<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+      <AccessKeyId>${garage.credentials.accessKeyId}</AccessKeyId>
+      <SecretAccessKey>${garage.credentials.secretAccessKey}</SecretAccessKey>
+      <SessionToken>session</SessionToken><Expiration>${new Date(Date.now() + 3_600_000).toISOString()}</Expiration>
+      </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>`);
+  });
+  const folder = await folders.folder();
+  await writeFile(join(folder, "token"), "the-token");
+  for (const name of Object.keys(process.env)) if (/^AWS_(?!EC2_METADATA_DISABLED)/.test(name)) vi.stubEnv(name, undefined);
+  vi.stubEnv("HOME", folder);
+  vi.stubEnv("AWS_ENDPOINT_URL_STS", sts.endpoint);
+  vi.stubEnv("AWS_ROLE_ARN", "arn:aws:iam::123456789012:role/archive");
+  vi.stubEnv("AWS_WEB_IDENTITY_TOKEN_FILE", join(folder, "token"));
+  const store = openStore(garage.location());
+  await store.put("one", SMALL);
+  expect(await text(store.get("one"))).toBe("small");
+  expect(tokens).toEqual(["the-token"]);
+});
