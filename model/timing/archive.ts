@@ -12,7 +12,7 @@ export const ARCHIVING = {
   fileTimeMs: 2000,
   /** A requested restore fails if it cannot begin for this long, or if its pod is silent for this long. */
   giveUpMs: 60_000,
-  /** How long writes stay stopped for the recorder to store the last of them. */
+  /** How long a restore waits for the recorder to store the last writes. */
   flushMs: 15_000,
   /** A restore that redis-ha began moves to another pod if its pod is silent for this long. */
   moveMs: 10_000,

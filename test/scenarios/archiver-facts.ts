@@ -26,7 +26,7 @@ export function archiverOf(pod: PodFact, line: string, id: string): ArchiverStat
       error,
       shared: words.text("shared"),
     },
-    archive: records && { restorableUntil: START, bytes: 0, periods: [], gaps, forks: [] },
+    archive: records && { restorableUntil: START + (words.time("until") ?? 0), bytes: 0, periods: [], gaps, forks: [] },
     replay: plays && {
       id,
       source: "archive",

@@ -9,7 +9,9 @@ one archiver beside a replica records:
       service: { selects: a, record: a epoch 7 }
       plan: [order b record]
     - { archivers: { c: records=streaming }, plan: [], says: [ArchiveRecording], state: ok }
-    - { when: the recorder is silent, archivers: { c: null }, plan: [order b record] }
+    - { redis: { c: timeout followed=a }, plan: [] }
+    - { redis: { c: timeout followed=a for=3s }, plan: [order b record] }
+    - { when: the recorder is silent, redis: { c: replica a 1000 }, archivers: { c: null }, plan: [order b record] }
     - { when: it is back, archivers: { b: records=base, c: records=streaming }, plan: [order b stop] }
     - { when: the Service is new, archivers: { b: idle, c: records=streaming owner=former }, plan: [order c record] }
     - { leading: false, plan: [] }

@@ -52,6 +52,7 @@ a restore does not begin while it is unsafe:
   rounds:
     - *asked
     - *checking
+    - { archivers: { b: records=streaming until=-2s }, plan: [order b flush] }
     - { archivers: { c: plays=ready }, sentinels: { b: timeout }, plan: [], because: [does not answer] }
     - { sentinels: { b: a 7 }, archivers: { b: records=streaming error=full }, plan: [] }
     - { at: 60s, plan: [failed archive on c], because: [not in the archive yet (full)] }

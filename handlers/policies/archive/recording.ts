@@ -15,7 +15,7 @@ export const recording: Policy = ({ facts, found, memory }) => {
   if (facts.settings.archive === undefined && facts.members.every(({ archiver }) => archiver === undefined)) return NOTHING;
   if (found.kind !== "confirmed" || service === undefined) return { actions: [], memory: { unrecordedSince: undefined } };
   // A link that is down for a moment is no reason to change the recorder, unless another replica has one.
-  const replicas = redisUp(facts).filter(
+  const replicas = [...redisUp(facts), ...facts.members.flatMap(lateRecorder)].filter(
     ({ member, redis }) => sameAddress(redis.master, found.address) && (isLinked({ member, redis }) || isRecording(member)),
   );
   const chosen = chooseRecorder(facts, replicas);
@@ -40,6 +40,13 @@ export const recording: Policy = ({ facts, found, memory }) => {
 };
 
 const isLinked = ({ redis }: RedisMember): boolean => redis.linkUp && !redis.syncing && !redis.loading;
+
+/** A recorder whose Redis is late, as in a fork, with its last answer. A change of recorder can cost a new base. */
+function lateRecorder(member: MemberFact): RedisMember[] {
+  const { redis } = member;
+  if (!isRecording(member) || (redis?.state !== "timeout" && redis?.state !== "unknown")) return [];
+  return redis.last !== undefined && (redis.missedMs ?? redis.forMs) < ARCHIVING.answerMs ? [{ member, redis: redis.last }] : [];
+}
 
 function chooseRecorder(facts: GroupFacts, replicas: readonly RedisMember[]): RedisMember | undefined {
   const newest = newestRevision(facts);

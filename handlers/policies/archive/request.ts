@@ -1,5 +1,5 @@
 /** Takes the request `restore`, and checks it while the group serves as usual. */
-import type { GroupFacts } from "../../../model/facts.ts";
+import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import {
   isRecording,
   majorityAnswers,
@@ -17,7 +17,7 @@ import { holdsGroup, isRunning, parseRestoreRequest, RESTORE_WORD, type Restorat
 import { ARCHIVING } from "../../../model/timing.ts";
 import type { Context, Step } from "../policy.ts";
 import { choosePlayer, play, playedBy, playerOf, refusalOf, replayOf } from "./player.ts";
-import { mark, subjectOf, timed } from "./steps.ts";
+import { mark, order, subjectOf, timed } from "./steps.ts";
 
 /** Returns the one action that removes the request. */
 export function takeRequest(facts: GroupFacts, request: string): Action {
@@ -86,10 +86,20 @@ export function checking(context: Context, restoration: Restoration): Step {
   return timed(context, progress.join(), (waitedMs) => {
     if (waitedMs >= ARCHIVING.giveUpMs) return { actions: [giveUp(facts, restoration, why)] };
     return {
-      actions: replay === undefined && !isSilent ? [play(facts, player, restoration)] : [],
+      actions: replay === undefined && !isSilent ? beginCheck(facts, player, restoration, waitedMs) : [],
       notices: [{ reason: REASON.CheckingArchive, message: `the restore of ${subjectOf(facts, restoration)} waits: ${why}` }],
     };
   });
+}
+
+/** The check would refuse a recent time whose writes are still on their way to the store. */
+function beginCheck(facts: GroupFacts, player: MemberFact, restoration: Restoration, waitedMs: number): Action[] {
+  const { source, since, time = since } = restoration;
+  const behind = facts.members.filter(
+    (member) => isRecording(member) && (member.archiver?.archive?.restorableUntil ?? 0) < Math.min(time, since),
+  );
+  const waits = source === "archive" && behind.length > 0 && waitedMs < ARCHIVING.flushMs;
+  return waits ? behind.map((member) => order(member, { kind: "flush" })) : [play(facts, player, restoration)];
 }
 
 /** Why the writes of the group cannot be stopped safely now. */

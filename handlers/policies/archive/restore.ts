@@ -1,5 +1,6 @@
 /** Carries a restore through the steps of its record on the master Service (model/restore.ts). */
 import { follows } from "../../../model/archive-settings.ts";
+import { missedAnswer } from "../../../model/members.ts";
 import { holdsGroup, RESTORE_WORD, type Restoration } from "../../../model/restore.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
@@ -17,6 +18,7 @@ export const restore: Policy = (context): Step => {
   if (!facts.leading) return { ...step, actions: [] };
   // A process that has just started does not know yet which archivers answer.
   if (requests?.restore === undefined || facts.at - memory.firstSeenAt < ARCHIVING.answerMs) return step;
+  if (facts.members.some(({ redis }) => missedAnswer(redis))) return step;
   return { ...step, actions: [takeRequest(facts, requests.restore)] };
 };
 

@@ -65,7 +65,9 @@ export class SimArchiver extends Server {
 
   protected execute(_: Connection, command: readonly string[]): unknown {
     if (command[0] === "PING") return "PONG";
-    const status: ArchiverStatus = { podUid: this.#around.podUid, recording: this.#recording, replay: this.#replay };
+    const restorableUntil = this.#recording?.stage === "streaming" ? this.proc.wallMs - STORE_MS : undefined;
+    const archive = this.#recording && { restorableUntil, bytes: 0, periods: [], gaps: [], forks: [] };
+    const status: ArchiverStatus = { podUid: this.#around.podUid, recording: this.#recording, archive, replay: this.#replay };
     if (command[0] === "INFO") return archiverInfo(status);
     const order = parseOrder(command);
     if (order === undefined) return error("ERR unknown command");
