@@ -25,11 +25,15 @@ test("the SBOM lists the packages of the program with their checksums, Node, and
   expect(components.filter(({ hashes }) => hashes === undefined).map(idOf)).toEqual([node]);
 });
 
-test("the licence file lists each package with its licence text; only one package has none", () => {
+test("the licence file lists each package with its licence text; only four packages have none", () => {
   const text = read(LICENSES);
   expect(packages.length).toBeGreaterThan(50);
   for (const bundled of packages) expect(text).toContain(`\n${idOf(bundled)}\n${"=".repeat(80)}\n\n${licenseOf(bundled).trim()}`);
   expect(packages.filter((bundled) => licenseOf(bundled).includes("no licence text")).map(({ name }) => name)).toEqual([
+    // These three name Apache-2.0, whose text the other packages of the SDK bring.
+    "@aws-sdk/credential-provider-http",
+    "@aws-sdk/credential-provider-login",
+    "@aws-sdk/nested-clients",
     "abstract-logging",
   ]);
 });
