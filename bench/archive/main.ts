@@ -1,0 +1,48 @@
+/** npm run bench:archive [-- --json FILE] [--only NAME,…] [--seconds N] [--rounds N] [--megabytes N] [--idle-seconds N] */
+import { writeFileSync } from "node:fs";
+import { cpus, loadavg } from "node:os";
+import { parseArgs } from "node:util";
+import { measureArchiver, measureIdle, measureRestore, measureThroughput, VERSION } from "./local.ts";
+
+const { values } = parseArgs({
+  options: {
+    json: { type: "string" },
+    only: { type: "string" },
+    seconds: { type: "string", default: "20" },
+    rounds: { type: "string", default: "3" },
+    megabytes: { type: "string", default: "1000" },
+    "idle-seconds": { type: "string", default: "360" },
+  },
+});
+
+function count(flag: keyof typeof values): number {
+  if (!/^[1-9]\d*$/.test(values[flag] ?? "")) throw new Error(`--${flag} needs a whole number above 0`);
+  return Number(values[flag]);
+}
+
+const MEASURES: Readonly<Record<string, () => Promise<object>>> = {
+  archiver: async () => [
+    await measureArchiver(count("megabytes") / 10, count("seconds")),
+    await measureArchiver(count("megabytes"), count("seconds")),
+  ],
+  throughput: () => measureThroughput(count("rounds")),
+  restore: () => measureRestore(count("megabytes"), count("rounds")),
+  idle: () => measureIdle(count("idle-seconds")),
+};
+
+const names = values.only?.split(",") ?? Object.keys(MEASURES);
+const unknown = names.find((name) => !Object.hasOwn(MEASURES, name));
+if (unknown !== undefined) throw new Error(`--only ${unknown}: use ${Object.keys(MEASURES).join(", ")}`);
+
+const rounded = (_: string, value: unknown): unknown => (typeof value === "number" ? Number(value.toFixed(2)) : value);
+const results: Record<string, unknown> = {
+  machine: { cpu: cpus()[0]?.model, cores: cpus().length, loadAtStart: loadavg()[0], node: process.version, server: VERSION },
+};
+for (const name of names) {
+  const start = Date.now();
+  console.error(`${name} …`);
+  const progress = setInterval(() => console.error(`${name}: ${Math.round((Date.now() - start) / 1000)} s`), 15_000);
+  results[name] = await MEASURES[name]?.().finally(() => clearInterval(progress));
+  console.log(`${name} ${JSON.stringify(results[name], rounded, 2)}`);
+  if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(results, rounded, 2)}\n`);
+}
