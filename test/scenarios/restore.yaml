@@ -12,6 +12,7 @@ a running group goes back in time:
     - { archivers: { c: plays=ready }, plan: [playing archive on c keeps history-1] }
     - { service: { restoration: playing archive c asked kept=history-1 }, plan: [unmonitor a, unmonitor b, unmonitor c] }
     - { sentinels: &idle { a: idle, b: idle, c: idle }, plan: [stop-writes a] }
+    - { when: the master may still take writes, redis: { a: timeout }, plan: [] }
     - &stopped
       service: { restore: null, restoration: playing archive c asked kept=history-1 }
       sentinels: *idle

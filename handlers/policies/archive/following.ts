@@ -114,6 +114,7 @@ function serve(facts: GroupFacts, { uid }: Restoration, head: Head | undefined, 
     return pod.orphan || (inSync === undefined && role === undefined) ? [] : [{ kind: "mark-pod", pod, role, inSync }];
   });
   const service = facts.masterService;
+  if (redisMembers(facts).some(({ redis }) => missedAnswer(redis))) return actions;
   const pod = bestBy(copies, ({ member }) => [
     member === head?.member,
     !member.pod.terminating,

@@ -11,7 +11,7 @@ import { ARCHIVING, CAUSES } from "../../../model/timing.ts";
 import type { Context, Step } from "../policy.ts";
 import { end, removeMaster, replicate } from "./held.ts";
 import { choosePlayer, hasAllOf, play, playedBy, playerOf, refusalOf, replayOf } from "./player.ts";
-import { giveUp } from "./request.ts";
+import { giveUp, whoIsSilent } from "./request.ts";
 import { mark, order, subjectOf, timed, timeText, toRequest, toSeeLog, waiting } from "./steps.ts";
 
 /** The instance label of no pod. */
@@ -37,6 +37,12 @@ export function playing(context: Context, restoration: Restoration): Step {
   if (refusal !== undefined) return doing(giveUp(facts, restoration, refusal));
   const removal = removeMaster(facts);
   if (removal.length > 0) return doing(...removal);
+  const hasBegun = player === undefined ? !facts.members.some(isRecording) : sameAddress(player.redis.master, PLAYER);
+  const silent = canGoBack(restoration) && !hasBegun ? whoIsSilent(facts) : undefined;
+  if (silent !== undefined)
+    return timed(context, `${restoration.id} silent`, (waitedMs) =>
+      waitedMs < ARCHIVING.giveUpMs ? doing() : doing(giveUp(facts, restoration, silent)),
+    );
   const storing = storeLastWrites(context, restoration);
   if (storing !== undefined) return storing;
   if (player?.member.archiver === undefined) return withoutPlayer(context, restoration);

@@ -104,12 +104,8 @@ function beginCheck(facts: GroupFacts, player: MemberFact, restoration: Restorat
 
 /** Why the writes of the group cannot be stopped safely now. */
 function obstacle({ facts, found }: Context): string | undefined {
-  const [silent] = [
-    ...silentSentinels(facts),
-    ...redisMembers(facts).filter(({ redis }) => redis !== undefined && redis.state !== "up" && redis.state !== "refused"),
-  ];
-  if (silent !== undefined)
-    return `${nameOf(silent)} does not answer, and could bring the former data back. Repair or delete that pod`;
+  const silent = whoIsSilent(facts);
+  if (silent !== undefined) return silent;
   if (!majorityAnswers(facts)) return "too few sentinels answer";
   if (sentinelElecting(facts)) return "the sentinels are electing a master";
   if (found.kind !== "confirmed" || facts.settings.archive === undefined || redisMembers(facts).length === 1) return undefined;
@@ -120,4 +116,13 @@ function obstacle({ facts, found }: Context): string | undefined {
     return undefined;
   const error = recordings[0]?.error;
   return `the present data is not in the archive yet${error === undefined ? "" : ` (${error})`}`;
+}
+
+/** A server or sentinel that does not answer may still take writes, or elect a master. */
+export function whoIsSilent(facts: GroupFacts): string | undefined {
+  const [silent] = [
+    ...silentSentinels(facts),
+    ...redisMembers(facts).filter(({ redis }) => redis !== undefined && redis.state !== "up" && redis.state !== "refused"),
+  ];
+  return silent && `${nameOf(silent)} does not answer, and could bring the former data back. Repair or delete that pod`;
 }
