@@ -1,6 +1,6 @@
 /**
  * `npm run demo` shows redis-ha on a real Kubernetes cluster: install, annotate, kill the master, delete the new
- * master. The demo uses only the manifests, a stock image, and a client that knows a host name and a password.
+ * master, restore. The demo uses only the manifests, a stock image, and a client that knows a host name and a password.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,9 @@ import { PATH } from "../kube/paths.ts";
 import { ClientFailed, ClientPod } from "../scripts/driver/client-pod.ts";
 import { Group } from "../scripts/driver/group.ts";
 import { EXAMPLES, type K8s, SYSTEM, signal } from "../scripts/driver/k8s.ts";
+import type { Comeback } from "../scripts/driver/lost-namespace.ts";
 import { messageOf, waitUntil } from "../scripts/driver/wait.ts";
+import { showArchive, showFile } from "./backup.ts";
 import { dockerCluster } from "./docker-cluster.ts";
 import { type Fault, observe } from "./fault.ts";
 import { fromCache, fromDownload, fromPackages, fromSource } from "./local-cluster.ts";
@@ -113,6 +115,10 @@ interface Result {
   /** the masters in order */
   masters: string[];
   steps: Fault[];
+  /** the keys that came back from a file */
+  restoredKeys: number;
+  /** absent without a store */
+  archive: Comeback | undefined;
 }
 
 async function show(k8s: K8s): Promise<{ result: Result; failover: Moment[] }> {
@@ -146,7 +152,13 @@ async function show(k8s: K8s): Promise<{ result: Result; failover: Moment[] }> {
   await client.stopWriters();
   const verdict = await client.verify(await group.throughService());
 
-  headline("Result");
+  headline("6. A backup to a file, a FLUSHALL, and the way back");
+  const restoredKeys = await showFile(group);
+
+  headline("7. A second group with redis-ha.io/archive loses its whole namespace");
+  const archive = await showArchive(group);
+
+  headline("Result of steps 4 and 5");
   line(
     `${verdict.acked} writes were acknowledged, ${verdict.missing === 0 ? green("none was lost") : red(`${verdict.missing} were lost`)}`,
   );
@@ -157,6 +169,8 @@ async function show(k8s: K8s): Promise<{ result: Result; failover: Moment[] }> {
     acknowledgedWrites: verdict.acked,
     masters: [killed.fault.from, killed.fault.to, deleted.fault.to],
     steps: [killed.fault, deleted.fault],
+    restoredKeys,
+    archive,
   };
   return { result, failover: killed.moments };
 }

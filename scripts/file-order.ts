@@ -12,6 +12,7 @@ const ALONE = ["handover", "guard-pause", "tls", "quickstart", "rights"];
 
 /** These files take longest. They begin first, so that the parallel test clusters finish at about the same time. */
 const LONG = [
+  "archive",
   "total-outage",
   "versions",
   "sentinels",

@@ -52,14 +52,14 @@ export const gapText = ({ gapMs, gapStallMs }: Window): string =>
 
 export class ClientPod {
   readonly #k8s: K8s;
-  readonly #namespace: string;
+  readonly namespace: string;
   readonly #name: string;
   /** resolves when the pod answers; undefined before the first request */
   #started: Promise<unknown> | undefined;
 
   private constructor(k8s: K8s, namespace: string, name: string) {
     this.#k8s = k8s;
-    this.#namespace = namespace;
+    this.namespace = namespace;
     this.#name = name;
   }
 
@@ -84,7 +84,7 @@ export class ClientPod {
   /** Waits until the pod has answered for the first time. Throws after START_MS. */
   async untilStarted(): Promise<void> {
     const ping = async (): Promise<unknown> => await this.#send("/ping", {}, 2000);
-    this.#started ??= waitUntil(`the client pod ${this.#namespace}/${this.#name}`, START_MS, ping);
+    this.#started ??= waitUntil(`the client pod ${this.namespace}/${this.#name}`, START_MS, ping);
     await this.#started;
   }
 
@@ -161,7 +161,7 @@ export class ClientPod {
   }
 
   async #send<T>(path: string, body: unknown, timeoutMs: number): Promise<T> {
-    const proxy = `/api/v1/namespaces/${this.#namespace}/pods/${this.#name}:${PORT}/proxy${path}`;
+    const proxy = `/api/v1/namespaces/${this.namespace}/pods/${this.#name}:${PORT}/proxy${path}`;
     const answer = await this.#k8s.kube.request<T | Failure>({
       method: "POST",
       path: proxy,

@@ -124,8 +124,9 @@ export class Group {
 
   /** The address and password that an application uses: the Service's DNS name and the value in the Secret. */
   async throughService(): Promise<Target> {
-    const host = this.#serviceName;
-    return { host, port: REDIS_PORT, ...(await this.#login()), ...this.#tls(host) };
+    const name = this.#serviceName;
+    const host = this.client.namespace === this.namespace ? name : `${name}.${this.namespace}`;
+    return { host, port: REDIS_PORT, ...(await this.#login()), ...this.#tls(name) };
   }
 
   async at(ip: string, port = REDIS_PORT): Promise<Target> {

@@ -1,7 +1,7 @@
 /** Creates and quickly removes namespaces for tests. */
 import { randomBytes } from "node:crypto";
-import { PATH } from "../../../kube/paths.ts";
 import type { K8s } from "../../../scripts/driver/k8s.ts";
+import { removeNamespace } from "../../../scripts/driver/lost-namespace.ts";
 import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 /** Creates a namespace, waits until pods can be created in it, and returns its name. */
@@ -14,12 +14,7 @@ export async function makeNamespace(k8s: K8s): Promise<string> {
   return namespace;
 }
 
-/** Deletes the namespace and its pods by force, so that the next test has the machine to itself. */
-export async function removeNamespace(k8s: K8s, namespace: string): Promise<void> {
-  // Delete the namespace first. Then the controllers cannot replace the deleted pods.
-  await k8s.kube.remove(`/api/v1/namespaces/${namespace}`);
-  await k8s.kube.request({ method: "DELETE", path: PATH.pods(namespace), body: { gracePeriodSeconds: 0 } });
-}
+export { removeNamespace };
 
 /** Runs `work` with a second namespace. */
 export async function inOtherNamespace<T>(k8s: K8s, work: (namespace: string) => Promise<T>): Promise<T> {
