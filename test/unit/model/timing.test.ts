@@ -25,7 +25,8 @@ test("handlers/policies declares no time limit", () => {
   const folder = new URL("../../../handlers/policies/", import.meta.url);
   // Matches hard-coded durations, such as `const WAIT_MS`, `waitMs: 500` or `ageMs > 500`. `waitMs: 0` is allowed.
   const limit = /const \w+_(?:MS|S|SECONDS)\b.*|\w+Ms(?::| =| [<>]=?) [1-9].*/g;
-  const found = readdirSync(folder).flatMap((file) =>
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
+  const found = files.flatMap((file) =>
     [...readFileSync(new URL(file, folder), "utf8").matchAll(limit)].map(([text]) => `${file}: ${text}`),
   );
   expect(found).toEqual([]);
