@@ -50,11 +50,15 @@ export async function receiveFile(
   }
 }
 
-/** When the last byte of a file arrived, in ms since 1970; 0 if there is none. */
-export async function lastReceived(folder: string): Promise<number> {
-  const names = await readdir(folder).catch(() => []);
-  const files = await Promise.all(names.map((name) => stat(join(folder, name)).catch(() => undefined)));
-  return Math.max(0, ...files.map((file) => file?.mtimeMs ?? 0));
+/** Removes the files whose last byte arrived before this time. Returns how many are left. */
+export async function removeOldFiles(folder: string, before: number): Promise<number> {
+  let left = 0;
+  for (const name of await readdir(folder).catch(() => [])) {
+    const file = await stat(join(folder, name)).catch(() => undefined);
+    if (file === undefined || file.mtimeMs >= before) left++;
+    else await rm(join(folder, name)).catch(() => undefined);
+  }
+  return left;
 }
 
 async function readFormat(path: string): Promise<string> {

@@ -12,7 +12,7 @@ export const SIDECAR = {
   keepAliveMs: 30_000,
   /** After SIGTERM: how often it stores what has arrived, and looks whether its Redis has ended. */
   endingMs: 200,
-  /** With --once it ends after this time without a replay or an arriving file. */
+  /** A received file that nobody plays is removed after this time. With --once, an unused archiver then ends. */
   unusedMs: 10 * 60_000,
   /** How long an export waits for its Redis, and for a source that does not answer. */
   exportPatienceMs: 60_000,

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { ARCHIVER_PORT, type ArchiverStatus } from "../../model/archive.ts";
 import type { ArchiverSettings } from "../../model/archive-settings.ts";
 import type { Logger } from "../../report/log.ts";
-import { lastReceived } from "../play/file-source.ts";
+import { removeOldFiles } from "../play/file-source.ts";
 import { Archiver } from "./archiver.ts";
 import { SIDECAR } from "./limits.ts";
 import { OwnRedis } from "./own-redis.ts";
@@ -22,8 +22,6 @@ export async function runArchiver(settings: ArchiverSettings, { once, terminatin
   const archiver = new Archiver(settings, redis, log);
   const port = new Port(redis, archiver);
   const [startedAt, say] = [Date.now(), changeLog(log)];
-  const isUnused = async (): Promise<boolean> =>
-    archiver.hasPlayed || Date.now() - Math.max(startedAt, await lastReceived(settings.workFolder)) > SIDECAR.unusedMs;
   for (const problem of settings.problems) log.error(problem);
 
   while (!terminating.aborted) {
@@ -37,7 +35,12 @@ export async function runArchiver(settings: ArchiverSettings, { once, terminatin
     logStatus(status, say);
     // With their next login the handlers bring the group's new password.
     if ((status.recording?.error ?? status.replay?.error) && (await redis.problem()) === "login") port.logOut();
-    if (once && status.replay === undefined && (await isUnused())) break;
+    if (archiver.status().replay === undefined) {
+      const longAgo = Date.now() - SIDECAR.unusedMs;
+      if (once && archiver.hasPlayed) break;
+      const isUnused = startedAt < longAgo && (await removeOldFiles(settings.workFolder, longAgo)) === 0;
+      if (once && isUnused) break;
+    }
     await sleep(SIDECAR.watchMs, undefined, { signal: terminating }).catch(() => undefined);
   }
 

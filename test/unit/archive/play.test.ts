@@ -1,8 +1,13 @@
-/** The pure parts of a replay. */
+/** The parts of a replay that need no server. */
+
+import { mkdtempDisposable, readdir, utimes, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { Readable } from "node:stream";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { keepPersistedFields } from "../../../archive/play/field-expiry.ts";
+import { removeOldFiles } from "../../../archive/play/file-source.ts";
 import { canLoad } from "../../../archive/play/rdb.ts";
 import { requestsOf } from "../../../archive/play/requests.ts";
 import { isWithinPod } from "../../../archive/sidecar/port.ts";
@@ -62,4 +67,12 @@ test.for([
   ["127.0.0.6", "10.0.0.1", false],
 ] as const)("from %s to %s is within the pod: %s", ([remoteAddress, localAddress, expected]) => {
   expect(isWithinPod({ remoteAddress, localAddress })).toBe(expected);
+});
+
+test("a forgotten file is removed, and one that still arrives stays", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "redis-ha-files-"));
+  for (const name of ["old", "new"]) await writeFile(join(folder.path, name), "");
+  await utimes(join(folder.path, "old"), 1, 1);
+  expect([await removeOldFiles(folder.path, 2000), await readdir(folder.path)]).toEqual([1, ["new"]]);
+  expect(await removeOldFiles(join(folder.path, "absent"), 2000)).toBe(0);
 });
