@@ -44,7 +44,8 @@ export class History implements Span {
   readonly #live: readonly Covered[];
   readonly #covered: readonly Covered[];
 
-  constructor(name: string, entries: readonly Entry[]) {
+  /** @param damaged objects besides `entries` that cannot be read */
+  constructor(name: string, entries: readonly Entry[], damaged: readonly Entry[] = []) {
     this.name = name;
     this.entries = entries.toSorted((a, b) => a.time - b.time);
     this.bases = this.entries.filter((one) => one.kind === "base");
@@ -57,7 +58,8 @@ export class History implements Span {
         .map((entry) => ({ entry, from: Math.max(from, fromOf(entry)), until: Math.min(until, entry.time) })),
     );
     this.#covered = this.#live.flatMap((one) => this.#restorable(one) ?? []).sort((a, b) => a.from - b.from);
-    this.periods = periodsOf(this.#covered);
+    const cutOff = this.#live.map(({ entry }) => entry).filter((entry) => sinceOf(entry) > 0 && !this.chain.route(entry));
+    this.periods = periodsOf(this.#covered, [...cutOff, ...damaged]);
     this.from = Math.min(this.periods[0]?.from ?? Infinity, this.#live[0]?.until ?? 0);
     this.until = this.entries.at(-1)?.time ?? 0;
   }
@@ -92,9 +94,13 @@ export class History implements Span {
     return period ? `the last good time is ${dateOf(Math.min(time, period.until))}` : "there is no good time before it";
   }
 
+  covers(time: number): boolean {
+    return this.periods.some(({ from, until }) => from <= time && time <= until);
+  }
+
   /** @param time Infinity: the end */
   locate(time: number): Target | Refusal {
-    if (this.periods.some(({ from, until }) => from <= time && time <= until)) return this.#within(time);
+    if (this.covers(time)) return this.#within(time);
     const { end } = this;
     if (end === undefined || time < end.time || !this.chain.route(end)) return { refusal: this.#whyNot(time) };
     const target = { replid: end.replid, offset: end.offset, pieces: [] };
@@ -147,13 +153,16 @@ function termsOf(entries: readonly Entry[]): Term[] {
   return starts.map(([from, replid], index) => ({ replid, from, until: starts[index + 1]?.[0] ?? Infinity }));
 }
 
-function periodsOf(covered: readonly Covered[]): Span[] {
+/** A short interruption does not end a period, unless it is the time of a `lost` object. */
+function periodsOf(covered: readonly Covered[], lost: readonly Entry[]): Span[] {
   const periods: { from: number; until: number }[] = [];
   const reached = new Map<string, number>();
   for (const { from, until, entry } of covered) {
     const last = periods.at(-1);
     const continues = startOf(entry) <= (reached.get(entry.kind === "fork" ? entry.parent : entry.replid) ?? -1);
-    if (last && from <= last.until + (continues ? FORMAT.interruptionMs : 0)) last.until = Math.max(last.until, until);
+    const bridges = (end: number): boolean =>
+      continues && from <= end + FORMAT.interruptionMs && !lost.some((one) => one.time > end && fromOf(one) < from);
+    if (last && (from <= last.until || bridges(last.until))) last.until = Math.max(last.until, until);
     else periods.push({ from, until });
     reached.set(entry.replid, Math.max(entry.offset, reached.get(entry.replid) ?? 0));
   }

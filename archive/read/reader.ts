@@ -39,17 +39,16 @@ export class Reader {
     this.#history = new History(
       this.#history.name,
       entries.filter((entry) => !this.#damaged.has(keyOf(entry))),
+      entries.filter((entry) => this.#damaged.has(keyOf(entry))),
     );
   }
 
   /** Returns the place of the wanted time. */
   async target(signal: AbortSignal): Promise<Target> {
-    let needsPieces = false;
     return await this.#again(signal, async () => {
       const target = this.#history.locate(this.#time);
-      if (needsPieces && ("refusal" in target || target.pieces.length === 0)) throw this.refusal();
+      if (this.#damaged.size > 0 && !this.#history.covers(this.#time)) throw this.refusal();
       if ("refusal" in target) throw new SourceError("refused", `${this.#store.name}: ${target.refusal}`);
-      needsPieces = true;
       let { offset } = target;
       for (const [frames] of readMany(this.#store, target.pieces, signal))
         await drain(frames, (frame) => {

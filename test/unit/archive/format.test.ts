@@ -150,6 +150,28 @@ describe("a time", () => {
     expect(await plan.then(({ warning }) => warning ?? "exact", String)).toMatch(result);
   });
 
+  test("of a base needs no piece, also if a damaged one spans it", async () => {
+    const group = await (await new Recorded().start()).work(1_000);
+    const [time, data] = [group.now + 1_000, group.data];
+    await Object.assign(group, { now: time }).base(1);
+    group.store.objects.set(keyOf(group.history.entries.find((one) => one.time > time) as Piece), Buffer.of());
+    await expect(restored(group.store)).rejects.toThrow(`the last good time is ${dateOf(time)}`);
+    expect(await restored(group.store, { time })).toBe(data);
+  });
+
+  test("in a damaged piece is refused, also if a failover soon drops its writes", async () => {
+    const group = await (await new Recorded().start()).work(1_000, 2_000);
+    const key = keyOf(group.history.end as Piece);
+    await group.stop();
+    group.failOver(1);
+    await group.start();
+    const at = () => restored(group.store, { time: START + 3_000 });
+    group.store.objects.set(key, Buffer.of());
+    await expect(at()).rejects.toThrow(`is cut; the last good time is ${dateOf(START + 1_000)}`);
+    group.store.objects.delete(key);
+    await expect(at()).rejects.toThrow("is missing");
+  });
+
   test("after the end is restorable only while the group counts as idle", async () => {
     const group = await (await new Recorded().start()).work(1_000);
     const at = (ms: number) => restored(group.store, { time: group.now + ms });
