@@ -81,12 +81,17 @@ describe("with failovers, interruptions, merges and clocks that differ", { timeo
         const { group, moments } = await live(all);
         const { store } = group;
         const key = [...store.objects.keys()][index % store.objects.size] as string;
+        const { entries } = group.history;
+        const piece = entries.filter(isPiece).find((one) => keyOf(one) === key);
+        // Without its last piece, a recording looks like that of an archiver that was killed: a short interruption.
+        const isUnnoticed = isMissing && piece && piece === entries.findLast(({ writer }) => writer === piece.writer);
         if (isMissing) store.objects.delete(key);
         else store.objects.set(key, (store.objects.get(key) as Buffer).subarray(0, -1));
         for (const [time, data] of moments) {
           const result = await restored(store, { time }).catch((error: SourceError) => error);
           if (!(result instanceof SourceError)) {
-            expect(result).toBe(data);
+            const isInterrupted = isUnnoticed && time > piece.from && time <= piece.from + 5_000;
+            if (result !== data) expect(result).toBe(isInterrupted ? await restored(store, { time: piece.from }) : data);
             continue;
           }
           expect(result.problem).toBe("refused");
