@@ -20,7 +20,7 @@ interface Covered extends Span {
   readonly entry: Entry;
 }
 
-/** The time in which a replication ID was the group's. */
+/** The time in which a replication ID was the group's. The moment `until` belongs to the next one. */
 interface Term extends Span {
   readonly replid: string;
 }
@@ -55,7 +55,7 @@ export class History implements Span {
     this.#live = this.terms.flatMap(({ replid, from, until }) =>
       (timelines.get(replid) ?? [])
         .filter((entry) => entry.time >= from && fromOf(entry) < until)
-        .map((entry) => ({ entry, from: Math.max(from, fromOf(entry)), until: Math.min(until, entry.time) })),
+        .map((entry) => ({ entry, from: Math.max(from, fromOf(entry)), until: Math.min(until - 1, entry.time) })),
     );
     this.#covered = this.#live.flatMap((one) => this.#restorable(one) ?? []).sort((a, b) => a.from - b.from);
     const cutOff = this.#live.map(({ entry }) => entry).filter((entry) => sinceOf(entry) > 0 && !this.chain.route(entry));
@@ -162,7 +162,7 @@ function periodsOf(covered: readonly Covered[], lost: readonly Entry[]): Span[] 
     const continues = startOf(entry) <= (reached.get(entry.kind === "fork" ? entry.parent : entry.replid) ?? -1);
     const bridges = (end: number): boolean =>
       continues && from <= end + FORMAT.interruptionMs && !lost.some((one) => one.time > end && fromOf(one) < from);
-    if (last && (from <= last.until || bridges(last.until))) last.until = Math.max(last.until, until);
+    if (last && (from <= last.until + 1 || bridges(last.until))) last.until = Math.max(last.until, until);
     else periods.push({ from, until });
     reached.set(entry.replid, Math.max(entry.offset, reached.get(entry.replid) ?? 0));
   }
