@@ -38,14 +38,17 @@ interface Entry {
 }
 
 function entries(program: Command): Entry[] {
-  return program.commands.map((command) => ({
-    name: command.name(),
-    description: command.description(),
-    options: command.options.flatMap(({ long, description }) => (long == null ? [] : [{ flag: long, description }])),
-    takesGroup: command.registeredArguments[0]?.name() === GROUP_ARGUMENT,
-    takesFile: command.registeredArguments[1]?.name() === "file" || command.options.some(({ long }) => long === "--file"),
-    choices: command.registeredArguments[0]?.argChoices ?? [],
-  }));
+  const visible = program.createHelp().visibleCommands(program);
+  return program.commands
+    .filter((command) => visible.includes(command))
+    .map((command) => ({
+      name: command.name(),
+      description: command.description(),
+      options: command.options.flatMap(({ long, description }) => (long == null ? [] : [{ flag: long, description }])),
+      takesGroup: command.registeredArguments[0]?.name() === GROUP_ARGUMENT,
+      takesFile: command.registeredArguments[1]?.name() === "file" || command.options.some(({ long }) => long === "--file"),
+      choices: command.registeredArguments[0]?.argChoices ?? [],
+    }));
 }
 
 /** Generates the completion script from the commands and options of `program`. Has no side effects. */

@@ -1,9 +1,11 @@
 /** `redis-ha archive GROUP [--verify]`: shows what is restorable. One of the group's archivers reads the store. */
 import { Command } from "commander";
 import type { ArchiveReport } from "../../archive/read/report-type.ts";
+import type { Span } from "../../model/archive.ts";
+import { askStatus } from "../change/follow.ts";
 import { EXIT, runCommand } from "../exit.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
-import { colorsFor } from "../terminal.ts";
+import { colorsFor, progress } from "../terminal.ts";
 import { findGroup, idOf, readerOf } from "./group.ts";
 import { archiveWords, askArchiver, placeOf } from "./in-pod.ts";
 import { type OutputFlags, printResult } from "./output.ts";
@@ -33,7 +35,20 @@ async function showArchive(target: Target, text: string, flags: Flags): Promise<
     ...(source === "from" ? ["--source", source] : archiveWords(group)),
     ...(flags.verify ? ["--verify"] : []),
   ];
-  const report = await askArchiver<ArchiveReport>(target, placeOf(pod, archiver.name), words, "reading the archive");
+  const stored = await askArchiver<ArchiveReport>(target, placeOf(pod, archiver.name), words, "reading the archive");
+  const status =
+    source === "archive" ? await progress("asking the handlers", askStatus(target, group)).catch(() => undefined) : undefined;
+  const report = withIdleTime(stored, status?.archive?.periods?.at(-1));
   printResult(flags, { ...idOf(group), ...report }, renderReport(group.name, report, colorsFor(), Date.now()));
   return report.problems.length > 0 ? EXIT.broken : EXIT.ok;
+}
+
+/**
+ * The store hears little of an idle group. Only the recorder knows that no write has come since. Pure.
+ * @param live the last period as the recorder reports it
+ */
+export function withIdleTime(report: ArchiveReport, live: Span | undefined): ArchiveReport {
+  const last = report.periods.at(-1);
+  if (live === undefined || report.problems.length > 0 || live.from !== last?.from || !(live.until > last.until)) return report;
+  return { ...report, restorableUntil: live.until, periods: report.periods.with(-1, live) };
 }

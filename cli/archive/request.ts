@@ -52,7 +52,7 @@ export async function requestAndFollow(
   const earlier = restorationOf(patched)?.id;
   const isOurs = ({ id, request }: Restoration): boolean =>
     ends === undefined ? id !== earlier && request === value : id === ends;
-  let state = "waiting for the handlers to take the request";
+  let state = "waiting for the handlers";
   let detailsAt = performance.now();
   let shownStep = ends === undefined ? undefined : restorationOf(patched)?.step;
   const askedAt = performance.now();

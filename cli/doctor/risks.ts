@@ -85,7 +85,7 @@ function shape({ name, redis, sentinels }: GroupPods): Finding[] {
         "run a sentinel in each Redis pod, as in manifests/examples/quickstart.yaml; docs/promise.md says what can be lost",
       ),
     );
-  if (redis.length > 0 && redis.every(({ fact }) => fact.volume === undefined))
+  if (redis.length > 0 && redis.every(({ fact }) => fact.volume === undefined && fact.settings.archive === undefined))
     found.push(
       finding(
         "hint",

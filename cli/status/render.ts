@@ -59,7 +59,9 @@ export function renderGroup(group: PrintedGroup, colors: Colors, now: number): s
     ...sourceLines(group, colors),
     "",
     ...podLines(group.pods, colors),
-    ...(group.sentinels === undefined ? [] : ["", sentinelLine(group, colors), ...guardLines(group.pods)]),
+    ...(group.sentinels === undefined
+      ? []
+      : ["", sentinelLine(group, colors), ...(holdsGroup(group.restore) ? [] : guardLines(group.pods))]),
     ...(group.last === undefined ? [] : ["", ...renderTimeline(group.last, colors, now)]),
     ...problemLines(group, colors),
   ];

@@ -40,6 +40,12 @@ export function lossOf(group: GroupDetail, record: MasterPeriod, news: readonly 
       text: reported.map(({ message }) => `${message}.`).join(" "),
     };
   }
+  if (record.reason === REASON.Restored)
+    return {
+      kind: "unknown",
+      short: "Replaced",
+      text: "The data is that of the restore. Writes that it does not have are gone.",
+    };
   // Handle a manual promotion first. Its timeline has the kind `failover`, so the lookup below would misreport it.
   if (record.reason === REASON.PromotedByPerson) return lossByKind("person");
   return lossByKind(changeOf(record, group.changes)?.kind ?? kindOfReason(record.reason));

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { withIdleTime } from "../../../cli/archive/archive-command.ts";
 import { memberToCopy } from "../../../cli/archive/backup-command.ts";
 import { exportPod } from "../../../cli/archive/export-pod.ts";
 import { type Group, groupOf, readerOf } from "../../../cli/archive/group.ts";
@@ -134,4 +135,10 @@ test("the report lists periods and gaps in order, and calls only a whole archive
   const text = (problems: string[]): string => renderReport("shop/cache", { ...report, problems }, PLAIN, NOW).join("\n");
   expect(text([])).toMatch(/until 2026-11-22T12:00:00Z.*restorable .*gap .* 5 h.*restorable .*verified/s);
   expect(text(["x is cut"])).toMatch(/damaged: x is cut$/);
+});
+
+test("the recorder's word extends the last period, but not over damage or a gap", () => {
+  const until = (from: number, problems: string[]): unknown =>
+    withIdleTime({ restorableUntil: 5, periods: [{ from: 1, until: 5 }], problems }, { from, until: 9 }).restorableUntil;
+  expect([until(1, []), until(1, ["x is cut"]), until(7, [])]).toEqual([9, 5, 5]);
 });
