@@ -63,7 +63,10 @@ async function untilHeld(group: Group): Promise<void> {
 
 /** The number of partial resyncs that each server has accepted, by its run_id. */
 async function partialSyncs(group: Group): Promise<Map<string, number>> {
-  const infos = await Promise.all((await group.redises()).map(({ ip }) => infoOf(group, ip)));
+  // The handlers close the connections of the last master once more, seconds after the change.
+  const infos = await waitUntil("an answer of each server", 30_000, async () =>
+    Promise.all((await group.redises()).map(({ ip }) => infoOf(group, ip))),
+  );
   return new Map(infos.map((info) => [info("run_id"), Number(info("sync_partial_ok"))]));
 }
 
