@@ -1,7 +1,8 @@
-/** npm run bench:archive [-- --json FILE] [--only NAME,…] [--seconds N] [--rounds N] [--megabytes N] [--idle-seconds N] */
+/** npm run bench:archive [-- --json FILE] [--only NAME,…] [--seconds N] [--rounds N] [--runs N] [--megabytes N] [--idle-seconds N] */
 import { writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
 import { parseArgs } from "node:util";
+import { measureOnCluster } from "./cluster.ts";
 import { measureArchiver, measureIdle, measureRestore, measureThroughput, VERSION } from "./local.ts";
 
 const { values } = parseArgs({
@@ -10,6 +11,7 @@ const { values } = parseArgs({
     only: { type: "string" },
     seconds: { type: "string", default: "20" },
     rounds: { type: "string", default: "3" },
+    runs: { type: "string", default: "20" },
     megabytes: { type: "string", default: "1000" },
     "idle-seconds": { type: "string", default: "360" },
   },
@@ -28,6 +30,7 @@ const MEASURES: Readonly<Record<string, () => Promise<object>>> = {
   throughput: () => measureThroughput(count("rounds")),
   restore: () => measureRestore(count("megabytes"), count("rounds")),
   idle: () => measureIdle(count("idle-seconds")),
+  cluster: () => measureOnCluster(count("runs")),
 };
 
 const names = values.only?.split(",") ?? Object.keys(MEASURES);
