@@ -103,5 +103,6 @@ function isNewer({ masterService, settings }: GroupFacts, last: LastWrite, serve
   if (record === undefined && settings.adoption === "restart") return false;
   // A server that has replicated since its start is ahead of its files.
   const hasOnlyFiles = fileTime(server) > 0 && server.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
-  return hasOnlyFiles && last.at > fileTime(server) + ARCHIVING.fileTimeMs;
+  // A snapshot from a replay may be only its base, however new the file is.
+  return hasOnlyFiles && (isReplayId(replid) || last.at > fileTime(server) + ARCHIVING.fileTimeMs);
 }
