@@ -1,4 +1,5 @@
 /** The header and the checksum of an RDB file, and which server loads which format. Pure. */
+import { canRead, isKnown, type Release } from "../../model/rdb-format.ts";
 
 export const FORMAT_BYTES = 9;
 const CHECKSUM_BYTES = 8;
@@ -16,32 +17,12 @@ export interface ServerVersion {
   readonly version: string;
 }
 
-/** The newest formats that the releases before `below` load. A later release gets a try with all of its own product. */
-const NEWEST: Readonly<Record<ServerVersion["product"], readonly { below?: string; formats: readonly string[] }[]>> = {
-  Redis: [
-    { below: "7.0", formats: ["REDIS0009"] },
-    { below: "7.2", formats: ["REDIS0010"] },
-    { below: "7.4", formats: ["REDIS0011"] },
-    { below: "8.6", formats: ["REDIS0012"] },
-    { below: "8.8", formats: ["REDIS0013"] },
-    { below: "8.9", formats: ["REDIS0014"] },
-    { formats: ["REDIS9999"] },
-  ],
-  Valkey: [
-    { below: "9.0", formats: ["REDIS0011"] },
-    { below: "9.2", formats: ["REDIS0011", "VALKEY080"] },
-    { formats: ["REDIS0011", "VALKEY999"] },
-  ],
-};
-
-const rank = (version: string): number => {
-  const [major = 0, minor = 0] = version.split(".").map(Number);
-  return major * 1000 + minor;
-};
-
+/** A release that is not known gets a try with each format of its own product. */
 export function canLoad({ product, version }: ServerVersion, format: string): boolean {
-  const row = NEWEST[product].find(({ below }) => below === undefined || rank(version) < rank(below));
-  return row?.formats.some((newest) => newest[0] === format[0] && format <= newest) ?? false;
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  const reader: Release = { product: product === "Redis" ? "redis" : "valkey", major, minor };
+  const writer = format.startsWith("REDIS") ? "redis" : "valkey";
+  return canRead(reader, writer, Number(format.slice(writer.length))) || (reader.product === writer && !isKnown(reader));
 }
 
 /** The table of CRC-64/Jones in halves of 32 bits, because BigInt is too slow for gigabytes. */
