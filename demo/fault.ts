@@ -13,7 +13,7 @@ export interface Fault {
   readonly gapMs: number;
   readonly lostWrites: number;
   readonly acknowledged: number;
-  /** the time from the fault until every replica follows the new master and every sentinel knows all others */
+  /** the time from the fault until every replica follows the new master and every sentinel names it */
   readonly wholeMs: number;
   /** the longest time in which the client's process did not run, because the machine was busy */
   readonly clientStallMs: number;
@@ -42,7 +42,7 @@ export async function observe(
     if (name === before.name) throw new Error(`the Service leads to ${name}`);
     return name;
   });
-  await waitUntil("a whole group", 90_000, async () => await group.whole(expected));
+  await waitUntil("a whole group", 90_000, async () => await group.whole(expected, { lists: false }));
   const wholeMs = Date.now() - startedAt;
   const window = await client.window(true);
   const { missing } = await client.verify(await group.throughService());
