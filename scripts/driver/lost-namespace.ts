@@ -65,13 +65,21 @@ export interface Comeback {
   readonly writesPerSecond: number;
 }
 
-/** Deletes the group's namespace by force under writes, applies the manifest again, and looks up each acknowledged write. */
-export async function loseAndReturn(lost: Group, manifest: string): Promise<{ group: Group; comeback: Comeback }> {
+/**
+ * Deletes the group's namespace by force under writes, applies the manifest again, and looks up each acknowledged write.
+ * @param first a fault directly before the deletion
+ */
+export async function loseAndReturn(
+  lost: Group,
+  manifest: string,
+  first?: (group: Group) => Promise<void>,
+): Promise<{ group: Group; comeback: Comeback }> {
   const { k8s, client, namespace } = lost;
   await client.startWriters(await lost.throughService(), { writers: 8, pauseMs: 3 });
   await untilArchived(lost);
   await client.window(true);
   const { acked, ms } = await untilWindow(client, "writes", (window) => window.acked >= WRITES_BEFORE_LOSS);
+  await first?.(lost);
   await removeNamespace(k8s, namespace);
   await untilWindow(client, "the end of the group", ({ sinceAckMs }) => sinceAckMs > SILENCE_MS);
   await client.stopWriters();
