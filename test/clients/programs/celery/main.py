@@ -93,9 +93,14 @@ def write(writer):
 
 
 def report_exit(worker):
+    cause = ""
+    for line in worker.stdout:
+        sys.stderr.write(line)
+        if "CRITICAL" in line:
+            cause = f": {line.split('] ', 1)[-1].strip()}"
     code = worker.wait()
     if not STOPPED.is_set():
-        say({"error": "WorkerExited", "text": f"the worker ended with code {code}", "writer": 0, "from": now(), "to": now()})
+        say({"error": "WorkerExited", "text": f"the worker ended with code {code}{cause}", "writer": 0, "from": now(), "to": now()})
 
 
 def main():
@@ -106,7 +111,9 @@ def main():
         env={**os.environ, "DONE_FD": str(writing)},
         pass_fds=[writing],
         stdin=subprocess.DEVNULL,
-        stdout=sys.stderr,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
         start_new_session=True,
     )
     try:
