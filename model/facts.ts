@@ -114,6 +114,8 @@ export interface RedisUp {
   readonly version: string;
   /** the number of full synchronizations that this server has begun to serve, including failed ones (sync_full) */
   readonly fullSyncs: number;
+  /** a client has subscribed to a pattern, which no sentinel does */
+  readonly hasPatterns?: true;
   /** absent: the server reports no memory */
   readonly usage?: Usage;
   readonly runId: string;

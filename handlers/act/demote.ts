@@ -11,10 +11,12 @@ export const pauseFor = (ms: number): readonly string[] => ["CLIENT", "PAUSE", S
 /** The command that pauses writes for long enough to demote the server. */
 export const PAUSE: readonly string[] = pauseFor(TRANSFER.pauseMs);
 
+export const DISCONNECT_SUBSCRIBERS: readonly string[] = ["CLIENT", "KILL", "TYPE", "pubsub"];
+
 /** The commands that close the connections of clients and subscribers, except the sender's. Replication continues. */
 export const DISCONNECT: readonly (readonly string[])[] = [
   ["CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes"],
-  ["CLIENT", "KILL", "TYPE", "pubsub"],
+  DISCONNECT_SUBSCRIBERS,
 ];
 
 const TRY_AGAIN_MS = 50;

@@ -181,7 +181,7 @@ function versionOf(fields: ReadonlyMap<string, string>): string {
 
 /** Prefixes of the INFO lines to skip. These statistics make up most of INFO, and facts need only a few. */
 const STATISTICS = new RegExp(
-  `(?!${OF_USAGE.source})(?:used_|mem_|allocator_|total_|instantaneous_|active_|current_|expire|evict|event|io_|tracking_|acl_|pubsub|client)`,
+  `(?!${OF_USAGE.source})(?:used_|mem_|allocator_|total_|instantaneous_|active_|current_|expire|evict|event|io_|tracking_|acl_|pubsub(?!_patterns:)|client)`,
   "y",
 );
 
@@ -218,6 +218,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     parameters: Object.fromEntries([...parameters].slice(0, 10).map(([name, value]) => [keptId(name), keptId(value)])),
     version: versionOf(fields),
     fullSyncs: number(fields.get("sync_full")),
+    ...(number(fields.get("pubsub_patterns")) > 0 ? { hasPatterns: true } : {}),
     ...(fields.has("used_memory") ? { usage: usageOf(fields, number) } : {}),
     runId: keptId(fields.get("run_id")),
     replicas: replicasOf(fields),

@@ -13,6 +13,8 @@
  * If Sentinel promotes the replica instead of redis-ha, the promotion has its own limits: `bySentinelMs`, 1 s + 2.5 s.
  */
 export const TRANSFER = {
+  /** The time that job workers get to return their jobs before the pause. They take new ones after about a second. */
+  workersMs: 400,
   /** The pause of writes before a hold (`holdMs`), and the pause of a fence. Each retry of a demotion renews it. */
   pauseMs: 10_000,
   /**

@@ -28,6 +28,7 @@ export function podSettings(shape: Shape, service: string): PodSettings {
     downAfterMs: shape.downAfterMs,
     graceS: 30,
     diskMs: shape.diskMs ?? 0,
+    hasWorkers: shape.workers === true,
     annotations: {
       ...(shape.archive === true ? { [ANNOTATION.archive]: "s3://backups/cache" } : {}),
       [ANNOTATION.downAfter]: `${shape.downAfterMs}ms`,

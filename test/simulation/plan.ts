@@ -30,6 +30,11 @@ const JOINED_MS = 12_000;
  * Each added kind of plan uses its own random stream, so adding a kind does not change the plans of the other seeds.
  */
 export function drawPlan(seed: number): Plan {
+  const plan = drawWithoutWorkers(seed);
+  return new Random(seed, 23).chance(1 / 3) ? { ...plan, shape: { ...plan.shape, workers: true } } : plan;
+}
+
+function drawWithoutWorkers(seed: number): Plan {
   const archiveRandom = new Random(seed, 22);
   if (archiveRandom.chance(1 / 20))
     return { seed, shape: { ...drawShape(archiveRandom), archive: true }, faults: drawRestore(archiveRandom) };

@@ -30,6 +30,8 @@ export interface Shape {
   readonly guard?: boolean;
   /** the group has an archive; default: false */
   readonly archive?: boolean;
+  /** the servers report job workers, so a planned change disconnects subscribers first; default: false */
+  readonly workers?: boolean;
 }
 
 /** Returns a random shape with 2, 3 or 5 Redis pods. */

@@ -93,6 +93,7 @@ export class Containers {
       parameters,
       replicaof,
     });
+    server.hasWorkers = settings.hasWorkers === true;
     this.redis = server;
     this.#shared.started(server, this.#pod);
     return server;

@@ -26,6 +26,7 @@ export interface PodSettings {
   readonly graceS: number;
   /** the time in ms that Redis needs to load its data at startup, or to save its data at shutdown */
   readonly diskMs: number;
+  readonly hasWorkers?: boolean;
   readonly annotations: Readonly<Record<string, string>>;
 }
 

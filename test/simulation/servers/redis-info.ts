@@ -55,6 +55,7 @@ export function info(server: RedisProcess, loadedPart: () => number): string {
     `master_repl_offset:${reported.offset}`,
     `second_repl_offset:${reported.secondOffset}`,
   );
+  if (server.hasWorkers) lines.push("pubsub_patterns:1", "cmdstat_brpop:calls=1");
   if (reported.keys > 0) lines.push(`db0:keys=${reported.keys},expires=0,avg_ttl=0`);
   return lines.join("\r\n");
 }

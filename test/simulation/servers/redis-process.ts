@@ -33,6 +33,8 @@ const PING_MS = 10_000;
 const CRON_MS = 1000;
 
 export abstract class RedisProcess extends Server {
+  /** INFO shows the traces of job workers. The workers themselves are not simulated. */
+  hasWorkers = false;
   readonly name: string;
   readonly runId: string;
   readonly disk: Disk;

@@ -28,9 +28,8 @@ if os.environ["CONFIG"] == "recommended":
     app.conf.broker_transport_options = {
         # after this time without an answer the connection is closed
         "socket_timeout": 5,
-        "socket_connect_timeout": 1,
-        # send a command again if its connection was closed
-        "retry_on_timeout": True,
+        # the worker leaves a silent connection after twice this time; by default it needs 51 s
+        "health_check_interval": 3,
     }
     # docs:end
 
