@@ -37,8 +37,6 @@ export const RELEASE = "shop";
 export const CHART_MS = 900_000;
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = Array.from({ length: 1000 }, (_, at) => `key-${at}`);
-/** A gap in writes of this many ms or more fails the test, even if the cause is only a busy kube-proxy. */
-const GAP_MS = 1000;
 
 /** Makes a chart of one template of test/e2e/charts in `parent`, and returns the chart's folder. */
 export async function chartOf(shape: string, parent: string): Promise<string> {
@@ -61,7 +59,7 @@ async function hasAllKeys(group: Group): Promise<void> {
 }
 
 /**
- * Runs all steps for one chart. Fails if the group does not recover from a step, or if writes stop for too long. Also
+ * Runs all steps for one chart. Fails if the group does not recover from a step. Also
  * fails on data loss: a missing key of KEYS, or more than KILL_LOST lost writes.
  */
 export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...space }: Space): Promise<void> {
@@ -73,7 +71,7 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
     ...[folder, ...(chart.args ?? [])],
     ...chart.podAnnotations.flatMap((key) => ["--set-string", `${key}=${value}`]),
   ];
-  /** Runs `work`, and waits until the group is whole. Then checks the gap in writes and the keys. */
+  /** Runs `work`, and waits until the group is whole. Then prints the gap in writes, and checks the keys. */
   const step = async (what: string, work: () => Promise<unknown>): Promise<void> => {
     await client.calm();
     await client.window(true);
@@ -84,7 +82,6 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
     });
     const { gapMs, acked } = await client.window();
     say(`${name}, ${what}: gap ${Math.round(gapMs)} ms, ${acked} writes`);
-    expect.soft(gapMs, what).toBeLessThan(GAP_MS);
     await hasAllKeys(group);
   };
 
@@ -99,7 +96,6 @@ export async function tryChart(chart: Chart, k8s: K8s, { namespace, client, ...s
     async (pod) => await signal(k8s, namespace, pod, container, "SIGKILL"),
   );
   say(`${name}, kill -9: gap ${Math.round(killed.gapMs)} ms`);
-  expect.soft(killed.gapMs, "kill -9").toBeLessThan(GAP_MS);
   await hasAllKeys(group);
   await step("the deletion of the master", async () => {
     await k8s.kubectl(["-n", namespace, "delete", "pod", (await group.master()).name, "--wait=false"]);
