@@ -42,7 +42,7 @@ export interface Memory extends CausesMemory {
   /** a failed hand-over, adoption or release is not tried again before this time */
   readonly handoverNotBefore: number;
   /** why a planned change of master is wanted, and since when; undefined: none is wanted */
-  readonly handoverWanted: { readonly cause: string; readonly since: number } | undefined;
+  readonly handoverWanted: WantedChange | undefined;
   /** recently assigned sentinel slots, by pod UID; prevents assigning a slot twice while the watch cache is stale */
   readonly slotsGiven: ReadonlyMap<string, { readonly slot: number; readonly at: number }>;
   /** the master before the present one */
@@ -115,4 +115,12 @@ export function freshMemory(at: number): Memory {
     moved: undefined,
     fullSyncCounts: undefined,
   };
+}
+
+export interface WantedChange {
+  readonly cause: string;
+  /** when the change was first wanted */
+  readonly since: number;
+  /** job workers were made to leave, and return soon */
+  readonly hasDismissed?: true;
 }

@@ -247,6 +247,12 @@ export interface PauseAction {
   readonly member: MemberFact;
 }
 
+/** Disconnects the subscribers of a master that has job workers, and gives the workers time to return their jobs. */
+export interface DismissWorkersAction {
+  readonly kind: "dismiss-workers";
+  readonly master: Address;
+}
+
 /** Lifts a pause that an earlier leader may have left (CLIENT UNPAUSE). */
 export interface UnpauseAction {
   readonly kind: "unpause";
@@ -305,6 +311,7 @@ export type Action =
   | RestoreRecordAction
   | PromoteAction
   | SentinelFailoverAction
+  | DismissWorkersAction
   | HandoverAction
   | FenceAction
   | PauseAction

@@ -5,6 +5,7 @@ import type { ActContext, ActResult } from "./context.ts";
 import { copy } from "./copy.ts";
 import { copySettings } from "./copy-settings.ts";
 import { cut } from "./cut.ts";
+import { dismissWorkers } from "./dismiss-workers.ts";
 import { fence } from "./fence.ts";
 import { handover } from "./handover.ts";
 import { claim, markPod, markService, restoreRecord } from "./marks.ts";
@@ -47,6 +48,8 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   claim: { run: claim, phase: "first", changesRoles: false, retry: "next-round" },
   promote: { run: promote, phase: "first", changesRoles: true, retry: "promotion" },
   "sentinel-failover": { run: sentinelFailover, phase: "first", changesRoles: false, retry: "election" },
+  // It changes no role, but the change of master must follow at once.
+  "dismiss-workers": { run: dismissWorkers, phase: "first", changesRoles: true, retry: "next-round" },
   handover: { run: handover, phase: "first", changesRoles: true, retry: "handover" },
   fence: { run: fence, phase: "first", changesRoles: true, retry: "next-round" },
   pause: { run: pause, phase: "first", changesRoles: false, retry: "next-round" },

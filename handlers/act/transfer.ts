@@ -9,7 +9,6 @@ import type { Link } from "../redis/link.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, type Server } from "./context.ts";
 import { untilRouted } from "./cut.ts";
 import { demote, isDemoted, PAUSE, pauseFor } from "./demote.ts";
-import { dismissWorkers } from "./dismiss-workers.ts";
 import { agrees } from "./hello.ts";
 import { type Holdable, hold, holdable } from "./hold.ts";
 import type { Stopwatch } from "./keep-timeline.ts";
@@ -90,7 +89,6 @@ interface NotTransferred {
 export async function transfer(context: ActContext, plan: Transfer): Promise<Transferred | NotTransferred> {
   const { stopwatch, sentinels } = plan;
   const old = holdable(context, plan.old);
-  await dismissWorkers(context, old);
   if (!context.leading()) return { done: false, result: refused(NOT_LEADING) };
 
   // 1. Pause writes.

@@ -23,6 +23,7 @@ import { CAUGHT_UP_BYTES } from "./marks.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import { pendingHandover, proxiesAreReady } from "./proxies.ts";
+import { afterWorkers } from "./workers.ts";
 
 /**
  * The policies `bootstrap` and `recover` report this message until the handlers have looked for outsiders. An outsider
@@ -94,13 +95,13 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
   if (source.redis.offset - successor.redis.offset > CAUGHT_UP_BYTES || facts.at < memory.handoverNotBefore)
     return { actions: [], state: "waiting", stop: true };
   const handoverWanted = pendingHandover(memory, "adoption", facts.at);
-  if (!proxiesAreReady({ facts }, undefined, handoverWanted.since))
+  if (!proxiesAreReady({ facts }, undefined, handoverWanted))
     return { actions: [], state: "handover", stop: true, memory: { handoverWanted } };
-  return {
+  return afterWorkers({ address: source.address, redis: source.redis }, handoverWanted, {
     actions: [{ kind: "adopt", member: successor.member, outsider: source, epoch: highestEpoch(facts) }],
     state: "handover",
     stop: true,
-  };
+  });
 };
 
 /**
@@ -214,9 +215,9 @@ export const release: Policy = ({ facts, found, memory }): Step => {
     const early = found.redis.offset - successor.redis.offset > CAUGHT_UP_BYTES || facts.at < memory.handoverNotBefore;
     if (early) return { actions: [], state: "handover", stop: true };
     const handoverWanted = pendingHandover(memory, "release", facts.at);
-    if (!proxiesAreReady({ facts }, found.member.pod, handoverWanted.since))
+    if (!proxiesAreReady({ facts }, found.member.pod, handoverWanted))
       return { actions: [], state: "handover", stop: true, memory: { handoverWanted } };
-    return complete;
+    return afterWorkers(found, handoverWanted, complete);
   }
   if (successor.redis.role === "master" && successor.redis.keys > 0 && !hasHistoryOf(successor.redis, found.redis)) {
     const text =

@@ -24,6 +24,7 @@ import { REASON } from "../../model/reasons.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { pendingHandover, proxiesAreReady } from "./proxies.ts";
 import { handoverCandidates, lacksData, priorityOf, rank } from "./successor.ts";
+import { afterWorkers } from "./workers.ts";
 
 /**
  * Returns a user's hand-over request from the master Service. Ignores the request if the master record names a pod
@@ -137,7 +138,7 @@ export const handover: Policy = (context): Step => {
       asked !== undefined,
     );
   }
-  if (!proxiesAreReady(context, found.member.pod, handoverWanted.since))
+  if (!proxiesAreReady(context, found.member.pod, handoverWanted))
     return { actions: [], state: "handover", memory: { handoverWanted } };
   if (bySentinel && typeof asked === "string" && facts.members.some(({ pod }) => pod.name === asked)) {
     return impossible(
@@ -152,7 +153,7 @@ export const handover: Policy = (context): Step => {
   // A request without a specific pod (such as `any`) gets only one try, so remove it in this round. A request for a
   // specific pod is removed when the hand-over succeeds (`fulfilsRequest` in act/route-service.ts).
   const removeRequest = asked !== undefined && !facts.members.some(({ pod }) => pod.name === asked);
-  return {
+  return afterWorkers(found, handoverWanted, {
     actions: [
       {
         kind: "handover",
@@ -173,7 +174,7 @@ export const handover: Policy = (context): Step => {
     ],
     state: "handover",
     stop: true,
-  };
+  });
 };
 
 /**

@@ -3,7 +3,7 @@
  * kube-proxy would route clients to the new master late. These functions are pure.
  */
 import type { PodFact } from "../../model/facts.ts";
-import type { Memory } from "../../model/memory.ts";
+import type { Memory, WantedChange } from "../../model/memory.ts";
 import { PROXIES } from "../../model/timing.ts";
 import type { Context } from "./policy.ts";
 
@@ -11,24 +11,20 @@ import type { Context } from "./policy.ts";
  * Returns the cause of the pending hand-over, and the time at which the hand-over began to wait. The wait restarts if
  * the cause changes, for example from a cordon to an eviction.
  */
-export function pendingHandover(
-  memory: Pick<Memory, "handoverWanted">,
-  cause: string,
-  at: number,
-): { cause: string; since: number } {
+export function pendingHandover(memory: Pick<Memory, "handoverWanted">, cause: string, at: number): WantedChange {
   return memory.handoverWanted?.cause === cause ? memory.handoverWanted : { cause, since: at };
 }
 
 /**
  * Whether a planned change of master may begin. A delay is safe, because the old master still serves clients.
  * @param leaving the old master's pod; undefined in an adoption, where the old master is not a member of the group
- * @param since when the change was first wanted, in ms since 1970
  */
 export function proxiesAreReady(
   { facts }: Pick<Context, "facts">,
   leaving: Pick<PodFact, "orphan" | "graceMs" | "terminating" | "nodeGoing"> | undefined,
-  since: number,
+  { since, hasDismissed }: WantedChange,
 ): boolean {
+  if (hasDismissed) return true;
   const going = leaving?.terminating === true || leaving?.orphan === true;
   if (going && (leaving.orphan || leaving.graceMs < PROXIES.shortGraceMs)) return true;
   const waited = facts.at - since;

@@ -9,6 +9,20 @@ the master's pod is deleted:
       because: [pod a is being deleted]
       state: handover
 
+job workers leave one round before each try of a hand-over:
+  about: they return after a second, so the hand-over does not wait for kube-proxy again
+  rounds:
+    - redis: { a: master 1000 patterns, b: replica a 1000, c: replica a 990 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7, handover: b }
+      plan: [dismiss-workers a]
+    - at: 400ms
+      proxiesFreeInMs: 900
+      plan: ["handover a to b: votes 2 epoch 8 others c told a b c"]
+    - at: 2s
+      proxiesFreeInMs: 0
+      plan: [dismiss-workers a]
+
 after the deletion the hand-over waits a second for kube-proxy:
   about: the deletion changes the endpoints, and kube-proxy syncs at most once a second; writes are not paused during the wait
   rounds:

@@ -54,6 +54,7 @@ function touched(action: Action): readonly { readonly uid: string }[] {
       return action.pod === undefined ? [] : [action.pod];
     case "copy":
     case "cut":
+    case "dismiss-workers":
     case "mark-service":
       return [];
     default:

@@ -79,6 +79,7 @@ export function redisOf(
     ...(settings === undefined ? {} : { settings: Object.fromEntries(settings.split(",").map(split)) }),
     version: `redis ${words.text("version") ?? "7.4.0"}`,
     fullSyncs: words.number("copies", 0),
+    ...(words.has("patterns") ? { hasPatterns: true } : {}),
     runId: `run-${pod.name}`,
     replicas: kind === "master" ? replicasOf(pod, group, pods) : [],
     report: words.has("no-report")

@@ -87,6 +87,8 @@ export function render(action: Action): string {
     case "pause":
     case "unpause":
       return `${action.kind} ${action.member.pod.name}`;
+    case "dismiss-workers":
+      return `dismiss-workers ${nameAt(action.master.ip)}`;
     case "cut":
       return `cut ${nameAt(action.previous.ip)}`;
   }

@@ -6,7 +6,6 @@ import { expect, test, vi } from "vitest";
 import type { ActContext, ActResult } from "../../../handlers/act/context.ts";
 import { fence } from "../../../handlers/act/fence.ts";
 import { handover } from "../../../handlers/act/handover.ts";
-import { redisFact } from "../../../handlers/observe/replies.ts";
 import { decide } from "../../../handlers/policies/decide.ts";
 import { LinkError } from "../../../handlers/redis/calls.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
@@ -183,19 +182,6 @@ test("hand-over: the old master is held, the Service moves, and the old master i
   const made = setup();
   expect(await made.run()).toEqual({ outcome: "done" });
   await untilLifted(made);
-  expect(callsToOld(made.calls)).toEqual(USUAL);
-});
-
-test.each([
-  { patterns: 2, command: "brpop", early: 1 },
-  { patterns: 2, command: "brpoplpush", early: 0 },
-  { patterns: 0, command: "brpop", early: 0 },
-])("hand-over with $patterns patterns and $command: $early disconnections of subscribers before the pause", async (row) => {
-  const { hasPatterns } = redisFact(`role:master\r\npubsub_channels:1\r\npubsub_patterns:${row.patterns}\r\n`, []);
-  const made = setup({ ...FACTS, members: FACTS.members.map((one) => ({ ...one, redis: { ...one.redis, hasPatterns } })) });
-  made.old.info = () => `${INFO}cmdstat_${row.command}:calls=9\r\n`;
-  expect(await made.run()).toEqual({ outcome: "done" });
-  expect(made.old.kills.filter((lastCall) => lastCall === "")).toHaveLength(row.early);
   expect(callsToOld(made.calls)).toEqual(USUAL);
 });
 

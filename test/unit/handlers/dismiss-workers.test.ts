@@ -1,0 +1,26 @@
+/** Tests the step for job workers with a stand-in for the server. `npm run clients` runs the real Celery. */
+import { expect, test } from "vitest";
+import { dismissWorkers } from "../../../handlers/act/dismiss-workers.ts";
+import { redisFact } from "../../../handlers/observe/replies.ts";
+
+test.each([
+  [0, undefined],
+  [2, true],
+])("INFO with %i patterns", (patterns, expected) => {
+  expect(redisFact(`role:master\r\npubsub_channels:1\r\npubsub_patterns:${patterns}\r\n`, []).hasPatterns).toBe(expected);
+});
+
+test.each([
+  { command: "brpop", isLeader: true, more: ["CLIENT KILL TYPE pubsub"] },
+  { command: "brpoplpush", isLeader: true, more: [] },
+  { command: "brpop", isLeader: false, more: [] },
+])("a master that has served $command gets $more (leader: $isLeader)", async ({ command, isLeader, more }) => {
+  const sent = [];
+  const all = async ([words]) => {
+    sent.push(words.join(" "));
+    return [`cmdstat_${command}:calls=9\r\n`];
+  };
+  const links = { outsiderLinkAt: () => undefined, redisLinkAt: () => ({ all }) };
+  await dismissWorkers({ links, leading: () => isLeader }, { master: { ip: "10.0.0.1", port: 6379 } });
+  expect(sent).toEqual(["INFO commandstats", ...more]);
+});
