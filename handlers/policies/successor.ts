@@ -85,7 +85,9 @@ export function silentCandidates(facts: GroupFacts, replid: string, memory: Memo
     const isAhead =
       (redis.state === "unknown" || redis.forMs < FAILOVER.silentReplicaMs) && answering.every((other) => isAheadOf(last, other));
     const isFormerMaster = redis.last.role === "master" && member !== lost && !pod.orphan;
-    return ((isEarly && isRecent) || isAhead) && (isFormerMaster || isFit(last, replid, lostFor));
+    // As in `fitForFailover`: a demoted master may never have connected to its successor.
+    const wouldWin = isAhead && answering.length > 0 && isEligible(last, "");
+    return wouldWin || (((isEarly && isRecent) || isAhead) && (isFormerMaster || isFit(last, replid, lostFor)));
   });
 }
 

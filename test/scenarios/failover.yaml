@@ -671,6 +671,15 @@ a failover waits for the former master, whose connection was just closed:
       redis: { a: replica b 1000 down=always }
       plan: ["promote a c for failover after b: votes 2 epoch 9 others c told a b c"]
 
+a failover waits for a demoted master that misses an answer:
+  about: it has never connected to its successor, but it has more data than the other replica
+  rounds:
+    - redis: { a: timeout followed=b down=always for=200ms, b: refused, c: replica b 900 down=0s }
+      sentinels: { a: b 8, b: b 8, c: b 8 }
+      service: { selects: b, record: b epoch 8 }
+      plan: []
+      says: [WaitingForReplica]
+
 a failover waits for a replica with more data whose connection is opened again:
   about: the time in the state unknown can be the whole age of the connection
   rounds:

@@ -38,7 +38,9 @@ export function redisOf(
   const [kind, of] = words.plain;
   if (kind === "refused" || kind === "timeout" || kind === "denied" || kind === "invalid" || kind === "unknown") {
     const followed = words.text("followed");
-    const before = followed === undefined ? (words.has("known") ? "replica none 1000" : undefined) : `replica ${followed} 1000`;
+    const link = line.match(/down=\S+/) ?? "";
+    const before =
+      followed === undefined ? (words.has("known") ? "replica none 1000" : undefined) : `replica ${followed} 1000 ${link}`;
     const ids = line.match(/replid2?=\S+/g)?.join(" ") ?? "";
     const last = redisOf(pod, words.has("was-master") ? `master 1000 ${ids}` : before, group, pods);
     const forMs = words.time("for") ?? 5;
