@@ -111,8 +111,10 @@ function staysReplica(member: MemberFact, master: RedisMember): boolean {
   const own = ownRedis(member);
   const seen = master.redis.replicas.find(({ ip, online }) => online && ip === pod.ip);
   if (own === undefined) return seen !== undefined && seen.lagS <= master.member.pod.settings.minReplicasMaxLagS;
+  // After a change of master, a replica of the former one is attached in a moment.
+  const willFollow = own.role === "replica" && !own.loading && [master.redis.replid, master.redis.replid2].includes(own.replid);
   // Count a replica even if its replication link is down, so that a master behind a partition keeps refusing writes.
-  return follows(own, master) && !own.syncing;
+  return (follows(own, master) || willFollow) && !own.syncing;
 }
 
 const follows = (redis: RedisUp, master: RedisMember): boolean =>

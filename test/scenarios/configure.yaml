@@ -19,6 +19,22 @@ in a group of two it needs none:
       when: the third pod was not replaced
       plan: [configure a min-replicas-to-write=0, configure b min-replicas-to-write=0]
 
+a replica that still follows the former master counts:
+  about: with 0, a master that is cut off right after a hand-over would go on taking writes
+  show: [configure-redis]
+  rounds:
+    - redis:
+        a: replica b 1000 min=1 replid=history-2 replid2=history-1
+        b: master 1000 min=1 replid=history-2 replid2=history-1
+        c: replica a 990 min=1 down=0s
+      pods: { a: terminating }
+      sentinels: { a: b 8, b: b 8, c: b 8 }
+      service: { selects: b, record: b epoch 8 replid=history-2 }
+      plan: [attach c to b]
+    - when: it needs a full sync
+      redis: { c: replica b 990 min=1 down=0s syncing }
+      plan: [configure a min-replicas-to-write=0, configure b min-replicas-to-write=0, configure c min-replicas-to-write=0]
+
 a single node needs none:
   about: it has no replicas
   show: [configure-redis]
