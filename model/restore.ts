@@ -50,6 +50,8 @@ export interface Restoration {
   readonly since: number;
   /** the replication ID of the data that the other pods keep meanwhile; absent: the group had no data */
   readonly kept?: string | undefined;
+  /** the data is recorded, and its last writes must reach the archive before it is replaced */
+  readonly mustFlush?: true | undefined;
   /** a time that restores the replaced data; absent: that data is in no archive */
   readonly before?: number | undefined;
   /** the outcome in words */
@@ -81,6 +83,7 @@ export function parseRestoration(text: string | undefined): Restoration | undefi
     volume: message(fields.volume),
     since: amount(fields.since) ?? 0,
     kept: fields.kept === undefined ? undefined : word(fields.kept),
+    mustFlush: fields.mustFlush === true ? true : undefined,
     before: amount(fields.before),
     message: message(fields.message),
   };

@@ -51,6 +51,7 @@ export function restorationOf(line: string): Restoration {
     uid: `uid-${pod}`,
     since: START,
     request: words.has("asked") ? "latest" : undefined,
+    mustFlush: words.has("unflushed") || undefined,
     before: words.has("flushed") ? START : undefined,
     kept: kept && idOf(kept),
   };

@@ -75,8 +75,8 @@ export function render(action: Action): string {
     case "order":
       return `order ${action.pod.name} ${action.order.kind}${action.order.kind === "play" ? ` ${action.order.source}` : ""}`;
     case "mark-restoration": {
-      const { step, source, pod, kept } = action.restoration;
-      return `${action.takesRequest ? "take request, " : ""}${step} ${source} on ${pod || "none"}${kept ? ` keeps ${kept.replace(REPLAY_ID_PREFIX, "replay")}` : ""}`;
+      const { step, source, pod, kept, mustFlush } = action.restoration;
+      return `${action.takesRequest ? "take request, " : ""}${step} ${source} on ${pod || "none"}${kept ? ` keeps ${kept.replace(REPLAY_ID_PREFIX, "replay")}` : ""}${mustFlush ? " unflushed" : ""}`;
     }
     case "replicate": {
       const other = sameAddress(action.from, NO_MASTER) ? "none" : nameAt(action.from.ip);

@@ -9,7 +9,7 @@ a running group goes back in time:
       service: { selects: a, record: a epoch 7, restore: "2025-12-31T23:00:00Z" }
       plan: ["take request, checking archive on c"]
     - &checking { service: { restore: null, restoration: checking archive c asked }, plan: [order c play archive], state: ok }
-    - { archivers: { c: plays=ready }, plan: [playing archive on c keeps history-1] }
+    - { archivers: { c: plays=ready }, plan: [playing archive on c keeps history-1 unflushed] }
     - { service: { restoration: playing archive c asked kept=history-1 }, plan: [unmonitor a, unmonitor b, unmonitor c] }
     - { sentinels: &idle { a: idle, b: idle, c: idle }, plan: [stop-writes a] }
     - { when: the master may still take writes, redis: { a: timeout }, plan: [] }
@@ -55,8 +55,32 @@ a restore does not begin while it is unsafe:
     - *checking
     - { archivers: { b: records=streaming until=-2s }, plan: [order b flush] }
     - { archivers: { c: plays=ready }, sentinels: { b: timeout }, plan: [], because: [does not answer] }
-    - { sentinels: { b: a 7 }, archivers: { b: records=streaming error=full }, plan: [] }
+    - { sentinels: { b: a 7 }, pods: { a: terminating grace=30s }, plan: [], because: [is being deleted] }
+    - { pods: { a: "" }, archivers: { b: records=streaming error=full }, plan: [] }
     - { at: 60s, plan: [failed archive on c], because: [not in the archive yet (full)] }
+
+a restore replaces no data that the archive lacks:
+  about: the master changes or the recorder ends, just as the restore begins
+  rounds:
+    - *asked
+    - *stopped
+    - when: the recorder's pod was the master for a moment
+      service: { restoration: playing archive c asked unflushed kept=history-1 }
+      redis: { b: replica none 1200 replid=history-2 replid2=history-1 second=1001 }
+      archivers: { b: records=waiting, c: plays=ready }
+      plan: [order b flush]
+    - { archivers: { b: idle }, plan: [] }
+    - { at: 15s, plan: [undoing archive on c keeps history-1 unflushed] }
+    - { service: { restoration: undoing archive c asked kept=history-1 }, plan: [promote b as failed] }
+
+the last writes of a restore are stored once:
+  about: the record says so before the recorder stops
+  rounds:
+    - *asked
+    - *stopped
+    - service: { restoration: playing archive c asked unflushed kept=history-1 }
+      archivers: { b: records=streaming }
+      plan: [playing archive on c keeps history-1]
 
 a restore fails midway:
   about: the former data comes back

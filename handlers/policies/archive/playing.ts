@@ -59,19 +59,22 @@ function done(context: Context, restoration: Restoration, player: RedisMember, {
   return end(context, player, { ...restoration, step: "done", message });
 }
 
-/** Keeps the state before a restore restorable. Undefined when no archiver records any more. */
+/** Keeps the state before a restore restorable. Undefined when that is done, and no archiver records any more. */
 function storeLastWrites(context: Context, restoration: Restoration): Step | undefined {
   const { facts, memory } = context;
   // A process that has just started may not have heard from the recorder yet.
   if (canGoBack(restoration) && facts.at - memory.firstSeenAt < ARCHIVING.answerMs) return restoring(facts, restoration, []);
   const recorders = facts.members.filter(isRecording);
-  if (recorders.length === 0) return undefined;
-  const offset = Math.max(0, ...redisUp(facts).map(({ redis }) => (redis.replid === restoration.kept ? redis.offset : 0)));
+  const { kept, mustFlush } = restoration;
+  if (recorders.length === 0 && !mustFlush) return undefined;
+  // The master can change between the check and the end of the writes.
+  const keepers = redisUp(facts).filter(({ redis }) => redis.replid === kept || redis.replid2 === kept);
+  const offset = Math.max(0, ...keepers.map(({ redis }) => redis.offset));
   const isStored =
     restoration.request === undefined || recorders.some(({ archiver }) => (archiver?.recording?.storedOffset ?? 0) >= offset);
   const before = Math.max(...recorders.map(({ archiver }) => archiver?.archive?.restorableUntil ?? 0));
-  if (isStored && canGoBack(restoration) && before > 0 && restoration.before === undefined)
-    return restoring(facts, restoration, [mark({ ...restoration, before })]);
+  if (isStored && canGoBack(restoration) && (mustFlush || (before > 0 && restoration.before === undefined)))
+    return restoring(facts, restoration, [mark({ ...restoration, before: before || undefined, mustFlush: undefined })]);
   return timed(context, `${restoration.id} flush`, (waitedMs) =>
     restoring(
       facts,

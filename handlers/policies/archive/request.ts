@@ -77,9 +77,9 @@ export function checking(context: Context, restoration: Restoration): Step {
   const why = isSilent ? `the archiver or the Redis of ${player.pod.name} does not answer` : unready;
   if (why === undefined) {
     const recorded = redisUp(facts).some(({ redis }) => redis.keys > 0) ? facts.masterService?.record?.replid : undefined;
-    return {
-      actions: [mark({ ...restoration, step: "playing", kept: found.kind === "confirmed" ? found.redis.replid : recorded })],
-    };
+    const kept = found.kind === "confirmed" ? found.redis.replid : recorded;
+    const mustFlush = (found.kind === "confirmed" && isArchived(facts)) || undefined;
+    return { actions: [mark({ ...restoration, step: "playing", kept, mustFlush })] };
   }
   const base = facts.members.find(isRecording)?.archiver?.recording;
   const progress = [restoration.id, replay?.progress?.done, base?.error === undefined ? base?.progress?.done : undefined];
@@ -102,13 +102,17 @@ function beginCheck(facts: GroupFacts, player: MemberFact, restoration: Restorat
   return waits ? behind.map((member) => order(member, { kind: "flush" })) : [play(facts, player, restoration)];
 }
 
+/** The recorder needs a replica. */
+const isArchived = (facts: GroupFacts): boolean => facts.settings.archive !== undefined && redisMembers(facts).length > 1;
+
 /** Why the writes of the group cannot be stopped safely now. */
 function obstacle({ facts, found }: Context): string | undefined {
   const silent = whoIsSilent(facts);
   if (silent !== undefined) return silent;
   if (!majorityAnswers(facts)) return "too few sentinels answer";
   if (sentinelElecting(facts)) return "the sentinels are electing a master";
-  if (found.kind !== "confirmed" || facts.settings.archive === undefined || redisMembers(facts).length === 1) return undefined;
+  if (found.kind !== "confirmed" || !isArchived(facts)) return undefined;
+  if (found.member.pod.terminating) return "the master's pod is being deleted";
   const recordings = facts.members.flatMap(({ archiver }) => archiver?.recording ?? []);
   if (
     recordings.some(({ stage, error, replid }) => stage === "streaming" && error === undefined && replid === found.redis.replid)
