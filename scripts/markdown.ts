@@ -37,8 +37,8 @@ export function replaceBetween(file: string, [begin, end]: readonly [string, str
   writeFileSync(file, `${text.slice(0, from + begin.length)}\n\n${content.trimEnd()}\n\n${text.slice(to)}`);
 }
 
-/** The environment of a measurement, in one line. */
-export function circumstances(about: Readonly<Record<string, string | number>>): string {
+/** The environment of a measurement, in one line. Only the JSON of the results names the commit. */
+export function circumstances({ commit: _, ...about }: Readonly<Record<string, string | number>>): string {
   const parts = Object.entries(about).map(([key, value]) => `${key} ${value}`);
   return `${parts.join(", ")}.`;
 }

@@ -65,8 +65,7 @@ function cell(results: Results, name: string, config: Config, fault: string): st
 
 function circumstancesOf({ about, trials }: Results): string {
   const stall = Math.max(0, ...trials.map(({ stallMs }) => stallMs));
-  const { commit: _, ...shown } = about;
-  return `${circumstances(shown)}\nThe measuring process itself was paused for up to ${stall} ms.`;
+  return `${circumstances(about)}\nThe measuring process itself was paused for up to ${stall} ms.`;
 }
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`;
