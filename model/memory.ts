@@ -121,6 +121,6 @@ export interface WantedChange {
   readonly cause: string;
   /** when the change was first wanted */
   readonly since: number;
-  /** job workers were made to leave, and return soon */
-  readonly hasDismissed?: true;
+  /** when job workers were made to leave for this try of the change */
+  readonly dismissedAt?: readonly number[];
 }

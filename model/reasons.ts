@@ -80,6 +80,7 @@ export const REASON = {
   WaitingForSentinel: "WaitingForSentinel",
   WaitingForReplica: "WaitingForReplica",
   // handover
+  WorkersDismissed: "WorkersDismissed",
   HandoverStarted: "HandoverStarted",
   HandedOver: "HandedOver",
   HandoverAborted: "HandoverAborted",

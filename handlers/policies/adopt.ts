@@ -97,7 +97,7 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
   const handoverWanted = pendingHandover(memory, "adoption", facts.at);
   if (!proxiesAreReady({ facts }, undefined, handoverWanted))
     return { actions: [], state: "handover", stop: true, memory: { handoverWanted } };
-  return afterWorkers({ address: source.address, redis: source.redis }, handoverWanted, {
+  return afterWorkers({ address: source.address, redis: source.redis }, handoverWanted, facts.at, {
     actions: [{ kind: "adopt", member: successor.member, outsider: source, epoch: highestEpoch(facts) }],
     state: "handover",
     stop: true,
@@ -217,7 +217,7 @@ export const release: Policy = ({ facts, found, memory }): Step => {
     const handoverWanted = pendingHandover(memory, "release", facts.at);
     if (!proxiesAreReady({ facts }, found.member.pod, handoverWanted))
       return { actions: [], state: "handover", stop: true, memory: { handoverWanted } };
-    return afterWorkers(found, handoverWanted, complete);
+    return afterWorkers(found, handoverWanted, facts.at, complete);
   }
   if (successor.redis.role === "master" && successor.redis.keys > 0 && !hasHistoryOf(successor.redis, found.redis)) {
     const text =

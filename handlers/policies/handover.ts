@@ -153,7 +153,7 @@ export const handover: Policy = (context): Step => {
   // A request without a specific pod (such as `any`) gets only one try, so remove it in this round. A request for a
   // specific pod is removed when the hand-over succeeds (`fulfilsRequest` in act/route-service.ts).
   const removeRequest = asked !== undefined && !facts.members.some(({ pod }) => pod.name === asked);
-  return afterWorkers(found, handoverWanted, {
+  return afterWorkers(found, handoverWanted, facts.at, {
     actions: [
       {
         kind: "handover",

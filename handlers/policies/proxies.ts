@@ -22,9 +22,9 @@ export function pendingHandover(memory: Pick<Memory, "handoverWanted">, cause: s
 export function proxiesAreReady(
   { facts }: Pick<Context, "facts">,
   leaving: Pick<PodFact, "orphan" | "graceMs" | "terminating" | "nodeGoing"> | undefined,
-  { since, hasDismissed }: WantedChange,
+  { since, dismissedAt }: WantedChange,
 ): boolean {
-  if (hasDismissed) return true;
+  if (dismissedAt !== undefined) return true;
   const going = leaving?.terminating === true || leaving?.orphan === true;
   if (going && (leaving.orphan || leaving.graceMs < PROXIES.shortGraceMs)) return true;
   const waited = facts.at - since;

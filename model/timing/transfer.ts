@@ -13,8 +13,12 @@
  * If Sentinel promotes the replica instead of redis-ha, the promotion has its own limits: `bySentinelMs`, 1 s + 2.5 s.
  */
 export const TRANSFER = {
-  /** The time that job workers get to return their jobs before the pause. They take new ones after about a second. */
+  /** The time that job workers get to return their jobs before the pause. */
   workersMs: 400,
+  /** After this time they take new jobs, so a change that was delayed makes them leave again. */
+  workersAwayMs: 1000,
+  /** How often that happens before one try. Slow rounds must not put the change off for ever. */
+  dismissals: 2,
   /** The pause of writes before a hold (`holdMs`), and the pause of a fence. Each retry of a demotion renews it. */
   pauseMs: 10_000,
   /**

@@ -22,6 +22,8 @@ job workers leave one round before each try of a hand-over:
     - at: 2s
       proxiesFreeInMs: 0
       plan: [dismiss-workers a]
+    - { at: 3500ms, when: the round is so late that they are back, plan: [dismiss-workers a] }
+    - { at: 5s, when: it is late again, plan: ["handover a to b: votes 2 epoch 8 others c told a b c"] }
 
 after the deletion the hand-over waits a second for kube-proxy:
   about: the deletion changes the endpoints, and kube-proxy syncs at most once a second; writes are not paused during the wait

@@ -11,7 +11,7 @@ test.each([
 });
 
 test.each([
-  { command: "brpop", isLeader: true, more: ["CLIENT KILL TYPE pubsub"] },
+  { command: "brpop", isLeader: true, more: ["CLIENT KILL TYPE pubsub", "WorkersDismissed"] },
   { command: "brpoplpush", isLeader: true, more: [] },
   { command: "brpop", isLeader: false, more: [] },
 ])("a master that has served $command gets $more (leader: $isLeader)", async ({ command, isLeader, more }) => {
@@ -21,6 +21,14 @@ test.each([
     return [`cmdstat_${command}:calls=9\r\n`];
   };
   const links = { outsiderLinkAt: () => undefined, redisLinkAt: () => ({ all }) };
-  await dismissWorkers({ links, leading: () => isLeader }, { master: { ip: "10.0.0.1", port: 6379 } });
+  const say = (reason) => sent.push(reason);
+  await dismissWorkers({ links, say, leading: () => isLeader }, { master: { ip: "10.0.0.1", port: 6379 } });
   expect(sent).toEqual(["INFO commandstats", ...more]);
+});
+
+test("a master that refuses to disconnect is a failure", async () => {
+  const all = async ([[command]]) => [command === "INFO" ? "cmdstat_brpop:calls=9\r\n" : new Error("NOPERM")];
+  const links = { outsiderLinkAt: () => undefined, redisLinkAt: () => ({ all }) };
+  const result = await dismissWorkers({ links, leading: () => true }, { master: { ip: "10.0.0.1", port: 6379 } });
+  expect(result).toEqual({ outcome: "failed", why: expect.stringContaining("NOPERM") });
 });
