@@ -73,6 +73,30 @@ a restore replaces no data that the archive lacks:
     - { at: 15s, plan: [undoing archive on c keeps history-1 unflushed] }
     - { service: { restoration: undoing archive c asked kept=history-1 }, plan: [promote b as failed] }
 
+all pods restart while a request is checked:
+  about: their volumes may have writes that the archive lacks, so the request ends and the group recovers
+  rounds:
+    - *asked
+    - *checking
+    - at: 30s
+      redis:
+        {
+          a: replica none 1000 down=always aof=1s,
+          b: replica none 1000 down=always aof=1s,
+          c: replica none 1000 down=always aof=1s,
+        }
+      sentinels: *idle
+      archivers: { b: idle, c: plays=ready }
+      plan: [failed archive on c]
+      because: [needs a master first]
+    - when: a halted group gets no master by itself
+      service: { halted: HaltedArchiveRefused }
+      plan: [playing archive on c keeps history-1]
+    - when: the pods have no data
+      service: { halted: null }
+      redis: { a: replica none 0 keys=0, b: replica none 0 keys=0, c: replica none 0 keys=0 }
+      plan: [playing archive on c]
+
 the last writes of a restore are stored once:
   about: the record says so before the recorder stops
   rounds:

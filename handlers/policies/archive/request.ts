@@ -1,10 +1,12 @@
 /** Takes the request `restore`, and checks it while the group serves as usual. */
+import { isReplayId } from "../../../model/archive.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import {
   isRecording,
   majorityAnswers,
   nameOf,
   ownRedis,
+  type RedisMember,
   redisMembers,
   redisUp,
   sentinelElecting,
@@ -105,13 +107,25 @@ function beginCheck(facts: GroupFacts, player: MemberFact, restoration: Restorat
 /** The recorder needs a replica. */
 const isArchived = (facts: GroupFacts): boolean => facts.settings.archive !== undefined && redisMembers(facts).length > 1;
 
+/** Whether a server has a replay that did not end. */
+export const hasPartOfReplay = ({ masterService }: GroupFacts, { redis }: RedisMember): boolean =>
+  isReplayId(redis.replid) && masterService?.restoration?.step !== "done";
+
+/** Why a group without a master must get one before a restore. A halted group gets none by itself. */
+export function needsMaster(facts: GroupFacts): string | undefined {
+  if (!isArchived(facts) || facts.masterService?.halted !== undefined) return undefined;
+  const hasData = redisUp(facts).some((one) => (one.redis.keys > 0 || one.redis.loading) && !hasPartOfReplay(facts, one));
+  return hasData ? "the group needs a master first, because its pods may have writes that are not in the archive" : undefined;
+}
+
 /** Why the writes of the group cannot be stopped safely now. */
 function obstacle({ facts, found }: Context): string | undefined {
   const silent = whoIsSilent(facts);
   if (silent !== undefined) return silent;
   if (!majorityAnswers(facts)) return "too few sentinels answer";
   if (sentinelElecting(facts)) return "the sentinels are electing a master";
-  if (found.kind !== "confirmed" || !isArchived(facts)) return undefined;
+  if (found.kind !== "confirmed") return needsMaster(facts);
+  if (!isArchived(facts)) return undefined;
   if (found.member.pod.terminating) return "the master's pod is being deleted";
   const recordings = facts.members.flatMap(({ archiver }) => archiver?.recording ?? []);
   if (

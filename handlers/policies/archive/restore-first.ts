@@ -11,6 +11,7 @@ import { type Context, NOTHING, type Step } from "../policy.ts";
 import { toChoose } from "../promote-on-request.ts";
 import { fileTime, predatesPromotion } from "../rank-for-recovery.ts";
 import { choosePlayer, play, playedBy, refusalOf, replayOf } from "./player.ts";
+import { giveUp, hasPartOfReplay, needsMaster } from "./request.ts";
 import { halted, mark, order, sourceName, timed, toRequest, toSeeLog, waiting } from "./steps.ts";
 
 type Source = "archive" | "from";
@@ -28,11 +29,14 @@ export function restoreFirst(context: Context, best: RedisMember, otherwise: Ste
 function consider(context: Context, best: RedisMember): Step {
   const { facts } = context;
   const { record, restoration, requests } = facts.masterService ?? {};
-  const isPartial = isReplayId(best.redis.replid) && restoration?.step !== "done";
+  const isPartial = hasPartOfReplay(facts, best);
   const data = best.redis.keys > 0 && !isPartial ? best : undefined;
   // Data that is in use, or that ends with its pod, does not wait for a store.
   if (data !== undefined && (data.redis.role === "master" || data.member.pod.terminating)) return NOTHING;
-  // The archiver checks a user's request, and has one replay at a time.
+  // The archiver checks a user's request, and has one replay at a time. A request that waits for this recovery must end.
+  const why = needsMaster(facts);
+  if (restoration?.step === "checking" && why !== undefined)
+    return { actions: [giveUp(facts, restoration, `${why}. Ask again when it has one`)], state: "waiting", stop: true };
   if (isRunning(restoration) || requests?.restore !== undefined) return { actions: [], state: "waiting", stop: true };
   const isNew = data === undefined && (record === undefined || isClaim(record));
   // The replay of `from` replaces the one that has found the group's own archive empty.
