@@ -157,7 +157,9 @@ export class Ledger {
    */
   #noteFirstCopies(server: RedisServer, alone: boolean): void {
     if (!this.#withoutCopies.has(server)) return;
-    if (alone && server.followers.online < 2) this.#withoutCopiesAt.push({ server, at: this.#now() });
+    // Only the handlers raise the number.
+    const waits = server.followers.online < 2 || this.troubles.areHandlersAway;
+    if (alone && waits) this.#withoutCopiesAt.push({ server, at: this.#now() });
     else this.#withoutCopies.delete(server);
   }
 
