@@ -29,7 +29,7 @@ import { awaitedBeforeVoting, idleSentinels } from "./new-voters.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import { begunPromotions, reasonToReplace } from "./proof.ts";
-import { fitForFailover, rank, silentCandidates } from "./successor.ts";
+import { fitForFailover, lostHistory, rank, silentCandidates } from "./successor.ts";
 
 export const failover: Policy = (context): Step => {
   const { facts, found, memory } = context;
@@ -39,7 +39,7 @@ export const failover: Policy = (context): Step => {
   const watching = votingSentinels(facts, found.address);
   if (watching.length === 0) return NOTHING;
 
-  const replid = memory.master?.replid ?? record.replid ?? "";
+  const replid = lostHistory(memory, record);
   const begun = begunPromotions(facts, replid);
   const why = reasonToReplace(facts, found.member, found.address, begun);
   const candidates = rank(facts, begun.length > 0 ? begun : fitForFailover(facts, replid, memory.lostAt), true);

@@ -35,6 +35,10 @@ export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember):
   return a.replid !== "" && (a.replid === b.replid || sharesFormerId) && a.offset > b.offset;
 }
 
+/** Whether `a` has continued the history of `b` under a new ID, and has come further than `b`. */
+const hasReplaced = ({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean =>
+  b.replid !== "" && a.replid2 === b.replid && a.offset > b.offset;
+
 /**
  * Whether a server is empty although its data files hold keys. The group must not start empty and overwrite these files
  * (docs/design/recovery.md).
@@ -58,7 +62,8 @@ export function rankForRecovery(servers: readonly RedisMember[], record: MasterR
     record !== undefined && isLastMaster(one, record) && !predatesPromotion(one, record);
   const lastMaster = record && servers.find((one) => hasLastData(one) && comparable(one, record));
   const hasLastMasterId = ({ redis }: RedisMember): boolean => redis.replid !== "" && redis.replid === lastMaster?.redis.replid;
-  const serversBehind = (one: RedisMember): readonly RedisMember[] => servers.filter((other) => isAheadOf(one, other));
+  const serversBehind = (one: RedisMember): readonly RedisMember[] =>
+    servers.filter((other) => isAheadOf(one, other) || hasReplaced(one, other));
   const grade = (one: RedisMember): readonly number[] => [
     // Prefer a server that has keys.
     one.redis.keys > 0 ? 1 : 0,

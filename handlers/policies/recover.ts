@@ -46,7 +46,7 @@ import {
   whyChosen,
 } from "./rank-for-recovery.ts";
 import { watchAll } from "./sentinels.ts";
-import { fitForFailover, hasMastersData } from "./successor.ts";
+import { fitForFailover, hasMastersData, lostHistory } from "./successor.ts";
 
 /**
  * Whether an unreachable pod may have data files because its Redis has run before. Even an emptyDir survives a
@@ -69,7 +69,7 @@ export const recover: Policy = (context): Step => {
   if (silent !== undefined) return waitForSilentMaster(context, silent);
   // If a replica stayed connected until the master was lost, leave the choice to `failover`. That policy needs a
   // sentinel that can vote.
-  const replid = memory.master?.replid ?? record.replid ?? "";
+  const replid = lostHistory(memory, record);
   if (replid !== "" && fitForFailover(facts, replid, memory.lostAt).length > 0) {
     if (monitoring(facts).length > 0) return NOTHING;
     const voters = configureSentinelsToVote(context);

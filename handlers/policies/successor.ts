@@ -2,7 +2,7 @@
  * Finds and sorts the replicas that may become the next master, for failover and hand-over. Pure. A failover reads the
  * offsets again before the promotion, and takes the replica with the highest offset (`freshest` in act/promote.ts).
  */
-import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
+import type { Address, GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
 import {
   addressOf,
   couldChooseForMs,
@@ -22,6 +22,16 @@ import { isAheadOf } from "./rank-for-recovery.ts";
  * full sync (replication.c, genRedisInfoString).
  */
 const NO_OFFSET = 1;
+
+/**
+ * The replication ID of the lost master; "" if it is unknown. What this process saw is usually newer than the record,
+ * but another leader may have replaced that master while this process was cut off.
+ */
+export function lostHistory({ master, leadingSince }: Memory, record: MasterRecord): string {
+  if (master === undefined) return record.replid ?? "";
+  const hasLedSince = leadingSince !== undefined && leadingSince <= master.seenAt;
+  return record.epoch > master.epoch && !hasLedSince ? record.replid || master.replid : master.replid;
+}
 
 /**
  * Whether a replica still has the lost master's data: the same replication history, and a valid offset. This can also

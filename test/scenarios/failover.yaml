@@ -366,6 +366,32 @@ an old master that returns is no interrupted promotion:
       sentinels: { a: a 7, b: b 8, c: b 8 }
       plan: ["promote c for failover after b: votes 2 epoch 9 others none told a b c"]
 
+a new leader that was cut off with the old master believes the record:
+  about: it has never seen b as the master, and a has none of b's writes
+  rounds:
+    - leading: false
+      redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 60s
+      leading: true
+      redis: { b: refused, c: replica b 5000 replid=history-2 replid2=history-1 down=0s }
+      sentinels: { b: b 8, c: b 8 }
+      service: { selects: b, record: b epoch 8 replid=history-2 }
+      plan: ["promote c for failover after b: votes 2 epoch 9 others none told a b c"]
+
+of two former masters the later one wins, even with fewer keys:
+  about: c replaced a, and handed over to b, which restarted before any server had its replication ID
+  rounds:
+    - redis:
+        a: master 1000 keys=90
+        b: replica none 0 keys=0 replid=x
+        c: replica b 5000 keys=10 replid=history-2 replid2=history-1 down=always
+      sentinels: { a: b 9, b: b 9, c: b 9 }
+      service: { selects: b, record: b epoch 9 replid=history-3 }
+      plan: ["promote c for recovery after none: votes 0 epoch 10 others a b told a b c"]
+
 with promotion=sentinel the handlers ask Sentinel for the failover:
   about: the annotation leaves the promotion of a replica to Sentinel
   rounds:
