@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import type { ActContext } from "./context.ts";
+import { type ActContext, sentinelLink } from "./context.ts";
 import { sentinelWasElected } from "./elected-sentinel.ts";
 import { agrees } from "./hello.ts";
 import { type Holdable, lift } from "./hold.ts";
@@ -27,7 +27,7 @@ export async function resume(
   return state === "stays";
 }
 
-/** Asks the sentinels whether the old master is still the master. Ignores a sentinel that does not answer. */
+/** Asks the sentinels whether the old master is still the master. Ignores silent ones while they are too few to elect. */
 async function stateOf(
   context: ActContext,
   old: Address,
@@ -40,5 +40,9 @@ async function stateOf(
   // If one sentinel was slow, the earlier answers may be stale. Ask the sentinels that confirmed the old master again.
   if (performance.now() - askedAt > TRANSFER.resumeMs)
     answers.push(...(await ask(sentinels.filter((_, at) => answers[at] === true))));
-  return answers.includes(false) ? "replaced" : "stays";
+  if (answers.includes(false)) return "replaced";
+  const silent = sentinels.filter(
+    (member, at) => answers[at] === undefined && sentinelLink(context, member)?.state !== "refused",
+  );
+  return silent.length > sentinels.length / 2 ? "undecided" : "stays";
 }

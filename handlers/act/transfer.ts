@@ -202,5 +202,5 @@ async function goBack(
   if (sentinels.length > 0 && context.leading()) old.link.call(PAUSE).catch(() => undefined);
   await pointTo(changed, old.address);
   if (await resume(context, holdable(context, old), sentinels)) return { done: false, result: failed(why) };
-  return { done: false, result: refused(`${why}; a sentinel promotes or names another master, so writes stay paused`) };
+  return { done: false, result: refused(`${why}; the sentinels may have chosen another master, so writes stay paused`) };
 }

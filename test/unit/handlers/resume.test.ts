@@ -69,3 +69,15 @@ test("the command that lifts the pause is repeated until the server confirms it"
 test("the command that lifts the pause is not repeated after the sentinels have named another master", async () => {
   expect(await triesToLift(5, "10.0.0.2")).toBe(1);
 });
+
+test.for([
+  ["timeout", []],
+  ["refused", ["CLIENT UNPAUSE"]],
+] as const)("without an answer from most sentinels (%s), the old master gets %j", async ([state, wanted]) => {
+  const sentinel = { state, call: async () => [], all: async () => [new LinkError("no answer")] };
+  const context = { links: { masterName: "cache", sentinelLink: () => sentinel }, leading: () => true };
+  const sent = [];
+  const link = { all: async (commands) => commands.map((command) => sent.push(command.join(" "))) };
+  await resume(context, { link, address: OLD }, members, 0);
+  expect(sent).toEqual(wanted);
+});
