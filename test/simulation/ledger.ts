@@ -10,6 +10,10 @@ import { type Trouble, Troubles } from "./troubles.ts";
 
 /** A promotion, and the data of the other running servers at that moment. */
 interface RecordedPromotion {
+  /** the replication ID that the promotion created */
+  readonly replid: string;
+  /** the promotion that created the server's former replication ID */
+  readonly continues: RecordedPromotion | undefined;
   readonly at: number;
   readonly server: RedisServer;
   /**
@@ -96,6 +100,8 @@ export class Ledger {
       this.#promotions.push({
         at: world.now,
         server,
+        replid: server.replid,
+        continues: this.#promotions.find(({ replid }) => replid === server.replid2),
         bySentinel: by === "sentinel",
         entry,
         others: others.map((one) => ({ server: one, head: one.head, healthy: this.#isHealthy(one, world.now) })),
@@ -253,6 +259,10 @@ export class Ledger {
           : `${promotion.server.name} was promoted at ${(promotion.at / 1000).toFixed(3)} s`;
       return `no fault of its server explains the loss (${by})`;
     }
+    // A master that died before its first write leaves no entry, but its replicas have taken its history.
+    const earlier = promotion?.continues;
+    const isSettled = earlier !== undefined && earlier.at > at && !has(earlier.entry, entry);
+    if (isSettled && this.#whyWrong(accepted, earlier) === undefined) return undefined;
     const holder =
       promotion !== undefined && promotion.at > at && !promotion.bySentinel && !this.#lastMastersDisk(promotion, at)
         ? promotion.others.find(
