@@ -39,8 +39,8 @@ test("lists the targets of a fault that varies, and shows the worst time of seve
     sample("late", undefined, []),
   ];
   const faults = { each: fault("each step", true), plain: fault("a kill", false), late: fault("a late one", false) };
-  const text = matrix({ about: { commit: "abc1234" }, samples, failures: [] }, faults);
-  expect(text).toContain("commit abc1234.");
+  const text = matrix({ about: { commit: "abc1234", cores: 2 }, samples, failures: [] }, faults);
+  expect(text).toMatch(/^cores 2\.\n/);
   expect(text).toContain("- each step: killed at: paused (2 times), killed at: voted");
   expect(text).not.toContain("somebody");
   expect(text).toMatch(/each step .*\| 900 ms, worst 2500 ms \|/);
