@@ -234,3 +234,7 @@ export const couldChooseForMs = (facts: GroupFacts, { ableToChoose }: Memory): n
 
 /** How long the group has had no confirmed master; 0 in the first round without one. */
 export const lostForMs = (facts: GroupFacts, lostAt: number | undefined): number => facts.at - (lostAt ?? facts.at);
+
+/** Whether `replid` is the server's replication ID, or the one before it. */
+export const hasReplid = (redis: RedisUp, replid: string | undefined): boolean =>
+  redis.replid === replid || redis.replid2 === replid;

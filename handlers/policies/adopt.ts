@@ -6,6 +6,7 @@
 import type { GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from "../../model/facts.ts";
 import {
   addressOf,
+  hasReplid,
   highestEpoch,
   nameOf,
   type RedisMember,
@@ -170,8 +171,7 @@ export function mayBeOutside(redisPods: readonly Pick<MemberFact, "pod">[], reco
 }
 
 /** Whether the data of `redis` was replicated from `source`, according to their replication IDs. */
-const hasHistoryOf = (redis: RedisUp, source: RedisUp): boolean =>
-  source.replid !== "" && (redis.replid === source.replid || redis.replid2 === source.replid);
+const hasHistoryOf = (redis: RedisUp, source: RedisUp): boolean => source.replid !== "" && hasReplid(redis, source.replid);
 
 /** Whether this server has keys that it is not copying from an outsider. */
 export function hasOwnData({ outsiders }: Pick<GroupFacts, "outsiders">, redis: RedisUp): boolean {

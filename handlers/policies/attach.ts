@@ -3,6 +3,7 @@ import type { Address, GroupFacts, MemberFact, RedisUp, SentinelFact } from "../
 import { isHeld } from "../../model/hold.ts";
 import {
   addressOf,
+  hasReplid,
   livingMajority,
   livingSentinels,
   masterMayBeChanging,
@@ -112,7 +113,7 @@ function staysReplica(member: MemberFact, master: RedisMember): boolean {
   const seen = master.redis.replicas.find(({ ip, online }) => online && ip === pod.ip);
   if (own === undefined) return seen !== undefined && seen.lagS <= master.member.pod.settings.minReplicasMaxLagS;
   // After a change of master, a replica of the former one is attached in a moment.
-  const willFollow = own.role === "replica" && !own.loading && [master.redis.replid, master.redis.replid2].includes(own.replid);
+  const willFollow = own.role === "replica" && !own.loading && hasReplid(master.redis, own.replid);
   // Count a replica even if its replication link is down, so that a master behind a partition keeps refusing writes.
   return (follows(own, master) || willFollow) && !own.syncing;
 }

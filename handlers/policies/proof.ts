@@ -6,6 +6,7 @@
 import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
 import {
   addressOf,
+  hasReplid,
   majority,
   monitoring,
   nameOf,
@@ -96,10 +97,7 @@ function isFollowingMember(facts: GroupFacts, master: { ip: string; port: number
 export function begunPromotions(facts: GroupFacts, replid: string): RedisMember[] {
   return redisUp(facts).filter(
     ({ redis, member }) =>
-      redis.role === "master" &&
-      !redis.loading &&
-      !member.pod.orphan &&
-      (replid === "" || redis.replid === replid || redis.replid2 === replid),
+      redis.role === "master" && !redis.loading && !member.pod.orphan && (replid === "" || hasReplid(redis, replid)),
   );
 }
 

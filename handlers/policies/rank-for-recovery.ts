@@ -1,6 +1,6 @@
 /** Finds which of several restarted servers has the freshest data (docs/design/recovery.md). Pure. */
 import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
-import { missedAnswer, monitoring, type RedisMember, redisUp } from "../../model/members.ts";
+import { hasReplid, missedAnswer, monitoring, type RedisMember, redisUp } from "../../model/members.ts";
 
 /** Whether the server runs in the last confirmed master's pod, or uses that pod's volume. */
 export function isLastMaster({ member }: RedisMember, record: MasterRecord): boolean {
@@ -124,7 +124,7 @@ export const isFurther = (a: RedisMember, b: RedisMember, record: MasterRecord):
 
 function ofHistory({ redis }: RedisMember, record: MasterRecord | undefined): boolean {
   const replid = record?.replid;
-  return replid !== undefined && replid !== "" && (redis.replid === replid || redis.replid2 === replid);
+  return replid !== undefined && replid !== "" && hasReplid(redis, replid);
 }
 
 /**

@@ -6,6 +6,7 @@ import type { Address, GroupFacts, MasterRecord, MemberFact } from "../../model/
 import {
   addressOf,
   couldChooseForMs,
+  hasReplid,
   isRecording,
   lastAnswer,
   lostForMs,
@@ -41,7 +42,7 @@ export function lostHistory({ master, leadingSince }: Memory, record: MasterReco
 export function hasMastersData(one: RedisMember, replid: string): boolean {
   const { redis } = one;
   if (redis.role !== "replica" || redis.loading || redis.offset <= NO_OFFSET) return false;
-  return replid === "" || redis.replid === replid || redis.replid2 === replid;
+  return replid === "" || hasReplid(redis, replid);
 }
 
 /**

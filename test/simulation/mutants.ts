@@ -236,7 +236,7 @@ export const MUTANTS: readonly Mutant[] = [
     changes: [
       change(
         "handlers/policies/successor.ts",
-        'if (redis.role !== "replica" || redis.loading || redis.offset <= NO_OFFSET) return false;\n  return replid === "" || redis.replid === replid || redis.replid2 === replid;',
+        'if (redis.role !== "replica" || redis.loading || redis.offset <= NO_OFFSET) return false;\n  return replid === "" || hasReplid(redis, replid);',
         'return redis.role === "replica";',
       ),
       change(

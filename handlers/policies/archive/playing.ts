@@ -2,7 +2,7 @@
 import { PLAYER, type Replay } from "../../../model/archive.ts";
 import { follows } from "../../../model/archive-settings.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
-import { isRecording, type RedisMember, redisUp, sameAddress } from "../../../model/members.ts";
+import { hasReplid, isRecording, type RedisMember, redisUp, sameAddress } from "../../../model/members.ts";
 import { LABEL } from "../../../model/names.ts";
 import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
@@ -68,7 +68,7 @@ function storeLastWrites(context: Context, restoration: Restoration): Step | und
   const { kept, mustFlush } = restoration;
   if (recorders.length === 0 && !mustFlush) return undefined;
   // The master can change between the check and the end of the writes.
-  const keepers = redisUp(facts).filter(({ redis }) => redis.replid === kept || redis.replid2 === kept);
+  const keepers = redisUp(facts).filter(({ redis }) => hasReplid(redis, kept));
   const offset = Math.max(0, ...keepers.map(({ redis }) => redis.offset));
   const isStored =
     restoration.request === undefined || recorders.some(({ archiver }) => (archiver?.recording?.storedOffset ?? 0) >= offset);

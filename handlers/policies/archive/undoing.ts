@@ -1,7 +1,7 @@
 /** The step "undoing": after a failed replay, promotes a server that has kept the former data, or halts. */
 import { isReplayId, PLAYER } from "../../../model/archive.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
-import { missedAnswer, type RedisMember, redisMembers, redisUp, sameAddress } from "../../../model/members.ts";
+import { hasReplid, missedAnswer, type RedisMember, redisMembers, redisUp, sameAddress } from "../../../model/members.ts";
 import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { NO_MASTER, type Restoration } from "../../../model/restore.ts";
@@ -60,9 +60,9 @@ function retryOf(facts: GroupFacts, restoration: Restoration): Action | undefine
 }
 
 function hasKept(one: RedisMember, restoration: Restoration): boolean {
-  const { replid, replid2, keys, role } = one.redis;
+  const { keys, role } = one.redis;
   const { kept } = restoration;
-  if (kept === undefined || (replid !== kept && replid2 !== kept)) return false;
+  if (kept === undefined || !hasReplid(one.redis, kept)) return false;
   // A server that has dropped its data for a base that it could not load may still show the former ID.
   return keys > 0 || role === "master" || !isPlayer(one, restoration);
 }
