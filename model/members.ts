@@ -93,11 +93,11 @@ export const isConnecting = (facts: GroupFacts): boolean =>
   facts.members.some(({ redis, sentinel }) => redis?.state === "unknown" || sentinel?.state === "unknown");
 
 /**
- * Whether a server stopped answering less than FAILOVER.reportMs ago. Healthy servers also miss answers briefly, for
+ * Whether a server stopped answering less than `withinMs` ago. Healthy servers also miss answers briefly, for
  * example after `CLIENT KILL`. So callers must not yet take an irreversible step because of the silence (docs/design/failover.md).
  */
-export const missedAnswer = (server: RedisFact | SentinelFact | undefined): boolean =>
-  (server?.state === "unknown" || server?.state === "timeout") && (server.missedMs ?? server.forMs) < FAILOVER.reportMs;
+export const missedAnswer = (server: RedisFact | SentinelFact | undefined, withinMs: number = FAILOVER.reportMs): boolean =>
+  (server?.state === "unknown" || server?.state === "timeout") && (server.missedMs ?? server.forMs) < withinMs;
 
 /** The current answer of a member's Redis, or else its last answer. Undefined if this handler has never had one. */
 export const lastAnswer = ({ redis }: MemberFact): RedisUp | undefined => (redis?.state === "up" ? redis : redis?.last);

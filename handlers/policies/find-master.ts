@@ -3,7 +3,7 @@
  * address also has the role `master`. The functions have no side effects.
  */
 import type { Address, GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../model/facts.ts";
-import { lastAnswer, majority, memberAt, missedAnswer, monitoring, ownRedis, redisUp, sameAddress } from "../../model/members.ts";
+import { hasReplid, majority, memberAt, missedAnswer, monitoring, ownRedis, redisUp, sameAddress } from "../../model/members.ts";
 import { holdsGroup } from "../../model/restore.ts";
 
 /**
@@ -38,7 +38,7 @@ function mastersNamed(facts: GroupFacts): NamedAddress[] {
   const record = facts.masterService?.record;
   // The record is only a fallback, because SENTINEL MONITOR resets a sentinel's epoch to 0. A stale record could then
   // have the highest epoch and win.
-  if (record !== undefined && record.ip !== "" && (named.length < majority(facts) || wasPromotedFrom(facts, record, named))) {
+  if (record !== undefined && record.ip !== "" && (named.length < majority(facts) || mayHaveMissed(facts, record, named))) {
     const member = facts.members.find(({ pod }) => pod.uid === record.uid);
     named.push({ address: { ip: record.ip, port: member?.pod.port ?? facts.settings.port }, epoch: record.epoch });
   }
@@ -46,15 +46,21 @@ function mastersNamed(facts: GroupFacts): NamedAddress[] {
 }
 
 /**
- * Whether the sentinels missed a promotion. Example: B has replaced A as master, and the Service already sends writes
+ * Whether the sentinels may have missed a promotion. Example: B has replaced A as master, and the Service already sends writes
  * to B. The only sentinel that knows this is unreachable, and the other sentinels still report A.
  */
-function wasPromotedFrom(facts: GroupFacts, record: MasterRecord, named: readonly NamedAddress[]): boolean {
-  const masters = redisUp(facts).filter(({ redis }) => redis.role === "master");
+function mayHaveMissed(facts: GroupFacts, record: MasterRecord, named: readonly NamedAddress[]): boolean {
   const recorded = facts.members.find(({ pod }) => pod.uid === record.uid);
-  const answer = recorded && (missedAnswer(recorded.redis) ? lastAnswer(recorded) : ownRedis(recorded));
-  const former = answer?.role === "master" ? masters.find(({ redis }) => redis.replid === answer.replid2) : undefined;
-  return former !== undefined && named.some(({ address }) => memberAt(facts, address) === former.member);
+  if (recorded === undefined) return false;
+  const answer = ownRedis(recorded);
+  // Only B can prove its promotion. No sentinel that answers watches it, so it gets its down-after here.
+  const isAwaited = missedAnswer(recorded.redis, facts.settings.downAfterMs);
+  const isFormer = (redis: RedisUp): boolean =>
+    isAwaited ? !hasReplid(redis, record.replid) : answer?.role === "master" && answer.replid2 === redis.replid;
+  return redisUp(facts).some(
+    ({ member, redis }) =>
+      redis.role === "master" && isFormer(redis) && named.some(({ address }) => memberAt(facts, address) === member),
+  );
 }
 
 function confirm(facts: GroupFacts, { address, epoch }: NamedAddress): FoundMaster {

@@ -87,6 +87,36 @@ the Service stays with a promoted server while the only sentinel that knows it i
       service: { selects: b, record: b epoch 8 replid=history-2 }
       plan: [fence a below b]
 
+a handler that has just started waits for the recorded master before it believes sentinels with a lower epoch:
+  about: the former master can answer first
+  rounds:
+    - redis: { a: master 1000, b: unknown for=10ms, c: replica a 1000 }
+      sentinels: { a: a 7, b: timeout, c: a 7 }
+      service: { selects: b, record: b epoch 8 replid=history-2 }
+      plan: []
+    - at: 80ms
+      redis: { b: master 1200 replid=history-2 replid2=history-1 }
+      plan: [fence a below b]
+
+the Service returns to the master of the sentinels when the recorded one has been silent for down-after:
+  about: the last answer of the recorded master is from before its promotion, and no sentinel would ever declare it down
+  rounds:
+    - redis: { a: master 1000, b: timeout followed=a for=3s, c: replica a 1000 }
+      sentinels: { a: a 7, b: timeout, c: a 7 }
+      service: { selects: b, record: b epoch 8 replid=history-2 }
+      plan: []
+    - at: 3s
+      redis: { b: timeout followed=a for=6s }
+      plan: ["route a epoch 7 MasterRouted, cut b"]
+
+the successor of a silent recorded master is routed at once, also with a lower epoch:
+  about: new sentinels begin their epochs again
+  rounds:
+    - redis: { a: timeout for=500ms, b: master 1200 replid=history-2 replid2=history-1, c: replica b 1200 replid=history-2 }
+      sentinels: { a: timeout, b: b 1, c: b 1 }
+      service: { selects: a, record: a epoch 7 replid=history-1 }
+      plan: ["route b epoch 1 MasterRouted, cut a"]
+
 a server at the address of an ended pod is not a member:
   about: an evicted pod stays listed for long; a server that gets its address, and needs no password, has the data of another application
   rounds:
