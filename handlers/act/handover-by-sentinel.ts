@@ -54,11 +54,12 @@ export async function bySentinel(
     return { done: false, why: unanswered ?? `Sentinel promoted no replica within ${TRANSFER.bySentinelMs.promotion} ms` };
   stopwatch.mark("promoted");
   const master = serverOf(context, successor);
-  const others = serversOf(context, othersThan(successor, action));
+  const followers = othersThan(successor, action);
+  const others = serversOf(context, followers);
   const following = pointTo(others, master.address);
   const epoch = Math.max(action.epoch, context.facts.epochHeard);
   const record = { pod: successor.pod, epoch, reason: REASON.HandedOver };
-  return { done: true, master, record, following, followers: others.length };
+  return { done: true, master, record, following, followers };
 }
 
 /** Polls the candidates at least once, and for up to `withinMs`. Returns the first one that is a master, if any. */

@@ -49,7 +49,8 @@ export async function byVotes(
 
   const { address } = master;
   const { epoch } = election;
-  const others = serversOf(context, othersThan(successor, action));
+  const followers = othersThan(successor, action);
+  const others = serversOf(context, followers);
   const following = pointTo(others, address);
   const agreed = await announceMaster(context, action.sentinels, address, epoch, action.votes);
   stopwatch.mark("agreed");
@@ -60,7 +61,7 @@ export async function byVotes(
     return { done: false, why: `no sentinel accepted the new master ${master.name}`, changed: [master, ...others] };
   }
   const record = { pod: successor.pod, epoch, reason: REASON.HandedOver };
-  return { done: true, master, isUnconfirmed: agreed < action.votes, record, following, followers: others.length };
+  return { done: true, master, isUnconfirmed: agreed < action.votes, record, following, followers };
 }
 
 /**

@@ -219,7 +219,7 @@ export async function makeMaster({ name, link }: Server): Promise<string | undef
 export const othersThan = (
   master: MemberFact,
   { others, candidates }: Pick<PromoteAction, "others" | "candidates">,
-): readonly MemberFact[] => [...others, ...candidates].filter(({ pod }) => pod.uid !== master.pod.uid);
+): readonly MemberFact[] => [...new Set([...others, ...candidates])].filter(({ pod }) => pod.uid !== master.pod.uid);
 
 /** Makes servers replicate from the master at this address. The policy `attach` retries servers that do not answer. */
 export async function pointTo(servers: readonly Server[], { ip, port }: Address): Promise<void> {

@@ -1,4 +1,4 @@
-/** Lifts the old master's write pause after an aborted change of master, unless Sentinel is replacing that master. */
+/** Lifts the write pause that a planned change has put on a master, unless Sentinel is replacing that master. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";

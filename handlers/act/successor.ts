@@ -1,10 +1,13 @@
 /** Makes sure that the new master of a planned change answers no client with NOREPLICAS. */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { MemberFact } from "../../model/facts.ts";
 import { memberAt, ownRedis } from "../../model/members.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import type { ActContext, Server } from "./context.ts";
-import { type Holdable, hold, holdable, lift } from "./hold.ts";
+import { agrees } from "./hello.ts";
+import { type Holdable, hold, holdable } from "./hold.ts";
 import { replicationOf } from "./replication-info.ts";
+import { resume } from "./resume.ts";
 
 const POLL_MS = 2;
 
@@ -12,23 +15,25 @@ export interface Prepared {
   /** the replication ID that the new master got at its promotion; "" if it does not answer */
   readonly replid: string;
   /** set if the new master lacks replicas until the old master follows it. It is held until then */
-  readonly held?: Holdable;
+  readonly held?: Server & Holdable;
 }
 
 /**
  * Waits until the new master has the replicas that min-replicas-to-write requires. Holds it if they do not come.
- * @param followers how many replicas were told to follow it
+ * @param followers the replicas that were told to follow it
  */
-export async function prepareSuccessor(context: ActContext, master: Server, followers: number): Promise<Prepared> {
+export async function prepareSuccessor(context: ActContext, master: Server, followers: readonly MemberFact[]): Promise<Prepared> {
   const needed = replicasNeeded(context, master);
-  const deadline = performance.now() + (followers < needed ? 0 : TRANSFER.attachMs);
+  // A deleted replica can end before the old master takes its place.
+  const staying = followers.filter(({ pod }) => !pod.terminating && !pod.orphan).length;
+  const deadline = performance.now() + (staying < needed ? 0 : TRANSFER.attachMs);
   for (;;) {
     const fields = await replicationOf(master.link);
     const replid = fields?.get("master_replid") ?? "";
-    const isShort = Number(fields?.get("min_slaves_good_slaves")) < needed;
+    const isShort = Math.min(staying, Number(fields?.get("min_slaves_good_slaves"))) < needed;
     if (!isShort || master.link === undefined || !context.leading()) return { replid };
     if (performance.now() >= deadline) {
-      const held = holdable(context, { link: master.link, address: master.address });
+      const held = holdable(context, { ...master, link: master.link });
       await hold(held);
       return { replid, held };
     }
@@ -41,11 +46,22 @@ function replicasNeeded({ facts }: ActContext, { address }: Server): number {
   return Number((member && ownRedis(member))?.parameters["min-replicas-to-write"] ?? 0);
 }
 
-/** Lifts the hold of the new master when the old master follows it, or after `TRANSFER.attachMs`. */
-export async function openSuccessor(context: ActContext, held: Holdable, old: Holdable): Promise<void> {
+/**
+ * Lifts the hold of the new master when the old master follows it, or after `TRANSFER.attachMs`. Keeps the hold if
+ * Sentinel may be replacing the new master.
+ */
+export async function openSuccessor(
+  context: ActContext,
+  held: Server & Holdable,
+  old: Server & Holdable,
+  sentinels: readonly MemberFact[],
+): Promise<void> {
   const deadline = performance.now() + TRANSFER.attachMs;
   while (performance.now() < deadline && (await replicationOf(old.link))?.get("master_link_status") === "down")
     await sleep(POLL_MS);
-  // If this fails, the policy `unfinished` lifts the hold.
-  if (context.leading()) await lift(held);
+  // A sentinel that still names the old master knows nothing about the new one.
+  const isLate = await Promise.all(sentinels.map((member) => agrees(context, member, old.address, 0)));
+  const informed = sentinels.filter((_, at) => isLate[at] !== true);
+  // No retry, which could lift the hold of the next hand-over. The policy `unfinished` lifts what is left.
+  if (context.leading()) await resume(context, held, informed, 0);
 }

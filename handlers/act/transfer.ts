@@ -57,8 +57,8 @@ export interface Promoted {
   readonly record?: Pick<RouteAction, "pod" | "epoch" | "reason">;
   /** resolves when REPLICAOF was tried on the other replicas */
   readonly following?: Promise<unknown>;
-  /** the number of these replicas */
-  readonly followers?: number;
+  /** these replicas */
+  readonly followers?: readonly MemberFact[];
 }
 
 export interface NotPromoted {
@@ -122,15 +122,15 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
   const { master } = promoted;
   if (promoted.isUnconfirmed === true && !isDemoted(await demote(context, old.link, master.address, TRANSFER.demoteMs)))
     return { done: false, result: refused(undecided(old, master)) };
-  return await moveClients(context, old, promoted, stopwatch);
+  return await moveClients(context, old, promoted, plan);
 }
 
 /** The steps after the promotion, which are never undone. */
 async function moveClients(
   context: ActContext,
   old: Server & Holdable,
-  { master, record, following, followers = 0 }: Promoted,
-  stopwatch: Stopwatch,
+  { master, record, following, followers = [] }: Promoted,
+  { stopwatch, sentinels }: Transfer,
 ): Promise<Transferred> {
   // 3. Wait until the new master has its replicas.
   const { replid, held } = await prepareSuccessor(context, master, followers);
@@ -153,7 +153,7 @@ async function moveClients(
     held === undefined ? Number.POSITIVE_INFINITY : context.facts.settings.downAfterMs / 2,
   );
   const { disconnected } = await retire(context, { old, master, moved, withinMs, stopwatch });
-  if (held !== undefined) await openSuccessor(context, held, old);
+  if (held !== undefined) await openSuccessor(context, held, old, sentinels);
   await following;
   return { done: true, master, routed: await patch, disconnected };
 }
