@@ -67,6 +67,10 @@ export function stoppedWarnings(old: JsonObject | undefined, pod: JsonObject): s
   ];
 }
 
+/** Without a hand-over, the old pod can end before kube-proxy drops its address, which then refuses no connection. */
+const CONNECT_MAY_HANG =
+  "a client that connects just as the old pod ends can hang for two minutes, unless it has a connect timeout";
+
 /** Plans the change that gives a running plain workload its annotation. */
 export function beginAdoption(request: AdoptionRequest): Adoption {
   const { workload, old, pod, forbidden } = request;
@@ -100,6 +104,7 @@ export function beginAdoption(request: AdoptionRequest): Adoption {
     port(server.object, pod),
     rollOut(workload, { ...settings, adoption: way }, pods, wasShared ? shared : undefined),
     service(settings, forbidden),
+    { warnings: way === "copy" ? [] : [CONNECT_MAY_HANG] },
     { warnings: at(workload, "spec", "paused") === true ? ["spec.paused: the group begins after kubectl rollout resume"] : [] },
   ];
   const isOpen = (key: string): boolean => at(pod, "metadata", "annotations", key) === undefined && !forbidden.has(key);

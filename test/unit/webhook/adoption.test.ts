@@ -69,6 +69,15 @@ describe("each set-up", () => {
   );
 
   test.for(cells((cell) => cell.outcome !== "refused"))(
+    "%s: asks for a connect timeout only if there is no hand-over",
+    ([, cell, old]) => {
+      const asks = (changes) => annotate(old, changes).warnings.some((warning) => warning.includes("connect timeout"));
+      expect(asks(GROUP)).toBe(cell.outcome === "restart");
+      expect(asks({ ...GROUP, [ANNOTATION.adoption]: "start-empty" })).toBe(true);
+    },
+  );
+
+  test.for(cells((cell) => cell.outcome !== "refused"))(
     "%s: keeps the corrections if the manifest is applied again during the roll-out",
     ([, cell, old]) => {
       const { stored } = annotate(old);
