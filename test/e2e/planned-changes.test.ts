@@ -1,6 +1,6 @@
 /**
  * Tests that a planned change of master shows clients only a closed connection. REDIS_HA_HANDOVER=all repeats each kind
- * of change: 20 hand-overs, 20 deletions of the master's pod and 5 roll-outs.
+ * of change: 20 hand-overs, 20 deletions of the master's pod, 5 hand-overs beside a deleted replica, and 5 roll-outs.
  */
 import { env } from "node:process";
 import { expect } from "vitest";
@@ -22,20 +22,31 @@ const NO_REPLY = /^(closed|ECONN\w+|EPIPE|EHOSTUNREACH|\w+-timeout)$/;
 interface Change {
   readonly what: string;
   readonly times: number;
+  /** how many servers must continue by a partial resync; default: both */
+  readonly continuing?: number;
   readonly make: (group: Group, master: string) => Promise<unknown>;
 }
 
+const handOver = ({ k8s, namespace }: Group) =>
+  k8s.kube.mergePatch(PATH.services(namespace, "cache-master"), { metadata: { annotations: { [REQUEST.handover]: "any" } } });
+
 const CHANGES: readonly Change[] = [
-  {
-    what: "hand-over",
-    times: ALL ? 20 : 1,
-    make: ({ k8s, namespace }) =>
-      k8s.kube.mergePatch(PATH.services(namespace, "cache-master"), { metadata: { annotations: { [REQUEST.handover]: "any" } } }),
-  },
+  { what: "hand-over", times: ALL ? 20 : 1, make: handOver },
   {
     what: "deletion of the master's pod",
     times: ALL ? 20 : 1,
     make: ({ k8s, namespace }, master) => k8s.kube.remove(PATH.pods(namespace, master)),
+  },
+  {
+    // A drain does this if its node has the master and a replica.
+    what: "hand-over beside a deleted replica",
+    times: ALL ? 5 : 0,
+    continuing: 1,
+    make: async (group, master) => {
+      const replica = (await group.redises()).find(({ pod }) => pod !== master);
+      await group.k8s.kube.remove(PATH.pods(group.namespace, replica.pod));
+      await handOver(group);
+    },
   },
   {
     what: "roll-out",
@@ -70,7 +81,7 @@ async function partialSyncs(group: Group): Promise<Map<string, number>> {
   return new Map(infos.map((info) => [info("run_id"), Number(info("sync_partial_ok"))]));
 }
 
-async function expectQuietChange(group: Group, { what, make }: Change): Promise<void> {
+async function expectQuietChange(group: Group, { what, make, continuing = 2 }: Change): Promise<void> {
   const { client } = group;
   const [before, synced] = [await group.master(), await partialSyncs(group)];
   await client.window(true);
@@ -79,7 +90,7 @@ async function expectQuietChange(group: Group, { what, make }: Change): Promise<
     const master = await group.master();
     expect(master.name).not.toBe(before.name);
     const info = await infoOf(group, master.ip);
-    expect(Number(info("sync_partial_ok")) - (synced.get(info("run_id")) ?? 0)).toBeGreaterThanOrEqual(2);
+    expect(Number(info("sync_partial_ok")) - (synced.get(info("run_id")) ?? 0)).toBeGreaterThanOrEqual(continuing);
   });
   await waitUntil(`a whole group after the ${what}`, WHOLE_MS, async () => await group.whole(EXPECTED));
   await untilHeld(group);
