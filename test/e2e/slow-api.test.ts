@@ -17,9 +17,10 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const REFUSED_MS = 2000;
 /**
  * Timeout in ms for the handlers to try a patch of the Service. It is long because the handlers may lose the Lease.
- * Without the Lease, they send the patch only after Sentinel has failed over.
+ * Without the Lease, they send the patch only after Sentinel has failed over. If they lose it just after the sentinels
+ * have voted for them, those votes keep Sentinel from starting a failover of its own for 20 s.
  */
-const TRIED_MS = 10_000;
+const TRIED_MS = 25_000;
 /** The longest time for which the API server refuses requests, in s. The test ends the refusals earlier. */
 const NO_SEATS_S = 30;
 /** How long the rest of the failover may take on a busy machine, in ms. */
@@ -65,7 +66,9 @@ test("refused for lack of seats (429), then delayed by a dead webhook: the maste
   const end = await webhook.slowServices(SLOW_S);
   try {
     const slow = await underFault(group, `kill -9 while a change of a Service takes ${SLOW_S} s`, EXPECTED, kill);
-    expect(slow.gapMs).toBeGreaterThan(SLOW_S * 1000);
+    // The gap does not show the delay. A writer can reach the new master before the Service moves, if its source port
+    // still has a conntrack entry from the first failover.
+    expect(slow.movedMs, "the patch was delayed").toBeGreaterThan(SLOW_S * 1000);
     // Allow time for two slow patches. A concurrent change of the Service causes a conflict and a retry.
     expect(slow.gapMs).toBeLessThan(2 * SLOW_S * 1000 + FAILOVER_MS);
   } finally {

@@ -17,6 +17,8 @@ export interface FaultResult {
   readonly window: Window;
   /** the longest time without an acknowledged write, not counting a stall of the client's own process */
   readonly gapMs: number;
+  /** the time from the start of the fault until the test saw that the Service selects another pod */
+  readonly movedMs: number;
 }
 
 /** Causes the fault, and waits until another pod is the master. Then the group must be whole within `wholeWithinMs`. */
@@ -31,16 +33,18 @@ export async function underFault(
   const before = (await group.master()).name;
   await client.calm();
   await client.window(true);
+  const faultAt = performance.now();
   await fault(before);
   const after = await waitUntil(`another master after: ${what}`, 40_000, async () => {
     const { name } = await group.master();
     if (name === before) throw new Error(`the Service still leads to ${before}`);
     return name;
   });
+  const movedMs = performance.now() - faultAt;
   await waitUntil(`a whole group after: ${what}`, wholeWithinMs, async () => await group.whole(expected));
   const window = await client.window();
   say(`${what}: ${gapText(window)}, ${window.acked} writes, errors ${JSON.stringify(window.errors)}, ${before} → ${after}`);
-  return { before, after, window, gapMs: servedGapMs(window) };
+  return { before, after, window, gapMs: servedGapMs(window), movedMs };
 }
 
 /** Stops the writers and checks every acknowledged key at the master. */
