@@ -228,6 +228,8 @@ export const MUTANTS: readonly Mutant[] = [
         '.map(({ member }) => ({ kind: "attach", member, master: found.address }));',
         '.map(({ member }) => ({ kind: "attach", member, master: { ip: "10.9.9.9", port: 6379 } }));',
       ),
+      // Also disable the pod's own fallback. It would attach the replica a few seconds later, and so hide the mutant.
+      change("test/simulation/cluster/boot.ts", "else await this.#attach(named);", ""),
     ],
   },
   {
