@@ -10,7 +10,7 @@ import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { KILL_LOST, underFault, verdict } from "./lib/fault.ts";
 import { test } from "./lib/scenario.ts";
 import { untilSettled } from "./lib/settled.ts";
-import { deadWebhook, refusedOf } from "./lib/slow-api.ts";
+import { deadWebhook, refusedPatches } from "./lib/slow-api.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /** The minimum time for which the API server refuses requests after the master's death, in ms. */
@@ -40,7 +40,7 @@ test("refused for lack of seats (429), then delayed by a dead webhook: the maste
   await untilSettled(group, EXPECTED);
   const webhook = await deadWebhook(k8s, space.namespace);
   await space.client.startWriters(await group.throughService());
-  const refusals = async (): Promise<number> => await refusedOf(k8s, "PATCH");
+  const refusals = async (): Promise<number> => await refusedPatches(k8s);
   const kill = async (name: string): Promise<void> => await signal(k8s, space.namespace, name, "redis", "SIGKILL");
 
   const before = await refusals();

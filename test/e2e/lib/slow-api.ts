@@ -16,6 +16,8 @@ const AS = `--as=system:serviceaccount:${SYSTEM}:${ACCOUNT}`;
 const HELD = "held-";
 const PROBE_MS = 10_000;
 const HOLD_AGAIN_MS = 1500;
+/** A request that has run for this long is taken to wait for the dead webhook, in ms. */
+const STUCK_MS = 700;
 /**
  * The longest delay that one call to the dead webhook can cause, in s. The webhook never completes the TLS handshake,
  * and the API server's handshake timeout applies even if `timeoutSeconds` is longer.
@@ -136,18 +138,17 @@ export async function deadWebhook(k8s: K8s, namespace: string): Promise<DeadWebh
         for (const one of ends) await one();
       };
       // A priority level without seats still serves one request at a time. Keep the level busy with a request that
-      // waits for the dead webhook. Then wait until the handlers get a 429 for their next Lease renewal (a PUT).
-      const before = await refusedOf(k8s, "PUT");
+      // waits for the dead webhook. A 429 does not prove that, because two requests of the handlers can also collide.
       let holders = 0;
       let heldAt = 0;
       try {
-        await waitUntil("redis-ha to be answered by 429", PROBE_MS, async () => {
+        await waitUntil("a slow request to hold the only seat", PROBE_MS, async () => {
           if (performance.now() - heldAt > HOLD_AGAIN_MS) {
             void hold(k8s, namespace, `${HELD}${holders}`);
             holders += 1;
             heldAt = performance.now();
           }
-          if ((await refusedOf(k8s, "PUT")) === before) throw new Error(`no 429 yet, with ${holders} slow requests`);
+          if (!(await isSeatHeld(k8s, name))) throw new Error(`not yet, with ${holders} slow requests`);
         });
       } catch (error) {
         await end();
@@ -158,9 +159,24 @@ export async function deadWebhook(k8s: K8s, namespace: string): Promise<DeadWebh
   };
 }
 
-/** How many requests of redis-ha with this method were answered by 429. */
-export async function refusedOf(k8s: K8s, method: "PUT" | "PATCH"): Promise<number> {
-  return await metricSum(k8s, `redis_ha_kube_request_seconds_count{method="${method}",code="429"}`);
+/** How many patches of redis-ha were answered by 429. */
+export async function refusedPatches(k8s: K8s): Promise<number> {
+  return await metricSum(k8s, 'redis_ha_kube_request_seconds_count{method="PATCH",code="429"}');
+}
+
+/** Whether the API server lists a request for an Event as running in this priority level, for at least STUCK_MS. */
+async function isSeatHeld(k8s: K8s, level: string): Promise<boolean> {
+  const askedAt = Date.now();
+  const { stdout } = await k8s.kubectl([
+    "get",
+    "--raw",
+    "/debug/api_priority_and_fairness/dump_requests?includeRequestDetails=1",
+  ]);
+  const [columns = [], ...rows] = stdout.split("\n").map((line) => line.split(/, */));
+  const cell = (row: string[], column: string): string => row[columns.indexOf(column)] ?? "";
+  return rows
+    .filter((row) => cell(row, "PriorityLevelName") === level && cell(row, "Resource") === "events")
+    .some((row) => askedAt - Date.parse(cell(row, "StartTime")) >= STUCK_MS);
 }
 
 /** Sends one slow request with the handlers' account. Its result does not matter. */
