@@ -54,9 +54,9 @@ export interface Webhook {
    */
   readonly reloadCertificates: (pair: CertificatePair) => void;
   /**
-   * Makes every answer close its connection, so that the API server connects to another replica. Resolves when no
-   * caller has connected for `quietMs`, or at the latest after 5 × `quietMs`. Call app.close() only after that: an
-   * earlier call could close a connection during a request.
+   * Makes every answer close its connection, so that the API server connects to another replica. Waits until no
+   * caller has connected for `quietMs`, at most 5 × `quietMs`, and then ends the idle connections. Call app.close()
+   * only after that: an earlier call could close a connection during a request.
    */
   readonly drain: (quietMs: number) => Promise<void>;
 }
@@ -145,6 +145,7 @@ export function createWebhook(options: WebhookOptions): Webhook {
     drain: async (quietMs) => {
       draining = true;
       await closing.untilQuiet(quietMs);
+      await closing.endIdle();
     },
   };
 }

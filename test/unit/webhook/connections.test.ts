@@ -194,6 +194,56 @@ describe("connections", () => {
     expect(second.port).not.toBe(first.port);
   });
 
+  test.each(["unused", "used before"])(
+    "draining tells an idle connection, %s, to try again, and reads a late request",
+    async (kind) => {
+      const { server } = served.webhook.app;
+      const { port } = server.address() as AddressInfo;
+      const body = JSON.stringify(review(redisPod()));
+      const head = `host: localhost\r\ncontent-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}`;
+      const request = `POST /mutate/pods HTTP/1.1\r\n${head}\r\n\r\n${body}`;
+      const socket = connectTls({
+        socket: connectTcp({ host: "localhost", port, allowHalfOpen: true }),
+        servername: "localhost",
+        ca: served.authority.ca,
+      });
+      let text = "";
+      socket.on("data", (chunk) => {
+        text += chunk;
+      });
+      const [accepted] = await once(server, "secureConnection");
+      if (kind === "used before") {
+        socket.write(request);
+        await expect.poll(() => text).toMatch(/^HTTP\/1\.1 200.*\}$/s);
+        text = "";
+      }
+      let isOver = false;
+      const drained = served.webhook.drain(0).then(() => {
+        isOver = true;
+      });
+      await once(socket, "end");
+      expect(text).toMatch(/^HTTP\/1\.1 429 .*\r\nretry-after: 0\r\n/);
+      socket.write(request);
+      await once(accepted, "data");
+      expect(isOver, "the webhook waits for the caller to close").toBe(false);
+      socket.end();
+      await drained;
+    },
+  );
+
+  test("a caller that never closes its idle connection does not hold up draining for ever", async () => {
+    const { server } = served.webhook.app;
+    const { port } = server.address() as AddressInfo;
+    const tcp = connectTcp({ host: "localhost", port, allowHalfOpen: true });
+    connectTls({ socket: tcp, servername: "localhost", ca: served.authority.ca }).resume();
+    const [accepted] = await once(server, "secureConnection");
+    await served.webhook.drain(0);
+    expect(accepted.destroyed).toBe(false);
+    await served.webhook.app.close();
+    expect(accepted.destroyed).toBe(true);
+    tcp.destroy();
+  });
+
   test("a request that never ends is aborted, and others are answered meanwhile", async () => {
     const { port } = served.webhook.app.server.address() as AddressInfo;
     const socket = connectTls({ host: "localhost", port, ca: served.authority.ca });
