@@ -26,7 +26,7 @@ async function buildOnlyProgram(command: Command): Promise<void> {
   process.stdout.write(checksumsOf(ROOT, files));
 }
 
-const program = new Command("release");
+const program = new Command("npm run release --");
 
 program
   .command("build")

@@ -60,7 +60,7 @@ async function build(flags: Flags): Promise<void> {
   if (flags.serve === true) await runAttached(tool("vitepress"), ["preview", SITE]);
 }
 
-await new Command("docs")
+await new Command("npm run docs --")
   .description("build the documentation as a site, check its links, and print its folder")
   .option("--base <path>", "the path of the site on its server", (path) => join("/", path, "/"), "/")
   .option("--sources <url>", "where links to source files lead, for example https://git.example.org/redis-ha/blob/main")

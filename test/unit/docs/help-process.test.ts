@@ -8,9 +8,10 @@ const script = (command: string) => run("sh", ["-c", command], { cwd: ROOT, time
 test.for(Object.entries(manifest.scripts))(
   "npm run %s -- --help only prints its usage",
   { timeout: 60_000 },
-  async ([, command]) => {
+  async ([name, command]) => {
     const { stdout, stderr } = await script(`${command} --help`);
-    expect(stdout + stderr).toMatch(/^(Usage: )?npm /);
+    // The options of `format` are those of Biome.
+    expect(stdout + stderr).toMatch(name === "format" ? /^Usage: biome check /m : /^(Usage: )?npm /);
   },
 );
 
