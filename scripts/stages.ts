@@ -34,6 +34,7 @@ const CI_ON_CLUSTER = [
   "archive",
   "archive-one-pod",
   "crash",
+  "crash-way-back",
   "findings/ending-pods",
   "handover",
   "leave-group",

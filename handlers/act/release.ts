@@ -25,16 +25,17 @@ export async function release(context: ActContext, { member, outsider }: Release
    * old master is demoted. After the demotion, the old master's pod exits, and no rollback is possible.
    */
   const promote = async (paused: Paused): Promise<Promoted | NotPromoted> => {
-    // An earlier release was interrupted after it had promoted the plain server and given the Service back. Only the
-    // demotion is left.
+    const giveServiceBack = (): Promise<string | undefined> => giveBack(context, paused.since + TRANSFER.giveBackMs.sincePause);
+    // An earlier release was interrupted after it had promoted the plain server, which clients may use already.
     if (outsider.redis.state === "up" && outsider.redis.role === "master") {
-      // Ignore a failure: giving up would lift the pause, and the old master must take no more writes.
+      // Ignore failures: giving up would lift the pause, and the old master must take no more writes.
       await paused.extend([]);
+      if (context.facts.masterService?.record !== undefined) await giveServiceBack();
       return { done: true, master: copy };
     }
     const promoted = await promoteCopy(copy, paused);
     if (!promoted.done) return promoted;
-    const problem = await giveBack(context, paused.since + TRANSFER.giveBackMs.sincePause);
+    const problem = await giveServiceBack();
     if (problem !== undefined) return { done: false, why: `the Service could not be given back: ${problem}`, changed: [copy] };
     stopwatch.mark("patched");
     // The plain server is a master now, so it needs no password for replication.

@@ -4,6 +4,7 @@
  * deleting the old pod. A release does the reverse after the user removes the annotation.
  */
 import type { GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from "../../model/facts.ts";
+import { isHeld } from "../../model/hold.ts";
 import {
   addressOf,
   hasReplid,
@@ -250,11 +251,14 @@ export const release: Policy = ({ facts, found, memory }): Step => {
 };
 
 /**
- * Whether an interrupted release already switched the Service to the outsider and removed the master record. The
- * outsider must not copy the old master's data again, because that would discard newer writes of clients.
+ * Whether an interrupted release has promoted the outsider. Copying again would discard newer writes of clients.
+ * The group's second Service keeps its record, so the old master's hold counts as proof too.
  */
 const hasTakenOver = ({ masterService }: GroupFacts, plain: RedisUp, old: RedisUp): boolean =>
-  masterService?.record === undefined && plain.role === "master" && hasHistoryOf(plain, old) && plain.offset >= old.offset;
+  (masterService?.record === undefined || isHeld(old)) &&
+  plain.role === "master" &&
+  hasHistoryOf(plain, old) &&
+  plain.offset >= old.offset;
 
 /** Asks the user which data to keep, because the outsider and pods of the group have different data. */
 function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly RedisMember[]): Step {

@@ -145,6 +145,26 @@ an interrupted release is completed, and nothing is copied back:
       outside: { f: master 1100 keys=110 no-report replid=history-f replid2=history-a }
       plan: [release a to f]
 
+an interrupted release is completed although a Service still has the record:
+  about: the user's Service was given back, and the group's second Service has taken its place
+  rounds:
+    - redis: { a: master 1000 keys=100 replid=history-a lag=0 }
+      pods: { a: terminating }
+      sentinels: { a: a 0 }
+      service: { selects: a, record: a epoch 0 replid=history-a }
+      outside: { f: master 1100 keys=110 no-report replid=history-f replid2=history-a }
+      plan: [release a to f]
+
+an outsider copies again after a release that was undone:
+  about: the old master takes writes again, so the outsider's offset proves nothing
+  rounds:
+    - redis: { a: master 1000 keys=100 replid=history-a }
+      pods: { a: terminating }
+      sentinels: { a: a 0 }
+      service: { selects: a, record: a epoch 0 replid=history-a }
+      outside: { f: master 1100 keys=90 no-report replid=history-f replid2=history-a }
+      plan: [copy from a to f]
+
 a Service that was given back stays unchanged:
   about: the other handler still sees the old master as writable for a moment; the record is gone, and no pod of the group stays
   rounds:
