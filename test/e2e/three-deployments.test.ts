@@ -34,7 +34,7 @@ describe.concurrent("three Deployments: master, sentinels, replicas", () => {
     for (const part of order) {
       await space.apply({ file: join(FOLDER, `${part}.yaml`) });
       pods += PODS[part];
-      await waitUntil(`the pods of ${part}`, 30_000, async () => await expectStarted(group, pods));
+      await waitUntil(`the pods of ${part}`, WHOLE_MS, async () => await expectStarted(group, pods));
     }
     const { master } = await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
     expect(master).toMatch(/^cache-first-/);

@@ -88,7 +88,11 @@ async function saysThatItWaitsFor({ k8s, namespace }: Group, last: string): Prom
 
 async function nothingLost(group: Group): Promise<void> {
   // kube-proxy follows the selector a moment later.
-  await waitUntil("the Service to answer", WHOLE_MS, async () => await group.client.command(await group.throughService(), "PING"));
+  await waitUntil(
+    "the Service to answer",
+    WHOLE_MS,
+    async () => await group.client.command(await group.throughService(), "PING"),
+  );
   expect(await countOf(group, "old", KEYS, "newer")).toBe(KEYS);
   expect(await countOf(group, "late", KEYS, "kept")).toBe(KEYS);
 }
