@@ -6,11 +6,13 @@ import { arch, availableParallelism, totalmem } from "node:os";
 import { chooseKubernetes } from "../../scripts/cluster/build/all.ts";
 import { down, up } from "../../scripts/cluster/cluster.ts";
 import { fullName } from "../../scripts/cluster/images/catalog.ts";
+import { untilGuarded } from "../../scripts/driver/lost-node.ts";
 import { messageOf, say } from "../../scripts/driver/wait.ts";
 import { readOptions } from "../../scripts/options.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
 import { FAULTS, type Fault } from "./faults.ts";
 import { force, forcedText } from "./forced.ts";
+import { RedisHaStack } from "./redis-ha-stack.ts";
 import { continued, type Results, readResults, samplesOf, summarize, writeResults } from "./results.ts";
 import { type Sample, sample, untilWhole } from "./run.ts";
 import { Site } from "./site.ts";
@@ -180,6 +182,8 @@ async function measure(compared: readonly Measured[], count: number): Promise<vo
 /** Causes the fault once, and records the result. Returns whether the group is fully healthy afterwards. */
 async function runOnce({ stack, site, results, commit }: Measured, name: string, fault: Fault, run: string): Promise<boolean> {
   try {
+    // An earlier commit may have no guard, and both versions must be treated alike.
+    if (fault.kind === "silent" && stack instanceof RedisHaStack && values.before === undefined) await untilGuarded(stack.group);
     const samples = await sample(stack, name, fault, Math.floor(Number(values.writers) / stack.paths.length));
     results.samples.push(...samples);
     for (const one of samples) say(`${clock()} ${commit} ${name} ${run} ${text(one)}`);

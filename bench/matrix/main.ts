@@ -9,6 +9,7 @@ import { chooseKubernetes } from "../../scripts/cluster/build/all.ts";
 import { down, up } from "../../scripts/cluster/cluster.ts";
 import { fullName } from "../../scripts/cluster/images/catalog.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";
+import { untilGuarded } from "../../scripts/driver/lost-node.ts";
 import { messageOf, say } from "../../scripts/driver/wait.ts";
 import { readOptions } from "../../scripts/options.ts";
 import { commit, withCommit } from "../../test/e2e/lib/commit.ts";
@@ -131,6 +132,7 @@ async function groupFor(fault: MatrixFault): Promise<{ stack: RedisHaStack; clie
     clients: new Map(),
   };
   await untilSettled(group.stack.group, EXPECTED);
+  await untilGuarded(group.stack.group);
   return group;
 }
 

@@ -49,7 +49,7 @@ export const NETWORK: Faults = {
   "partition-5-inside": partitioned(5, true),
   "partition-60-inside": partitioned(60, true),
   "majority-isolated": {
-    what: "the other two pods, with the majority of the sentinels, can't reach the master for 20 s; clients and handlers can",
+    what: "only the other pods cannot reach the master, for 20 s",
     allowed: "isolated",
     act: async (scene) => {
       const addresses = (await others(scene)).map(({ status }) => status?.podIP ?? "");
@@ -80,7 +80,7 @@ export const NETWORK: Faults = {
     },
   },
   "deaf-replicas": {
-    what: "no packet of the master reaches the other pods for 20 s; packets from the other pods still reach the master",
+    what: "no packet of the master reaches the other pods, for 20 s",
     allowed: "mute",
     act: async (scene) => {
       const addresses = (await others(scene)).map(({ status }) => status?.podIP ?? "");

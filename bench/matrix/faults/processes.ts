@@ -139,7 +139,7 @@ export const PROCESSES: Faults = {
   "sentinels-2": sentinelsKilled(2),
   "sentinels-3": sentinelsKilled(3),
   "master-and-sentinel": {
-    what: "the master and a sentinel killed together, that of each pod in turn",
+    what: "the master and a sentinel killed together",
     allowed: "death",
     varies: true,
     act: async (scene) => {
@@ -152,7 +152,7 @@ export const PROCESSES: Faults = {
     },
   },
   "master-in-handover": {
-    what: `the master killed in the middle of a hand-over, at each step once in ${HANDOVER_STEPS.length} runs`,
+    what: "the master killed during a hand-over",
     allowed: "death",
     varies: true,
     act: async (scene) => {
