@@ -16,8 +16,6 @@ export interface Program {
   /** the library's usual name */
   readonly title: string;
   readonly language: string;
-  /** how the writers share connections */
-  readonly connections: string;
   /** the file that pins the version, and the pattern that finds the version there */
   readonly pin: readonly [file: string, version: RegExp];
   /** the source file; docs/clients shows the code between docs:begin and docs:end as the recommended settings */
@@ -70,7 +68,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   ioredis: {
     title: "ioredis",
     language: "Node.js",
-    connections: "one, shared",
     pin: ["package.json", /"ioredis": "(.*)"/],
     source: "main.mjs",
     needs: "npm",
@@ -79,7 +76,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   "node-redis": {
     title: "node-redis",
     language: "Node.js",
-    connections: "one, shared",
     pin: ["package.json", /"redis": "(.*)"/],
     source: "main.mjs",
     needs: "npm",
@@ -88,7 +84,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   "redis-py": {
     title: "redis-py",
     language: "Python",
-    connections: "a pool",
     pin: ["requirements.txt", /redis==(\S+)/],
     source: "main.py",
     ...python("redis-py"),
@@ -96,7 +91,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   "go-redis": {
     title: "go-redis",
     language: "Go",
-    connections: "a pool",
     pin: ["go.mod", /go-redis\/v9 v(\S+)/],
     source: "main.go",
     needs: "Go",
@@ -106,7 +100,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   jedis: {
     title: "Jedis",
     language: "Java",
-    connections: "a pool",
     pin: ["pom.xml", /<artifactId>jedis<\/artifactId>\s*<version>(\d[\d.]+\.[^<]*)</],
     source: "src/main/java/Main.java",
     ...java("jedis"),
@@ -114,7 +107,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   lettuce: {
     title: "Lettuce",
     language: "Java",
-    connections: "one, shared",
     pin: ["pom.xml", /<artifactId>lettuce-core<\/artifactId>\s*<version>([^<]+)</],
     source: "src/main/java/Main.java",
     ...java("lettuce"),
@@ -122,7 +114,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   "redis-rs": {
     title: "redis-rs",
     language: "Rust",
-    connections: "one, shared",
     pin: ["Cargo.toml", /redis = \{ version = "=([^"]+)"/],
     source: "src/main.rs",
     needs: "Rust with Cargo",
@@ -132,7 +123,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   bullmq: {
     title: "BullMQ",
     language: "Node.js",
-    connections: "queue, worker",
     pin: ["package.json", /"bullmq": "(.*)"/],
     source: "main.mjs",
     needs: "npm",
@@ -141,7 +131,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   celery: {
     title: "Celery",
     language: "Python",
-    connections: "pools, worker",
     pin: ["requirements.txt", /^celery==(\S+)/m],
     source: "main.py",
     ...python("celery"),
@@ -149,7 +138,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   rq: {
     title: "RQ",
     language: "Python",
-    connections: "pools, worker",
     pin: ["requirements.txt", /^rq==(\S+)/m],
     source: "main.py",
     ...python("rq"),
@@ -157,7 +145,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   sidekiq: {
     title: "Sidekiq",
     language: "Ruby",
-    connections: "a pool, worker",
     pin: ["main.rb", /^gem "sidekiq", "(.*)"/m],
     source: "main.rb",
     needs: "Debian 12's package ruby-sidekiq",
@@ -167,7 +154,6 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   "redis-benchmark": {
     title: "redis-benchmark",
     language: "C",
-    connections: "one per writer",
     pin: ["version.txt", /(\S+)/],
     source: "main.mjs",
     needs: "nothing",
