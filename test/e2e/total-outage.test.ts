@@ -8,7 +8,7 @@ import { EXIT } from "../../cli/exit.ts";
 import { MARK, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { type Group, isReady, WHOLE_MS } from "../../scripts/driver/group.ts";
-import type { K8s } from "../../scripts/driver/k8s.ts";
+import { type K8s, signal } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
@@ -151,7 +151,10 @@ describe("all pods of a StatefulSet are deleted at once", () => {
     await k8s.kubectl(["-n", space.namespace, "annotate", "service", "store-master", `${REQUEST.handover}=${last}`]);
     await waitUntil(`${last} to be master`, 30_000, async () => expect((await group.master()).name).toBe(last));
     await seed(group, "old", KEYS, "kept", 2);
-    await k8s.kubectl(["-n", space.namespace, "delete", "pods", "store-0", "store-1", last, "--wait=false", "--grace-period=1"]);
+    const pods = ["store-0", "store-1", last];
+    // A running sentinel could move the master within the grace period, on request of the preStop hook.
+    for (const pod of pods) await signal(k8s, space.namespace, pod, "redis-ha-sentinel", "SIGSTOP");
+    await k8s.kubectl(["-n", space.namespace, "delete", "pods", ...pods, "--wait=false", "--grace-period=1"]);
     await saysThatItWaitsFor(group, last);
     await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
     expect((await group.master()).name).toBe(last);
