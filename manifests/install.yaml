@@ -563,7 +563,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: registry.invalid/redis-ha:0.2.0
+          image: registry.invalid/redis-ha:0.3.0
           imagePullPolicy: IfNotPresent
           args:
             - serve
@@ -690,14 +690,14 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: registry.invalid/redis-ha:0.2.0
+          image: registry.invalid/redis-ha:0.3.0
           imagePullPolicy: IfNotPresent
           args:
             - serve
             - --no-handlers
           env:
             - name: REDIS_HA_BOOT_IMAGE
-              value: registry.invalid/redis-ha-boot:0.2.0
+              value: registry.invalid/redis-ha-boot:0.3.0
             - name: POD_NAME
               valueFrom:
                 fieldRef:

@@ -7,13 +7,14 @@ export const COPIES: readonly string[] = [
   "manifests/chart/Chart.yaml",
   "manifests/chart/values.yaml",
   "manifests/overlays/default/kustomization.yaml",
+  "docs/gitops.md",
   "docs/images.md",
   "docs/quickstart.md",
 ].map((file) => join(import.meta.dirname, "..", file));
 
 const NUMBER = String.raw`\d+\.\d+\.\d+(?:-[a-z]+\.?\d*)?`;
 const OWN_VERSION = new RegExp(
-  `(?<=^version: |^appVersion: |newTag: |redis-ha(?:-boot)?[:-])${NUMBER}|${NUMBER}(?=@sha256:…)`,
+  `(?<=^version: |^appVersion: |newTag: |tag: v|targetRevision: v|redis-ha(?:-boot)?[:-])${NUMBER}|${NUMBER}(?=@sha256:…)`,
   "gm",
 );
 
