@@ -9,6 +9,12 @@ export const PLAY = {
   loads: 3,
   /** A Redis that does not tell its offset has sent all earlier writes after this time, unless its link is busy. */
   drainMs: 1000,
+  /** A promotion gives up the writes that a source still lacks when its stream has been silent for this time. */
+  stalledMs: 10_000,
+  /** How long the master of a source may take to tell its offset. */
+  masterAnswerMs: 3000,
+  /** How many replicas may stand between the archiver and that master. */
+  chainLength: 4,
   /** How often a follower of a silent Redis looks whether it should finish. */
   lookMs: 100,
   fileChunkBytes: 1024 * 1024,

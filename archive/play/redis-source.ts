@@ -8,8 +8,15 @@ import { PLAY } from "./limits.ts";
 import { FORMAT_BYTES, formatOf } from "./rdb.ts";
 import { type ReplayPlan, type Source, SourceError, type Writes } from "./source.ts";
 
-/** Tells from the place in the stream, and from the size of the last read, whether the link has reached a moment. */
-type Goal = (offset: number, readBytes: number) => boolean;
+/** A moment of the source. */
+interface Goal {
+  /** Tells from the place in the stream, and from the size of the last read, whether the link has reached it. */
+  isReached(offset: number, readBytes: number): boolean;
+  /** why acknowledged writes may lie beyond it */
+  readonly doubt?: string | undefined;
+}
+
+type Info = ReadonlyMap<string, string>;
 
 export class RedisSource implements Source {
   readonly #name: string;
@@ -93,7 +100,8 @@ export class RedisSource implements Source {
     finish: AbortSignal,
   ): AsyncGenerator<Writes, void> {
     let isFinal = finish.aborted;
-    let goal = await this.#now(link, signal);
+    let goal = await this.#now(link, isFinal, signal);
+    let heardAt = performance.now();
     let received = link.offset;
     for await (const batch of withPauses(link.commands())) {
       signal.throwIfAborted();
@@ -101,26 +109,53 @@ export class RedisSource implements Source {
       received += readBytes;
       position.offset = batch?.offset ?? position.offset;
       const data = batch?.segments.map((segment) => segment.data) ?? [];
-      const caughtUp = goal(position.offset, readBytes);
-      yield { data, caughtUp, last: data.length > 0 ? { at: Date.now(), ...position } : undefined };
-      if (isFinal && caughtUp) return;
-      if (!isFinal && finish.aborted) [isFinal, goal] = [true, await this.#now(link, signal)];
+      const caughtUp = goal.isReached(position.offset, readBytes);
+      const isStalled = isFinal && !caughtUp && !batch && performance.now() - heardAt >= PLAY.stalledMs;
+      const error = isStalled ? `${this.#name} has not sent the last writes of its master` : goal.doubt;
+      yield { data, caughtUp, error, last: data.length > 0 ? { at: Date.now(), ...position } : undefined };
+      if (isStalled || (isFinal && caughtUp)) return;
+      if (batch || !isFinal) heardAt = performance.now();
+      if (!isFinal && finish.aborted) [isFinal, goal] = [true, await this.#now(link, true, signal)];
     }
   }
 
-  /** The present moment of the source. A user that may only replicate cannot ask for the offset. */
-  async #now(link: Link, signal: AbortSignal): Promise<Goal> {
-    const info = await infoOf(this.#endpoint(), "replication", signal).catch((error: unknown) => {
+  /**
+   * The present moment of the source. A user that may only replicate cannot ask for the offset.
+   * @param isFinal the moment must cover every acknowledged write. The source may be a replica that lags, so its master is asked
+   */
+  async #now(link: Link, isFinal: boolean, signal: AbortSignal): Promise<Goal> {
+    const own = await infoOf(this.#endpoint(), "replication", signal).catch((error: unknown) => {
       if (error instanceof LinkError && error.problem !== "unreachable") return undefined;
       throw error;
     });
+    const asksMaster = isFinal && own?.get("role") === "slave";
+    const master = asksMaster ? await this.#masterOf(own, signal) : undefined;
+    const isConfirmed = master?.get("master_replid") === link.replid;
+    const doubt = asksMaster && !isConfirmed ? `${this.#name} is a replica, and its master did not confirm its data` : undefined;
+    const info = isConfirmed ? master : own;
     const end = info?.get("master_replid") === link.replid ? Number(info.get("master_repl_offset")) : Number.NaN;
-    if (end >= 0) return (offset) => offset >= end;
+    if (end >= 0) return { isReached: (offset) => offset >= end, doubt };
     let busyAt = performance.now();
-    return (_, readBytes) => {
+    const isReached: Goal["isReached"] = (_, readBytes) => {
       if (readBytes >= LINK.smallChunkBytes) busyAt = performance.now();
       return performance.now() - busyAt >= PLAY.drainMs;
     };
+    return { isReached, doubt };
+  }
+
+  /** Asks the master above a replica, with the source's login. Returns undefined if it does not answer. */
+  async #masterOf(replica: Info, signal: AbortSignal): Promise<Info | undefined> {
+    const limited = AbortSignal.any([signal, AbortSignal.timeout(PLAY.masterAnswerMs)]);
+    let info: Info | undefined = replica;
+    for (let hops = 0; hops < PLAY.chainLength && info?.get("role") === "slave"; hops++) {
+      const endpoint: Endpoint = {
+        ...this.#endpoint(),
+        host: info.get("master_host") ?? "",
+        port: Number(info.get("master_port")),
+      };
+      info = await infoOf(endpoint, "replication", limited).catch(() => undefined);
+    }
+    return info?.get("role") === "master" ? info : undefined;
   }
 }
 

@@ -100,6 +100,26 @@ describe.concurrent("another Redis", () => {
     expect(await pod.server.digest()).toBe(await source.digest());
   });
 
+  test.for([
+    { title: "is followed up to the last write of its master", pauseMs: 3000, value: "last", warning: /^$/ },
+    { title: "is given up with a warning if it stands still", pauseMs: 60_000, value: "base", warning: /has not sent/ },
+    { title: "gets a warning if its master is gone", pauseMs: 60_000, kills: true, warning: /did not confirm/ },
+  ])("that is a lagging replica $title", async ({ pauseMs, kills, value, warning }, { expect }) => {
+    await using pods = new Pods("redis 7.4");
+    const [master, replica] = [await pods.start(), await pods.start()];
+    await master.call("SET", "a", "base");
+    await replica.call("REPLICAOF", master.host, 6379);
+    await eventually("the link", async () => (await replica.info("master_link_status")) === "up");
+    const pod = await importer(pods, `redis://${replica.host}`);
+    await pod.load("from");
+    await pod.reach("following");
+    await replica.call("CLIENT", "PAUSE", pauseMs, "WRITE");
+    await master.call("SET", "a", "last");
+    if (kills) await master.kill();
+    expect((await pod.promote()).warning ?? "").toMatch(warning);
+    expect(await pod.server.call("GET", "a")).toBe(value ?? "base");
+  });
+
   test("gets clear messages for a wrong login and a forbidden PSYNC, and needs no other right", async ({ expect }) => {
     await using pods = new Pods("redis 8.8");
     const [source, secret] = [await pods.start(), await pods.folder()];
