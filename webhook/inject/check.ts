@@ -5,6 +5,7 @@ import { hasGuard } from "../../model/guard.ts";
 import { ANNOTATION, GUARD_PORT, INJECTED, SENTINEL_PORT } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { asObject, at, field, type JsonObject, named, objects } from "../json.ts";
+import { runsSentinel } from "./server-container.ts";
 
 /** The injected volumes, each with its type. */
 const VOLUMES = [
@@ -61,6 +62,10 @@ function checkPorts(pod: JsonObject, settings: GroupSettings, target: string | u
         `container "${String(name)}": port ${GUARD_PORT} is needed by the guard of this pod; use another port, or set ${ANNOTATION.guard} to disabled`,
       ];
     if (!ports.includes(SENTINEL_PORT)) return [];
+    if (settings.role !== "sentinel" && runsSentinel(object))
+      return [
+        `container "${String(name)}" runs its own Sentinel, but redis-ha adds one; remove it, or move a running Redis as in docs/from-sentinel.md`,
+      ];
     const help = settings.role === "sentinel" ? "" : `, or set ${ANNOTATION.sentinel} to none`;
     return [`container "${String(name)}": port ${SENTINEL_PORT} is needed by the sentinel of this pod; use another port${help}`];
   });

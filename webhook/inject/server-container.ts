@@ -79,3 +79,12 @@ export function startsServer(container: JsonObject): boolean {
   const line = [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])].join(" ");
   return /(^|[\s/"'])(redis|valkey)-(server|sentinel)\b/.test(line);
 }
+
+/** Whether the container runs Sentinel. A script hides the program, so the name with a fitting port or image counts too. */
+export function runsSentinel(container: JsonObject): boolean {
+  const words = [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])];
+  if (/(^|\/)(redis|valkey)-sentinel$/.test(words[0] ?? "")) return true;
+  if (startsServer(container) && words.includes("--sentinel")) return true;
+  const hasSign = declaresPort(container, SENTINEL_PORT) || SERVER_IMAGE.test(asString(field(container, "image")) ?? "");
+  return /(^|-)sentinel$/.test(nameOf(container)) && hasSign && !isExporter(container);
+}

@@ -8,7 +8,7 @@ import { asObject, asString, at, covers, field, type JsonObject, named, objects,
 import { optsIn } from "./opt-in.ts";
 import type { ServerInPod } from "./password-source.ts";
 import { mountsBesideData, type SharedVolume, sharedVolumesOf, startText } from "./plain-server.ts";
-import { chooseContainer } from "./server-container.ts";
+import { chooseContainer, runsSentinel } from "./server-container.ts";
 
 export interface PodTemplate {
   readonly annotations: StringMap;
@@ -24,6 +24,8 @@ export interface PodTemplate {
   readonly isInGroup: boolean;
   /** the image of each container, by the container's name */
   readonly images: ReadonlyMap<string, string>;
+  /** the name of a container that runs Sentinel */
+  readonly ownSentinel: string | undefined;
   /** it has a nodeName, a nodeSelector or a required node affinity */
   readonly choosesNodes: boolean;
   readonly volumeNames: readonly string[];
@@ -43,6 +45,7 @@ export function readTemplate(value: unknown): PodTemplate {
   const images = objects(at(json, "spec", "containers")).map(
     ({ object }) => [asString(field(object, "name")) ?? "", asString(field(object, "image")) ?? ""] as const,
   );
+  const sentinel = objects(at(json, "spec", "containers")).find(({ object }) => runsSentinel(object));
   return {
     annotations,
     labels,
@@ -52,6 +55,7 @@ export function readTemplate(value: unknown): PodTemplate {
     roleName: annotations[ANNOTATION.role] ?? labels[LABEL.role],
     isInGroup: settings.cluster !== "",
     images: new Map(images),
+    ownSentinel: asString(at(sentinel?.object, "name")),
     choosesNodes:
       Boolean(at(json, "spec", "nodeName")) ||
       Object.keys(stringMap(at(json, "spec", "nodeSelector"))).some((key) => !/^kubernetes\.io\/(os|arch)$/.test(key)) ||

@@ -16,6 +16,8 @@ export interface WorkloadFacts {
   readonly name: string;
   readonly generation: number;
   readonly isBeingDeleted: boolean;
+  /** the kinds of the objects that own it, such as the resource of an operator */
+  readonly ownerKinds: readonly string[];
 
   /** the workload or its template has any annotation or label of redis-ha */
   readonly optsIn: boolean;
@@ -91,6 +93,7 @@ export function readWorkload(value: unknown): WorkloadFacts {
     name: asString(at(value, "metadata", "name")) ?? "",
     generation,
     isBeingDeleted: at(value, "metadata", "deletionTimestamp") !== undefined,
+    ownerKinds: objects(at(value, "metadata", "ownerReferences")).flatMap(({ object }) => asString(field(object, "kind")) ?? []),
     optsIn: optsIn(annotations, labels) || template.optsIn,
     ownSettings: readOwnSettings(annotations, labels),
     namesGroup: parseSettings(annotations, labels).settings.cluster !== "",

@@ -6,7 +6,7 @@
  * 3. Copy the workload's settings into its pod template (copied-settings.ts).
  * 4. Compare old and new, and name the transition (transition.ts).
  * 5. Choose the number of pods and the strategy (roll-out.ts).
- * 6. Refuse what would lose data (running.ts, leaving.ts), or write the patch (workload-patch.ts).
+ * 6. Refuse what would lose data (own-failover.ts, running.ts, leaving.ts), or write the patch (workload-patch.ts).
  *
  * It also checks the pods that the workload would create, so that kubectl shows their errors at once.
  */
@@ -19,6 +19,7 @@ import { checkClaimPerPod } from "./claim-per-pod.ts";
 import { copySettings, removalWarnings } from "./copied-settings.ts";
 import { checkImages } from "./image-change.ts";
 import { checkLeaving } from "./leaving.ts";
+import { ownFailoverRefusal } from "./own-failover.ts";
 import { type InjectContext, type InjectResult, injectPod, skip } from "./pod.ts";
 import { checkRelease } from "./release-tag.ts";
 import { planRollOut, type RollOutPlan } from "./roll-out.ts";
@@ -48,6 +49,10 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
   const change = describeChange(old, workload, settings.template, context.pool);
   const plan = planRollOut(change, adoption);
   const { auditAnnotations, ...pod } = injectPod(change.template.json, context);
+
+  // This refusal stands alone, because the advice of the others would lead further into the adoption.
+  const refusal = ownFailoverRefusal(change);
+  if (refusal !== undefined) return { operations: [], warnings: [], errors: [refusal], auditAnnotations };
 
   const errors = [
     ...checkSelector(workload),

@@ -62,8 +62,10 @@
       containers:
         - { name: redis, image: redis }
         - { name: own-sentinel, image: redis, ports: [{ containerPort: 26379 }] }
+        - { name: other, image: proxy, ports: [{ containerPort: 26379 }] }
   errors:
-    - 'container "own-sentinel": port 26379 is needed by the sentinel of this pod; use another port, or set redis-ha.io/sentinel to none'
+    - 'container "own-sentinel" runs its own Sentinel, but redis-ha adds one; remove it, or move a running Redis as in docs/from-sentinel.md'
+    - 'container "other": port 26379 is needed by the sentinel of this pod; use another port, or set redis-ha.io/sentinel to none'
 
 - name: the sentinel's port is taken beside a pod with the role sentinel
   pod:
