@@ -6,6 +6,7 @@ export const GUIDES = [
   "docs/quickstart.md",
   "docs/three-deployments.md",
   "docs/adoption.md",
+  "docs/from-sentinel.md",
   "docs/page.md",
   "docs/production.md",
   "docs/command-line.md",
