@@ -13,7 +13,7 @@ import { commit } from "../../test/e2e/lib/commit.ts";
 import { FAULTS, type Fault } from "./faults.ts";
 import { force, forcedText } from "./forced.ts";
 import { RedisHaStack } from "./redis-ha-stack.ts";
-import { continued, type Results, readResults, samplesOf, summarize, writeResults } from "./results.ts";
+import { continued, failedRuns, type Results, readResults, samplesOf, summarize, writeResults } from "./results.ts";
 import { type Sample, sample, untilWhole } from "./run.ts";
 import { Site } from "./site.ts";
 import type { Solution, Stack } from "./stack.ts";
@@ -118,28 +118,29 @@ try {
         (forced) => writeResults(values.json, { ...results, forced }),
       );
     }
-    await site.close();
   }
   const others = solutions.filter((solution) => solution !== "redis-ha");
   if (others.length > 0 && names.some((name) => name !== FORCED) && !stopping) {
+    await site.close();
     await measure([{ ...present, stack: await site.sentinelStack() }], sentinelRuns);
   }
 } finally {
   writeResults(values.json, results);
   for (const { site, cluster } of versions) {
     // Stop the writers also after a failed run: they write at full speed.
-    await site.close();
+    if (values.keep) await site.close();
     site.k8s.close();
     if (!values.keep) await down({ name: cluster });
   }
 }
 for (const name of new Set([...standard, ...names])) print(name);
 if (results.forced !== undefined) say(forcedText(results.forced));
-for (const {
-  commit,
-  results: { failures },
-} of versions)
-  if (failures.length > 0) say(`${failures.length} runs of ${commit} failed: ${JSON.stringify(failures)}`);
+for (const version of versions) {
+  for (const failure of failedRuns(version.results)) {
+    say(`FAILED ${version.commit} ${failure}`);
+    process.exitCode = 1;
+  }
+}
 
 /**
  * Starts a cluster and installs redis-ha.

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import { ANNOTATION, masterName, REQUEST, SENTINEL_PORT } from "../../model/names.ts";
-import type { ClientPod, Where } from "../../scripts/driver/client-pod.ts";
+import type { ClientPod, Target, Where } from "../../scripts/driver/client-pod.ts";
 import { Group } from "../../scripts/driver/group.ts";
 import { EXAMPLES, type K8s } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
@@ -84,6 +84,10 @@ export class RedisHaStack implements Stack {
   async master(): Promise<MasterSeen> {
     const { name, pod } = await this.group.master();
     return { pod: name, node: pod.spec?.nodeName ?? "" };
+  }
+
+  async addressOf(): Promise<Target> {
+    return await this.group.throughService();
   }
 
   async whole(): Promise<void> {

@@ -44,6 +44,14 @@ export function writeResults(file: string | undefined, results: Results): void {
   renameSync(`${file}.new`, file);
 }
 
+/** Describes each run that did not finish. */
+export function failedRuns({ failures, forced }: Results): string[] {
+  return [
+    ...failures.map(({ stack, fault, error }) => `${fault}, ${stack}: ${error}`),
+    ...(forced?.failures ?? []).map((failure) => `forced, ${failure}`),
+  ];
+}
+
 export interface Summary {
   readonly n: number;
   readonly p50: number;

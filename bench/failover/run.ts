@@ -5,7 +5,7 @@
  */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import type { Window } from "../../scripts/driver/client-pod.ts";
-import { say, waitUntil } from "../../scripts/driver/wait.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import type { Fault, Victim } from "./faults.ts";
 import type { ClientPath, MasterSeen, Solution, Stack } from "./stack.ts";
 
@@ -71,7 +71,7 @@ export async function sample(stack: Stack, name: string, fault: Fault, writers: 
   const seen = await Promise.all(stack.paths.map(async (path) => ({ path, window: await path.client.stopWriters() })));
   const samples: Sample[] = [];
   for (const { path, window } of seen) {
-    const { acked, missing: lost } = await path.client.verify(path.where);
+    const { acked, missing: lost } = await path.client.verify(await stack.addressOf(after));
     const common = { solution: path.solution, fault: name, wholeMs, seenMs, from: before.pod, to: after.pod, steps };
     samples.push({ ...common, ...gapOf(window, faultAt), acked, lost });
   }
@@ -108,26 +108,10 @@ async function startTraffic(stack: Stack, writers: number): Promise<void> {
   for (const { client } of stack.paths) await client.calm();
 }
 
-/**
- * Empties the database, and retries with a new connection on an error. After a partition or a stall, FLUSHALL got
- * READONLY in about 1 of 20 runs, although the group was healthy. To help find the unknown cause, this function logs
- * which server returned the error.
- */
 async function flush(stack: Stack): Promise<void> {
-  for (const { client, where } of stack.paths) {
-    if (!("host" in where)) continue;
-    await waitUntil("an empty database", FLUSH_MS, async () => {
-      const [flushed, role, server] = await client.commands(where, [["FLUSHALL", "ASYNC"], ["ROLE"], ["INFO", "server"]]);
-      if (flushed === undefined || !("error" in flushed)) return;
-      const { pod } = await stack.master();
-      const who = /run_id:\w+/.exec(JSON.stringify(server))?.[0];
-      say(
-        `FLUSHALL was answered ${flushed.error} by ${who}, ROLE ${JSON.stringify(role)}, at ${new Date().toISOString()}; master is ${pod}`,
-      );
-      throw new Error(flushed.error);
-    });
-    return;
-  }
+  await waitUntil("an empty database", FLUSH_MS, async () => {
+    await stack.paths[0]?.client.command(await stack.addressOf(await stack.master()), "FLUSHALL", "ASYNC");
+  });
 }
 
 /** Waits until another master takes writes. Returns the time at which that master was first seen, in ms since 1970. */

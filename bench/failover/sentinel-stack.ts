@@ -31,6 +31,7 @@ export class SentinelStack implements Stack {
   readonly workload = "statefulset/redis";
   readonly masterMayReturn = true;
   readonly #password = `p${randomBytes(12).toString("hex")}`;
+  readonly #haproxy: Target = { host: "haproxy", port: REDIS_PORT, password: this.#password };
   readonly #client: ClientPod;
 
   constructor(k8s: K8s, namespace: string, cluster: string, clients: SentinelClients) {
@@ -41,7 +42,7 @@ export class SentinelStack implements Stack {
     const sentinels = MEMBERS.map((host) => ({ host, port: SENTINEL_PORT }));
     this.paths = [
       { solution: "sentinel", client: clients.sentinel, where: { sentinels, masterName: NAME, password: this.#password } },
-      { solution: "haproxy", client: clients.haproxy, where: { host: "haproxy", port: REDIS_PORT, password: this.#password } },
+      { solution: "haproxy", client: clients.haproxy, where: this.#haproxy },
     ];
   }
 
@@ -73,15 +74,19 @@ export class SentinelStack implements Stack {
     return { pod: name, node: pod.spec?.nodeName ?? "" };
   }
 
+  async addressOf({ pod }: MasterSeen): Promise<Target> {
+    return { host: pod, port: REDIS_PORT, password: this.#password };
+  }
+
   async whole(): Promise<void> {
     const { items } = await this.k8s.kube.list<Pod>(PATH.pods(this.namespace), { query: { labelSelector: this.selector } });
     const ready = items.filter((pod) => isReady(pod) && pod.metadata?.deletionTimestamp === undefined);
     if (ready.length !== MEMBERS.length) throw new Error(`${ready.length} pods of ${MEMBERS.length} are Ready`);
     const master = await this.master();
     await Promise.all(MEMBERS.map(async (host) => await this.#memberIsRight(host, host === master.pod)));
-    for (const { client, where, solution } of this.paths) {
-      if (solution === "haproxy") await client.command(where as Target, "SET", "bench:writable", "yes");
-    }
+    // A master that was cut off returns as a master, so haproxy uses it again, until a check fails 2 to 3 s after its demotion.
+    // That check closes its connections. haproxy takes its servers in turns, so one good connection proves nothing.
+    for (const _ of MEMBERS) await this.#client.command(this.#haproxy, "SET", "bench:writable", "yes");
   }
 
   async #memberIsRight(host: string, isMaster: boolean): Promise<void> {

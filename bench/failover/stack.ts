@@ -1,6 +1,6 @@
 /** A Stack is the setup that a benchmark measures: a Redis group, its high availability solution and its clients. */
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
-import type { ClientPod, Where } from "../../scripts/driver/client-pod.ts";
+import type { ClientPod, Target, Where } from "../../scripts/driver/client-pod.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
 
 /**
@@ -37,6 +37,8 @@ export interface Stack {
   readonly masterMayReturn: boolean;
   /** the current master, according to the Service or a majority of the sentinels */
   master(): Promise<MasterSeen>;
+  /** an address of that master, on a path that cannot lead to another server */
+  addressOf(master: MasterSeen): Promise<Target>;
   /** throws unless the group is complete: one master, all replicas in sync, and all sentinels */
   whole(): Promise<void>;
   /** requests a hand-over */
