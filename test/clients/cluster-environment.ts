@@ -20,13 +20,8 @@ import { type Environment, writersIn } from "./environment.ts";
 
 const NODES = 4;
 const CUT_OFF_MS = 30_000;
-const WATCHED_MS = 120_000;
-const NODE_OFF = `the master's node loses its power and stays off, watched for ${WATCHED_MS / 1000} s`;
+const NODE_OFF = "the master's node loses its power and stays off";
 const OTHER_MASTER_MS = 60_000;
-/**
- * The pause before a fault. It lets kube-proxy apply earlier Service changes; kube-proxy syncs at most once a second.
- */
-const REST_MS = 3000;
 const BATCH = 500;
 
 /** Makes a program use the cluster's DNS, by mounting another resolv.conf for this process only. */
@@ -47,7 +42,7 @@ export async function openCluster({ cluster, image, keep }: ClusterOptions): Pro
   const close = async (): Promise<void> => {
     if (keep) await powerOn(site, off);
     rmSync(folder, { recursive: true, force: true });
-    await site.close();
+    if (keep) await site.close();
     site.k8s.close();
     if (!keep) await down({ name: cluster });
   };
@@ -101,14 +96,12 @@ async function environmentOf(
       await setNodeAgent(site.k8s, next === "node-off-agent");
       await untilWhole(stack, "before a fault");
       await untilGuarded(group);
-      await sleep(REST_MS);
     },
     fault: async (name) => {
       if (!name.startsWith("node-off")) return await make(stack, name).then(() => "over");
       const { node } = await stack.master();
       off.push(node);
       await poweroff(node, { name: site.cluster });
-      await sleep(WATCHED_MS);
       return "stays";
     },
     missing: async (keys) => {

@@ -12,7 +12,7 @@ export interface Environment {
   place(command: readonly string[]): string[];
   /** Ends a fault that stayed, prepares the next one, and waits until the group is healthy. */
   calm(next: string): Promise<void>;
-  /** Causes the fault, undoes it if necessary, and returns when the group is healthy again, unless the fault stays. */
+  /** Causes the fault, undoes it if necessary, and returns when the group is healthy again, or at once if the fault stays. */
   fault(name: string): Promise<"stays" | "over">;
   /** Returns the keys that the master does not have. */
   missing(keys: readonly string[]): Promise<string[]>;

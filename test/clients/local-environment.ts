@@ -172,11 +172,12 @@ export async function openLocal(): Promise<Environment> {
         await sleep(PAUSE_MS);
         await other().command("REPLICAOF", "NO", "ONE");
         relay.target = other().port;
+        // Clients leave before the demotion, as with redis-ha, so that none gets READONLY.
         await old.commands([
+          ["CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes"],
           ["REPLICAOF", LOCAL, String(relay.target)],
           ["CLIENT", "UNPAUSE"],
         ]);
-        await old.command("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes");
         await follow();
       },
     },

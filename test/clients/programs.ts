@@ -26,13 +26,15 @@ export interface Program {
   readonly build: readonly (readonly string[])[];
   /** the command that starts the writers, with full paths */
   readonly start: () => Promise<readonly string[]>;
-  /** true: the program reports no keys, so lost writes are not counted; it runs without other clients */
-  readonly benchmark?: true;
+  /** Default: a library. A benchmark reports no keys, so its lost writes are not counted. */
+  readonly kind?: "queue" | "benchmark";
 }
 
 const FOLDER = join(import.meta.dirname, "programs");
 const CACHE = join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "redis-ha", "clients");
 const NPM = join(import.meta.dirname, "..", "..", "node_modules", ".bin", "npm");
+/** The optimising compiler would take the cores from the other clients during the first minute. */
+const SMALL_JVM = ["-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 
 const at = (...path: string[]): string => join(FOLDER, ...path);
 const built = (...path: string[]): string => join(CACHE, ...path);
@@ -61,7 +63,7 @@ const java = (name: string) => ({
       `-DoutputDirectory=${built(name, "lib")}`,
     ],
   ],
-  start: async () => ["java", "-Xmx64m", "-XX:+UseSerialGC", "-cp", `${built(name, "classes")}:${built(name, "lib")}/*`, "Main"],
+  start: async () => ["java", ...SMALL_JVM, "-cp", `${built(name, "classes")}:${built(name, "lib")}/*`, "Main"],
 });
 
 export const PROGRAMS: Readonly<Record<string, Program>> = {
@@ -122,6 +124,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   },
   bullmq: {
     title: "BullMQ",
+    kind: "queue",
     language: "Node.js",
     pin: ["package.json", /"bullmq": "(.*)"/],
     source: "main.mjs",
@@ -130,6 +133,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   },
   celery: {
     title: "Celery",
+    kind: "queue",
     language: "Python",
     pin: ["requirements.txt", /^celery==(\S+)/m],
     source: "main.py",
@@ -137,6 +141,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   },
   rq: {
     title: "RQ",
+    kind: "queue",
     language: "Python",
     pin: ["requirements.txt", /^rq==(\S+)/m],
     source: "main.py",
@@ -144,6 +149,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   },
   sidekiq: {
     title: "Sidekiq",
+    kind: "queue",
     language: "Ruby",
     pin: ["main.rb", /^gem "sidekiq", "(.*)"/m],
     source: "main.rb",
@@ -159,7 +165,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
     needs: "nothing",
     build: [],
     start: async () => [process.execPath, at("redis-benchmark", "main.mjs"), ...(await benchmarkCommand())],
-    benchmark: true,
+    kind: "benchmark",
   },
 };
 

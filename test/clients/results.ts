@@ -1,5 +1,5 @@
 /** Reads and writes the JSON file with the results of the client tests. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { availableParallelism, loadavg } from "node:os";
 import { commit, withCommit } from "../e2e/lib/commit.ts";
 import type { Environment } from "./environment.ts";
@@ -11,6 +11,9 @@ export interface Results {
   readonly trials: Trial[];
 }
 
+/** Read before the cluster starts, so that it shows the machine's other work. */
+const LOAD_AT_START = Math.round(loadavg()[0] ?? 0);
+
 /** The circumstances of a run. `note` is free text, like "the machine did other work". */
 export function about(environment: Environment, note: string | undefined): Results["about"] {
   return {
@@ -18,7 +21,7 @@ export function about(environment: Environment, note: string | undefined): Resul
     commit: commit(),
     ...environment.about,
     cores: availableParallelism(),
-    "load at the start": Math.round(loadavg()[0] ?? 0),
+    "load at the start": LOAD_AT_START,
     ...(note === undefined ? {} : { note }),
   };
 }
@@ -35,8 +38,10 @@ export function continued(file: string, circumstances: Results["about"]): Result
   return { about: withCommit(before), trials };
 }
 
+/** Replaces the file in one step, so that an interruption cannot leave half of it. */
 export function writeResults(file: string, results: Results): void {
-  writeFileSync(file, `${JSON.stringify(results, null, 1)}\n`);
+  writeFileSync(`${file}.new`, `${JSON.stringify(results, null, 1)}\n`);
+  renameSync(`${file}.new`, file);
 }
 
 /** Returns all samples of one client with one configuration and one fault. */

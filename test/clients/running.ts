@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Target } from "../../scripts/writer/resp.ts";
 import { isAck, type Line, parseLine } from "./contract.ts";
-import type { Config } from "./programs.ts";
+import { type Config, programOf } from "./programs.ts";
 
 export interface RunOptions {
   readonly target: Target;
@@ -18,16 +18,21 @@ const STOP_MS = 5000;
 export class Running {
   readonly name: string;
   readonly config: Config;
+  /** the number of writers that the program reports */
+  readonly writers: number;
   readonly lines: Line[] = [];
   /** when each line was read, in milliseconds since 1970 */
   readonly stamps: number[] = [];
   readonly #child: ChildProcess;
   readonly #other: string[] = [];
+  /** the time of each writer's last acknowledged write */
+  readonly #lastAcks = new Map<number, number>();
   #ended: string | undefined;
 
-  private constructor(name: string, config: Config, child: ChildProcess) {
+  private constructor(name: string, { config, writers }: RunOptions, child: ChildProcess) {
     this.name = name;
     this.config = config;
+    this.writers = programOf(name).kind === "benchmark" ? 1 : writers;
     this.#child = child;
     if (child.stdout !== null) createInterface({ input: child.stdout }).on("line", (text) => this.#read(text));
     child.stderr?.on("data", (chunk: Buffer) => this.#other.push(chunk.toString()));
@@ -54,7 +59,7 @@ export class Running {
       RUN: `${name}-${config}-${Math.random().toString(36).slice(2, 8)}`,
       CONFIG: config,
     };
-    const running = new Running(name, config, spawn(program, args, { env, stdio: ["pipe", "pipe", "pipe"] }));
+    const running = new Running(name, options, spawn(program, args, { env, stdio: ["pipe", "pipe", "pipe"] }));
     const limit = Date.now() + START_MS;
     while (!running.lines.some((line) => "ready" in line)) {
       if (running.#ended !== undefined) throw new Error(`${running.title} ${running.#ended}: ${running.outputTail}`);
@@ -76,14 +81,9 @@ export class Running {
     return this.#other.join("").slice(-500);
   }
 
-  /** The time of the last acknowledged write, in milliseconds since 1970; 0: there was none. */
-  get lastAckAt(): number {
-    return this.lines.findLast(isAck)?.to ?? 0;
-  }
-
-  /** How many writers have had an acknowledged write since this time. */
-  writersSince(at: number): number {
-    return new Set(this.lines.flatMap((line) => (isAck(line) && line.to >= at ? line.writer : []))).size;
+  /** Whether each writer has had an acknowledged write since this time. */
+  allWroteSince(at: number): boolean {
+    return [...this.#lastAcks.values()].filter((last) => last >= at).length >= this.writers;
   }
 
   get keys(): string[] {
@@ -104,6 +104,7 @@ export class Running {
       this.#other.push(`${text}\n`);
       return;
     }
+    if (isAck(line)) this.#lastAcks.set(line.writer, line.to);
     this.lines.push(line);
     this.stamps.push(Date.now());
   }

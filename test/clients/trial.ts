@@ -1,10 +1,10 @@
 /** Measures several clients during one fault. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf, say } from "../../scripts/driver/wait.ts";
 import type { Environment } from "./environment.ts";
 import { type Measured, measure } from "./measure.ts";
-import { CONFIGS, type Config, programOf } from "./programs.ts";
+import { type Config, programOf } from "./programs.ts";
 import { Running, type RunOptions } from "./running.ts";
+import { SILENT_MS, untilSteady } from "./steady.ts";
 
 export interface Sample extends Measured {
   readonly client: string;
@@ -21,6 +21,8 @@ export interface Trial {
   readonly strays: readonly string[];
   /** the longest time in which the test process did not run, because the machine was busy */
   readonly stallMs: number;
+  /** only for a node that stays off: the time after which a silent writer counted as stuck */
+  readonly offSeconds?: number;
 }
 
 export interface TrialOptions {
@@ -28,14 +30,14 @@ export interface TrialOptions {
   readonly configs: readonly Config[];
   readonly writers: number;
   readonly pauseMs: number;
+  readonly queuePauseMs: number;
+  readonly offSeconds: number;
 }
 
 const START_ATTEMPTS = 3;
-const WARM_MS = 3000;
+const WARM_WITHIN_MS = 30_000;
 /** How long to wait until all clients write again, after the group is healthy. */
 const RECOVER_MS = 30_000;
-const AFTER_MS = 3000;
-const STUCK_AFTER_MS = 2500;
 const TICK_MS = 20;
 
 /** Runs all clients with all configurations at the same time, and causes the fault once for all of them. */
@@ -43,34 +45,37 @@ export async function trial(environment: Environment, fault: string, options: Tr
   await environment.calm(fault);
   await environment.flush();
   const wanted = options.clients.flatMap((client) => options.configs.map((config) => ({ client, config })));
+  const { writers, offSeconds } = options;
   const running: Running[] = [];
   const stall = watchStall();
   try {
     for (const { client, config } of wanted) {
       const command = environment.place(await programOf(client).start());
-      const { writers, pauseMs } = options;
+      const pauseMs = programOf(client).kind === "queue" ? options.queuePauseMs : options.pauseMs;
       running.push(await begin(client, command, { target: environment.target, config, writers, pauseMs }));
     }
-    await sleep(WARM_MS);
-    for (const one of running)
-      if (one.lastAckAt === 0) throw new Error(`${one.title} wrote nothing before the fault: ${one.outputTail}`);
+    // A writer that is too slow without a fault would be taken for stuck afterwards.
+    if (!(await untilSteady(running, WARM_WITHIN_MS))) {
+      const outputs = silentOf(running).map(({ title, outputTail }) => `\n${title}: ${outputTail}`);
+      throw new Error(`the clients do not write steadily before the fault; is the machine busy?${outputs.join("")}`);
+    }
     stall.reset();
     const faultAtMs = Date.now();
     const stays = (await environment.fault(fault)) === "stays";
-    const writersOf = ({ name }: Running): number => (programOf(name).benchmark === true ? 1 : options.writers);
-    if (!stays) await recovered(running, writersOf);
-    await sleep(AFTER_MS);
+    await untilSteady(running, stays ? offSeconds * 1000 : RECOVER_MS);
     const endMs = Date.now();
+    const stallMs = stall.worst();
+    if (stallMs > SILENT_MS) throw new Error(`the machine is too busy to measure: this process was paused for ${stallMs} ms`);
+    for (const { title, outputTail } of silentOf(running)) say(`${title} did not write again. ${outputTail}`);
     const strays = stays ? [] : await environment.strays();
     await Promise.all(running.map(async (one) => await one.stop()));
     const samples: Sample[] = [];
     for (const one of running) {
-      const writers = writersOf(one);
-      const measured = measure(one.lines, one.stamps, { faultAtMs, endMs, writers, stuckAfterMs: STUCK_AFTER_MS });
-      const lost = programOf(one.name).benchmark === true ? undefined : (await environment.missing(one.keys)).length;
+      const measured = measure(one.lines, one.stamps, { faultAtMs, endMs, writers: one.writers, stuckAfterMs: SILENT_MS });
+      const lost = programOf(one.name).kind === "benchmark" ? undefined : (await environment.missing(one.keys)).length;
       samples.push({ client: one.name, config: one.config, fault, ...measured, lost });
     }
-    return { fault, samples, strays, stallMs: stall.worst() };
+    return { fault, samples, strays, stallMs, ...(stays ? { offSeconds } : {}) };
   } finally {
     stall.stop();
     await Promise.all(running.map(async (one) => await one.stop()));
@@ -89,20 +94,7 @@ async function begin(name: string, command: readonly string[], options: RunOptio
   }
 }
 
-/** Waits until each writer has written again, or until RECOVER_MS is over. One may wait for a lost job. */
-async function recovered(running: readonly Running[], writersOf: (one: Running) => number): Promise<void> {
-  const start = Date.now();
-  const limit = start + RECOVER_MS;
-  for (;;) {
-    const silent = running.filter((one) => one.writersSince(start) < writersOf(one));
-    if (silent.length === 0) return;
-    if (Date.now() > limit) {
-      say(`did not write again: ${silent.map(({ title }) => title).join(", ")}`);
-      return;
-    }
-    await sleep(100);
-  }
-}
+const silentOf = (running: readonly Running[]): Running[] => running.filter((one) => !one.allWroteSince(Date.now() - SILENT_MS));
 
 function watchStall(): { reset: () => void; worst: () => number; stop: () => void } {
   let worst = 0;
@@ -120,5 +112,3 @@ function watchStall(): { reset: () => void; worst: () => number; stop: () => voi
     stop: () => clearInterval(timer),
   };
 }
-
-export { CONFIGS };

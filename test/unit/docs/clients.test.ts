@@ -9,6 +9,8 @@ test.each(Object.keys(PROGRAMS))("docs/clients shows the settings of the program
   expect(read("clients/README.md")).toContain(settingsBlock(name));
 });
 
-test.each(Object.entries(PROGRAMS))("the measurements name %s with its pinned version", (name, { title }) => {
+const IN_TABLE = Object.entries(PROGRAMS).filter(([, { kind }]) => kind !== "benchmark");
+
+test.each(IN_TABLE)("the measurements name %s with its pinned version", (name, { title }) => {
   expect(read("measurements.md")).toContain(`[${title}](clients/README.md#${name}) ${versionOf(name)}`);
 });
