@@ -130,6 +130,7 @@ class GuideShell {
 
   async #bash([program = "bash", ...before]: readonly string[], text: string): Promise<RunResult> {
     const options = { cwd: ROOT, env: this.#env, timeoutMs: BLOCK_MS, allowFailure: true };
-    return await run(program, [...before, "-euo", "pipefail", "-c", text], options);
+    // Node gives a child a socket as its input. Bash can take that for a remote login, and then reads the machine's bashrc.
+    return await run(program, [...before, "--norc", "-euo", "pipefail", "-c", text], options);
   }
 }
