@@ -1,8 +1,13 @@
-/** Refuses a way out of a group that would lose the data (docs/adoption.md, "Back"). A warning would come too late. Pure. */
+/**
+ * Checks the way out of a group (docs/adoption.md, "Back"). A loss of data is refused, because a warning would come too late.
+ * A lost password can be set again, so it gets a warning. Pure.
+ */
 import { ANNOTATION } from "../../model/names.ts";
 import { isInline, isSibling } from "../../model/pool.ts";
+import { hasPassword } from "./known-password.ts";
 import type { RollOutPlan } from "./roll-out.ts";
 import { endsAllPods } from "./strategies.ts";
+import { serverIn } from "./template-reader.ts";
 import type { WorkloadChange } from "./transition.ts";
 import { readStrategy, type WorkloadFacts } from "./workload-reader.ts";
 
@@ -14,6 +19,16 @@ export function checkLeaving(change: WorkloadChange, plan: RollOutPlan): string[
   const strategy = plan.strategy === undefined ? workload.strategy : readStrategy(plan.strategy);
   const error = poolError(change) ?? hostPathError(change) ?? lastPodError(change, old, endsAllPods(strategy, 1));
   return error === undefined ? [] : [error];
+}
+
+const LOSES_PASSWORD = 'The plain Redis will have no password, unlike the group. Give it --requirepass: docs/adoption.md, "Back"';
+
+/** Warns if the password came from redis-ha alone, so that the plain server would let everyone in. */
+export function leavingWarnings({ transition, template, oldSettings }: WorkloadChange): string[] {
+  const { auth, role } = oldSettings;
+  if (transition !== "leave" || role === "sentinel" || auth.kind === "none" || auth.kind === "container") return [];
+  const server = serverIn(template, oldSettings);
+  return server !== undefined && hasPassword(server) === false ? [LOSES_PASSWORD] : [];
 }
 
 /** A plain pod mounts the original claim. That claim must have the newest data, or be free while a member can be copied. */

@@ -18,7 +18,7 @@ import { howToFollow, whatWillHappen } from "./adoption-summary.ts";
 import { checkClaimPerPod } from "./claim-per-pod.ts";
 import { copySettings, removalWarnings } from "./copied-settings.ts";
 import { checkImages } from "./image-change.ts";
-import { checkLeaving } from "./leaving.ts";
+import { checkLeaving, leavingWarnings } from "./leaving.ts";
 import { ownFailoverRefusal } from "./own-failover.ts";
 import { type InjectContext, type InjectResult, injectPod, skip } from "./pod.ts";
 import { checkRelease } from "./release-tag.ts";
@@ -77,6 +77,7 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
     ...adoption.warnings,
     ...plan.warnings,
     ...changeWarnings(change, plan.target),
+    ...leavingWarnings(change),
     ...checkImages(old?.template, change.template),
     ...standing.filter((warning) => !stored.warnings.includes(warning)),
     ...(errors.length > 0 ? [HAS_OLD_ERRORS] : []),
@@ -95,10 +96,12 @@ function admitWithoutAnnotations(old: WorkloadFacts | undefined, workload: Workl
   const change = describeChange(old, workload, workload.template, context.pool);
   const plan = planRollOut(change, NO_ADOPTION);
   const errors = [...checkRunning(change), ...checkLeaving(change, plan)];
-  if (errors.length > 0 || plan.strategy === undefined) return { ...skip("not-annotated"), errors };
+  if (errors.length > 0) return { ...skip("not-annotated"), errors };
+  const warnings = leavingWarnings(change);
+  if (plan.strategy === undefined) return { ...skip("not-annotated"), warnings };
   return {
     operations: rollOutPatch(workload, plan),
-    warnings: [...plan.corrections, ...plan.warnings],
+    warnings: [...plan.corrections, ...plan.warnings, ...warnings],
     errors: [],
     auditAnnotations: {},
   };

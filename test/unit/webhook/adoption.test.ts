@@ -195,6 +195,25 @@ describe("the way back", () => {
     expect(leave(member({ ...STATEFUL, storage }))).toEqual([]);
   });
 
+  describe("warns that the password ends with the group", () => {
+    const plain = plainWorkload(MEMORY);
+    const withAuth = (auth: string) => running(annotate(running(plain), { ...GROUP, [ANNOTATION.auth]: auth }).stored);
+    const warning = expect.stringContaining("The plain Redis will have no password");
+
+    test.for(["generated", "secret:login/password"])("with auth %s, by kubectl annotate and by a plain manifest", (auth) => {
+      const removed = { [ANNOTATION.cluster]: undefined, [ANNOTATION.auth]: undefined };
+      expect(annotate(withAuth(auth), removed).warnings).toContainEqual(warning);
+      expect(update(withAuth(auth), plain).warnings).toContainEqual(warning);
+    });
+
+    test("unless the group had none, or the plain Redis has its own", () => {
+      expect(update(withAuth("none"), plain)).toMatchObject({ errors: [], warnings: [] });
+      const containers = [{ name: "redis", image: "redis:7", args: ["--requirepass", "own"] }];
+      const guarded = { ...plain, spec: { ...asObject(plain.spec), template: { spec: { containers } } } };
+      expect(update(withAuth("generated"), guarded)).toMatchObject({ errors: [], warnings: [] });
+    });
+  });
+
   test("is refused if the earlier manifest of a Deployment in memory brings Recreate back", () => {
     const cell = { ...MEMORY, strategy: "Recreate" };
     expect(update(member(cell), plainWorkload(cell)).errors).toEqual([expect.stringContaining("Use RollingUpdate")]);

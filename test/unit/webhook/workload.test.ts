@@ -107,8 +107,11 @@ describe("a removed annotation is removed from the template too", () => {
     const before = inject(workload({ annotations: cluster }, { annotations: { "example.com/other": "x" } })).object;
     const result = inject(without(before, ANNOTATION.cluster), before);
     expect(result.errors).toEqual([]);
-    expect(result.warnings).toEqual([expect.stringContaining("redis-ha.io/cluster: removed from the pod template too")]);
-    expect(result.warnings[0]?.length).toBeLessThanOrEqual(120);
+    expect(result.warnings).toEqual([
+      expect.stringContaining("will have no password"),
+      expect.stringContaining("redis-ha.io/cluster: removed from the pod template too"),
+    ]);
+    for (const warning of result.warnings) expect(warning.length).toBeLessThanOrEqual(120);
     expect(templateAnnotations(result.object)).toEqual({ "example.com/other": "x" });
     expect(inject(result.object, result.object).operations).toEqual([]);
   });
