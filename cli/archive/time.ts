@@ -8,7 +8,7 @@ import { duration } from "../terminal.ts";
 export type Moment = number | typeof RESTORE_WORD.latest;
 
 export const TIME_FORMS =
-  '10m, 1.5h or 1w (ago), 14:30, "2026-03-01 14:30:05" (local time), 2026-03-01T14:30:05Z, Unix seconds or latest';
+  '10m, 1.5h or 1w (ago), 14:30, "yesterday 14:30", "2026-03-01 14:30:05" (local time), 2026-03-01T14:30:05Z, Unix seconds or latest';
 
 const UNITS: readonly (readonly [RegExp, number])[] = [
   [/^(s|secs?|seconds?)$/, 1000],
@@ -22,6 +22,8 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
 export function readMoment(typed: string, now: number): Moment {
   const text = typed.trim();
   if (text === RESTORE_WORD.latest) return text;
+  if (text.toLowerCase() === "yesterday")
+    throw new Problem('"yesterday" is a whole day. Add the time, as in "yesterday 14:30", or use 1d for 24 hours ago');
   const time = parseTime(text) ?? timeAgo(text, now) ?? timeOfDate(text.toUpperCase(), now);
   if (time === undefined || !(time >= 0)) throw new Problem(`"${typed}" is not a time. Use ${TIME_FORMS}`);
   if (time > now) throw new Problem(`${iso(time)} is in the future; it is ${iso(now)} now. For the newest data, use latest`);
@@ -39,7 +41,8 @@ function timeAgo(text: string, now: number): number | undefined {
   );
 }
 
-const DATE = /^(?:(\d{4}-\d\d-\d\d)(?:[T ]|$))?(?:(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?))? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?$/;
+const DATE =
+  /^(?:(\d{4}-\d\d-\d\d|YESTERDAY(?= \d))(?:[T ]|$))?(?:(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?))? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?$/;
 
 /** Without a day it is today, without a clock time midnight, and without a zone local time. */
 function timeOfDate(text: string, now: number): number | undefined {
@@ -48,7 +51,9 @@ function timeOfDate(text: string, now: number): number | undefined {
   const offsetAt = (time: number): number =>
     zone === undefined ? -new Date(time).getTimezoneOffset() * 60_000 : offsetOfZone(zone);
   if (Number.isNaN(offsetAt(now))) return undefined;
-  const wall = parseTime(`${day ?? iso(now + offsetAt(now)).slice(0, 10)}T${(hour ?? "").padStart(2, "0")}${rest}Z`);
+  const daysAgo = (days: number): string => iso(now + offsetAt(now) - days * 86_400_000).slice(0, 10);
+  const date = day === "YESTERDAY" ? daysAgo(1) : (day ?? daysAgo(0));
+  const wall = parseTime(`${date}T${(hour ?? "").padStart(2, "0")}${rest}Z`);
   if (wall === undefined) return undefined;
   // When the clocks change, one local hour comes twice or not at all.
   const offsets = new Set([-86_400_000, 86_400_000].map((away) => offsetAt(wall + away)));

@@ -37,6 +37,7 @@ export function uninstallCommand(): Command {
           print(consequences(groups));
           if (flags.yes !== true && !(await confirm("Remove redis-ha?")))
             throw new Problem("not confirmed, so nothing was changed (--yes skips the question)", EXIT.refused);
+          print("Deleting:");
           await remove(target);
           await untilNotTerminating(target.kube, GONE_MS);
           print(`${colorsFor().green("removed")}; redis-ha install brings it back, and it finds the groups again`);
@@ -52,6 +53,18 @@ const BINDINGS_STAY =
 /** Returns the lines that the command prints before it removes anything. Pure. */
 export function consequences(groups: readonly PrintedGroup[]): string[] {
   if (groups.length === 0) return ["There are no groups.", BINDINGS_STAY];
+  const hasLeft = ({ intended }: PrintedGroup): boolean => intended?.condition === "left";
+  const staying = groups.filter((group) => !hasLeft(group));
+  return [
+    ...groups
+      .filter(hasLeft)
+      .map(({ namespace, cluster }) => `${namespace}/${cluster} is a plain Redis again, and does not need redis-ha.`),
+    ...(staying.length === 0 ? [BINDINGS_STAY] : ofStayingGroups(staying)),
+    'To find and delete the remaining objects: docs/upgrade.md, "What is left behind".',
+  ];
+}
+
+function ofStayingGroups(groups: readonly PrintedGroup[]): string[] {
   const objects = groups.map(
     ({ namespace, cluster, service, master }) =>
       `  ${namespace}/${cluster}: Services ${service}, ${cluster}-replicas, ${cluster}-sentinel, the Secrets of its password; Service ${service} → ${master ?? "none"}`,

@@ -192,7 +192,9 @@ function problemLines(group: PrintedGroup, colors: Colors): string[] {
     ),
   ];
   const next = nextStep(group);
-  const mark = (reason: string): string => (group.intended !== undefined && levelOf(reason) === "info" ? " " : colors.red("!"));
+  const isHarmless = (reason: string): boolean =>
+    reason === REASON.ArchiveRecording || (group.intended !== undefined && levelOf(reason) === "info");
+  const mark = (reason: string): string => (isHarmless(reason) ? " " : colors.red("!"));
   return [
     ...(problems.length === 0 ? [] : [""]),
     ...problems.map(({ reason, message }) => `  ${mark(reason)} ${colors.bold(reason)}: ${message}`),

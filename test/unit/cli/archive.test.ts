@@ -32,6 +32,8 @@ describe("a time, typed in Berlin at 2026-11-22T12:00:00Z", () => {
     ["@1772366400.25\n", "2026-03-01T12:00:00.250Z"],
     ["1772366400123", "2026-03-01T12:00:00.123Z"],
     ["9:30", "2026-11-22T08:30:00Z"],
+    ["yesterday 14:30", "2026-11-21T13:30:00Z"],
+    ["Yesterday 0:30 +13", "2026-11-21T11:30:00Z"],
     ["09:30 utc", "2026-11-22T09:30:00Z"],
     ["2026-07-01", "2026-06-30T22:00:00Z"],
     ["2026-07-01 14:30:05", "2026-07-01T12:30:05Z"],
@@ -49,10 +51,13 @@ describe("a time, typed in Berlin at 2026-11-22T12:00:00Z", () => {
     "1/2/2026",
     "2026-02-30",
     "25:00",
+    "yesterday utc",
     "9:30+99",
     "2026-03-29 02:30",
     "99999999999d",
   ])("%j is refused", (text) => expect(() => read(text)).toThrow("is not a time"));
+
+  test("yesterday needs a time", () => expect(() => read("yesterday")).toThrow('as in "yesterday 14:30", or use 1d'));
 
   test("the future and the doubled hour are refused", () => {
     expect(() => read("14:00")).toThrow("in the future");

@@ -60,6 +60,17 @@ test("the message before the removal lists what stays and what no longer works",
   expect(consequences([])).toEqual(["There are no groups.", expect.stringContaining("The RoleBindings redis-ha and")]);
 });
 
+test("the message before the removal does not warn about a group that is a plain Redis again", () => {
+  const left = { namespace: "shop", cluster: "old", intended: { condition: "left" } } as PrintedGroup;
+  const alone = consequences([left]).join("\n");
+  expect(alone).toContain("shop/old is a plain Redis again");
+  expect(alone).not.toContain("do not restart");
+
+  const mixed = consequences([left, { ...left, cluster: "cache", intended: undefined }]).join("\n");
+  expect(mixed).toContain("shop/cache: Services");
+  expect(mixed).not.toContain("shop/old: Services");
+});
+
 describe("completion", () => {
   const program = createProgram(userCommands());
 

@@ -248,3 +248,8 @@ describe("from Kubernetes objects alone", () => {
     expect(status.master).toBeUndefined();
   });
 });
+
+test("an archive that records is not marked as a problem", () => {
+  const notices = (["ArchiveRecording", "ArchiveGap"] as const).map((reason) => ({ reason, message: "text" }));
+  expect(text({ ...statusOf(HEALTHY), notices })).toContain("\n    ArchiveRecording: text\n  ! ArchiveGap: text");
+});
