@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { stderr } from "node:process";
 
 const start = performance.now();
@@ -11,21 +12,51 @@ export function say(text: string): void {
   stderr.write(`${stderr.isTTY ? "\r\u001b[K" : ""}[${seconds(start).padStart(6)} s] ${text}\n`);
 }
 
-/** Runs one step and prints a line when it starts and when it ends. A terminal also shows the elapsed seconds. */
+/** The names of the steps that run inside the outermost step at present. */
+const innerSteps = new AsyncLocalStorage<Set<string>>();
+const TERMINAL_TICK_MS = 500;
+const LOG_TICK_MS = 20_000;
+
+/**
+ * Runs one step, and prints a line when it ends. Until then, a terminal shows a line with the elapsed seconds, and a log gets
+ * a line at the start. Steps inside it, such as the downloads for an image, have no lines: the progress names one of them.
+ */
 export async function step<T>(what: string, work: () => Promise<T>): Promise<T> {
   const began = performance.now();
-  say(`${what} …`);
-  const counter = stderr.isTTY
-    ? setInterval(() => stderr.write(`\r\u001b[K          ${what}: ${seconds(began)} s`), 500)
-    : undefined;
+  const siblings = innerSteps.getStore();
   try {
-    const result = await work();
-    clearInterval(counter);
+    if (siblings !== undefined) return await asInnerStep(siblings, what, work);
+    const result = await withProgress(what, began, work);
     say(`${what}: done in ${seconds(began)} s`);
     return result;
   } catch (error) {
-    clearInterval(counter);
     say(`${what}: FAILED after ${seconds(began)} s`);
     throw error;
+  }
+}
+
+async function asInnerStep<T>(running: Set<string>, what: string, work: () => Promise<T>): Promise<T> {
+  running.add(what);
+  try {
+    return await work();
+  } finally {
+    running.delete(what);
+  }
+}
+
+async function withProgress<T>(what: string, began: number, work: () => Promise<T>): Promise<T> {
+  const running = new Set<string>();
+  const tick = (): void => {
+    const [inner] = running;
+    // A line that is wider than the terminal wraps, and could not be overwritten.
+    if (stderr.isTTY) stderr.write(`\r\u001b[K${`  ${seconds(began)} s: ${inner ?? what}`.slice(0, stderr.columns - 1)}`);
+    else if (inner !== undefined) say(`  still working: ${inner}`);
+  };
+  if (!stderr.isTTY) say(`${what} …`);
+  const ticking = setInterval(tick, stderr.isTTY ? TERMINAL_TICK_MS : LOG_TICK_MS);
+  try {
+    return await innerSteps.run(running, work);
+  } finally {
+    clearInterval(ticking);
   }
 }

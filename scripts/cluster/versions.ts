@@ -61,7 +61,6 @@ export const DEBIAN_PACKAGES: Readonly<Record<string, string>> = {
   "pkg-config": "/usr/bin/pkg-config",
   gcc: "/usr/bin/gcc",
   "util-linux": "/usr/bin/nsenter",
-  buildah: "/usr/bin/buildah",
 };
 
 /** Returns the full version for a full or minor version from the command line ("1.37" or "1.37.2"). */

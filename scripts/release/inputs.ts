@@ -1,6 +1,6 @@
 /** Downloads the packages that a release is made of, checks their checksums, and unpacks them into the cache. */
 import { hash } from "node:crypto";
-import { mkdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import lock from "../../package-lock.json" with { type: "json" };
 import { cached } from "../cluster/build/artifact.ts";
@@ -59,5 +59,8 @@ export async function npmPackage(name: string, { version, integrity }: { version
 /** Returns the folder with bin/node and LICENSE for the Node version that package-lock.json pins. */
 export async function nodePackage(architecture: Architecture): Promise<string> {
   const { node } = PLATFORM[architecture];
+  // npm has installed the package for this machine, and has checked it against the same pin.
+  const installed = join(PROJECT, "node_modules", node);
+  if (existsSync(installed)) return installed;
   return await npmPackage(node, lock.packages[`node_modules/${node}`]);
 }

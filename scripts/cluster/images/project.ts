@@ -7,7 +7,7 @@ import { bootImage, serverImage } from "../../release/images.ts";
 import { writeImage } from "../../release/oci.ts";
 import { release } from "../../release.ts";
 import { cached } from "../build/artifact.ts";
-import { installPackages } from "../build/debian.ts";
+import { installPackage, installPackages } from "../build/debian.ts";
 import { withLock } from "../lock.ts";
 import { CACHE, PROJECT } from "../paths.ts";
 import { run, succeeds } from "../process.ts";
@@ -65,6 +65,7 @@ export async function build(wanted: Build): Promise<void> {
     return;
   }
   await installPackages();
+  await installPackage("buildah", "/usr/bin/buildah");
   await limitStorage(log);
   const dockerfile = `${file}.Dockerfile`;
   writeFileSync(dockerfile, withoutDigests(readFileSync(wanted.dockerfile, "utf8")));
