@@ -11,10 +11,13 @@ import { buildPause } from "../scripts/cluster/build/node-tools.ts";
 import { downloadOfficial, officialPath, Unreachable } from "../scripts/cluster/build/official.ts";
 import { packagesObstacle } from "../scripts/cluster/build/packages.ts";
 import { buildProjectImages, down, up } from "../scripts/cluster/cluster.ts";
+import { imageArchive } from "../scripts/cluster/images/catalog.ts";
 import { CACHE } from "../scripts/cluster/paths.ts";
 import { succeeds } from "../scripts/cluster/process.ts";
+import { step } from "../scripts/cluster/progress.ts";
 import { DEFAULT_KUBERNETES, kubernetesVersion, NEWEST_KUBERNETES } from "../scripts/cluster/versions.ts";
 import { connectK8s, installFromSources } from "../scripts/driver/k8s.ts";
+import { REDIS_IMAGE } from "./adoption.ts";
 import type { DemoCluster, Offer, Way } from "./ways.ts";
 
 type Origin = (version: string) => Promise<Binaries>;
@@ -84,7 +87,11 @@ export function fromSource(name: string): Way {
 
 async function start(name: string, binaries: Origin, kubernetes: string = VERSION): Promise<DemoCluster> {
   await installPackages();
-  const [images] = await Promise.all([buildProjectImages("packed"), up({ name, nodes: 3, binaries, kubernetes })]);
+  const [images] = await step("get Kubernetes and build the images (only the first run takes long)", () =>
+    Promise.all([buildProjectImages("packed"), binaries(kubernetes), imageArchive(REDIS_IMAGE)]),
+  );
+  // The nodes share the images that they start with. Each of them would unpack a later one for itself.
+  await up({ name, nodes: 3, binaries, kubernetes, images: [REDIS_IMAGE, ...images.map(({ archive }) => archive)] });
   const k8s = connectK8s({ cluster: name });
   return {
     k8s,

@@ -14,7 +14,7 @@ export const red = paint(31);
 
 const TIME_WIDTH = 9;
 /** Matches one output line: as many whole words as fit into 100 characters. */
-const WRAPPED = /\S.{0,99}(?= |$)|\S+/g;
+const WRAPPED = /\S.{0,99}(?= |$)|\S+/gm;
 
 export function headline(text: string): void {
   stdout.write(`\n${bold(text)}\n`);
@@ -23,6 +23,13 @@ export function headline(text: string): void {
 export function line(text: string): void {
   stdout.write(`  ${text}\n`);
 }
+
+/** Shows a command as the reader would type it. */
+export function command(text: string): void {
+  line(`$ ${bold(text)}`);
+}
+
+export const wrapped = (text: string): string[] => text.match(WRAPPED) ?? [];
 
 export interface Moment {
   /** milliseconds since the fault */
@@ -34,7 +41,7 @@ export interface Moment {
 /** Prints the entries of a timeline in chronological order, each with its time since the fault. */
 export function timeline(moments: readonly Moment[]): void {
   for (const { ms, text, strong } of [...moments].sort((one, other) => one.ms - other.ms)) {
-    for (const [index, part] of (text.match(WRAPPED) ?? []).entries()) {
+    for (const [index, part] of wrapped(text).entries()) {
       const time = index === 0 ? `${Math.round(ms)} ms` : "";
       line(`${dim(time.padStart(TIME_WIDTH))}  ${strong === true ? bold(part) : part}`);
     }

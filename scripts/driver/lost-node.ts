@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { isIPv6 } from "node:net";
 import { join } from "node:path";
 import { PATH } from "../../kube/paths.ts";
-import type { Pod, Service } from "../../kube/types.ts";
-import { masterServiceName, NODE_AGENT } from "../../model/names.ts";
+import type { Pod } from "../../kube/types.ts";
+import { NODE_AGENT } from "../../model/names.ts";
 import { containerPid, nodeExec, nodeNames, poweroff, poweron } from "../cluster/cluster.ts";
 import { step } from "../cluster/progress.ts";
 import type { Gaps } from "../writer/default-client.ts";
@@ -57,7 +57,7 @@ export async function loseMastersNode(
   );
   await untilGuarded(group);
   const { port, password = "" } = await group.throughService();
-  const { spec } = await k8s.kube.get<Service>(PATH.services(namespace, masterServiceName(group.cluster)));
+  const { spec } = await group.service();
   const service = { ip: spec?.clusterIP ?? "", port };
   const client = await k8s.kube.get<Pod>(PATH.pods(namespace, CLIENT));
   const translate = async (input: string): Promise<void> => {
