@@ -27,9 +27,12 @@ const FAULT_TITLES: Readonly<Record<string, string>> = {
   "node-off-agent": "the same, with the agent",
 };
 
+/** A benchmark has no settings that a user could copy. */
+export const WITH_SETTINGS = Object.entries(PROGRAMS).filter(([, { kind }]) => kind !== "benchmark");
+
 /** Fills the marked parts of both pages. Throws if a marker is missing. */
 export function writeDocs(results: Results): void {
-  for (const name of Object.keys(PROGRAMS)) fill("clients/README.md", name, settingsBlock(name));
+  for (const [name] of WITH_SETTINGS) fill("clients/README.md", name, settingsBlock(name));
   fill("measurements.md", "measured", measuredBlock(results));
 }
 

@@ -1,16 +1,14 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { settingsBlock } from "../../clients/docs.ts";
-import { PROGRAMS, versionOf } from "../../clients/programs.ts";
+import { settingsBlock, WITH_SETTINGS } from "../../clients/docs.ts";
+import { versionOf } from "../../clients/programs.ts";
 
 const read = (page: string): string => readFileSync(new URL(`../../../docs/${page}`, import.meta.url), "utf8");
 
-test.each(Object.keys(PROGRAMS))("docs/clients shows the settings of the program %s", (name) => {
+test.each(WITH_SETTINGS)("docs/clients shows the settings of the program %s", (name) => {
   expect(read("clients/README.md")).toContain(settingsBlock(name));
 });
 
-const IN_TABLE = Object.entries(PROGRAMS).filter(([, { kind }]) => kind !== "benchmark");
-
-test.each(IN_TABLE)("the measurements name %s with its pinned version", (name, { title }) => {
+test.each(WITH_SETTINGS)("the measurements name %s with its pinned version", (name, { title }) => {
   expect(read("measurements.md")).toContain(`[${title}](clients/README.md#${name}) ${versionOf(name)}`);
 });

@@ -62,9 +62,7 @@ stdin.on("end", () => {
 });
 stdin.resume();
 say({ ready: true });
-// docs:begin
 do {
   await once();
   await sleep(200);
 } while (RECOMMENDED);
-// docs:end
