@@ -77,7 +77,7 @@ export async function measureAnswers(results: Results, layout: Layout, leader: H
   const answers = {
     "list of the page": () => leader.overview(),
     "status -A": command("status", /cache-1/),
-    "doctor -A": command("doctor", /[1-9]\d* groups and the installation were checked/),
+    "doctor -A": command("doctor", /[1-9]\d* groups? and the installation were checked/),
   };
   for (const [what, ask] of Object.entries(answers)) {
     const tookMs: number[] = [];

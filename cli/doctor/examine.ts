@@ -1,5 +1,6 @@
 /** Runs all checks on all facts, sorts the findings by severity, and makes the lines to print. Pure. */
 
+import { plural } from "../../page/model/format.ts";
 import { EXIT } from "../exit.ts";
 import { type Colors, table } from "../terminal.ts";
 import { bySeverity, type Facts, type Finding } from "./findings.ts";
@@ -70,14 +71,15 @@ export function renderFindings(
   colors: Colors,
 ): string[] {
   const count = (level: Finding["level"]): number => findings.filter((one) => one.level === level).length;
+  const checked = `${plural(groups, "group")} and the installation were checked`;
   const noFindings =
     unread.length === 0
-      ? `${colors.green("ok")}: ${groups} groups and the installation were checked, and no problem was found`
+      ? `${colors.green("ok")}: ${checked}, and no problem was found`
       : "No problem was found, but some parts could not be checked";
   return [
     ...findingLines(findings, unread, colors),
     findings.length === 0
       ? noFindings
-      : `${groups} groups and the installation were checked. Findings: ${count("broken")} broken, ${count("warning")} warnings, ${count("hint")} hints`,
+      : `${checked}. Findings: ${count("broken")} broken, ${plural(count("warning"), "warning")}, ${plural(count("hint"), "hint")}`,
   ];
 }

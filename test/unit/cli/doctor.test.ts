@@ -24,7 +24,7 @@ test("a healthy installation with a healthy group has no findings, and doctor sa
   expect(findings).toEqual([]);
   expect(exitCode(findings, true)).toBe(EXIT.ok);
   expect(renderFindings(findings, [], 1, PLAIN)).toEqual([
-    "ok: 1 groups and the installation were checked, and no problem was found",
+    "ok: 1 group and the installation were checked, and no problem was found",
   ]);
 });
 
