@@ -5,9 +5,10 @@ import { BaseSequencer } from "vitest/node";
 /**
  * These files of test/e2e run alone, in this order.
  * In `guard-pause` only the guard may cause the failover, and its peers do not rely on a guard that waits for the CPU.
+ * The admissions of `webhook-rollout` fill both cores, and a webhook without CPU time fails its readiness probe.
  * The tests of rights are last, because they check the API requests of the whole run against the RBAC rules.
  */
-const ALONE = ["guard-pause", "rights", "rights-used"];
+const ALONE = ["guard-pause", "webhook-rollout", "rights", "rights-used"];
 
 /** These files take longest. They begin first, so that the parallel test clusters finish at about the same time. */
 const LONG = [
