@@ -23,6 +23,8 @@ export interface Block {
 
 interface Piece {
   readonly line: number;
+  /** the number of headings above it */
+  readonly section: number;
   /** the word after the opening backticks or after `<!--`; `rest` is the remainder of that line */
   readonly word: string;
   readonly rest: string;
@@ -36,15 +38,17 @@ const ATTRIBUTE = /(wait|for|exit|not-run|drill|output)=("([^"]+)"|\S+)|(\S+)/g;
 /** Extracts a guide's fenced code blocks and its `<!-- run` and `<!-- words` comments, and unindents their text. */
 function pieces(markdown: string): Piece[] {
   const found: Piece[] = [];
+  let section = 0;
   let open: { line: number; word: string; rest: string; close: (line: string) => boolean; text: string[] } | undefined;
   for (const [index, line] of markdown.split("\n").entries()) {
     if (open !== undefined) {
       if (open.close(line)) {
-        found.push({ line: open.line, word: open.word, rest: open.rest, text: unindented(open.text) });
+        found.push({ line: open.line, section, word: open.word, rest: open.rest, text: unindented(open.text) });
         open = undefined;
       } else open.text.push(line);
       continue;
     }
+    if (line.startsWith("#")) section += 1;
     const comment = COMMENT.exec(line);
     const fence = FENCE.exec(line);
     const [, word = "", rest = ""] = comment ?? fence ?? [];
@@ -65,7 +69,7 @@ const KINDS: Readonly<Record<string, Block["kind"]>> = { sh: "shown", run: "hidd
 
 /**
  * Returns the blocks of a guide in order: the `sh` code blocks, and the HTML comments that begin with `run` or `words`.
- * A `text` block after an `sh` block is its expected output.
+ * A `text` block after an `sh` block, under the same heading, is its expected output.
  */
 export function blocksOf(markdown: string): Block[] {
   const all = pieces(markdown);
@@ -73,7 +77,8 @@ export function blocksOf(markdown: string): Block[] {
     const kind = KINDS[piece.word];
     if (kind === undefined) return [];
     const next = all[at + 1];
-    const expected = next?.word === "text" ? next.text.split("\n").filter((line) => line.trim() !== "") : [];
+    const isOutput = next?.word === "text" && next.section === piece.section;
+    const expected = isOutput ? next.text.split("\n").filter((line) => line.trim() !== "") : [];
     const given = attributes(piece);
     return [
       {

@@ -93,3 +93,9 @@ test.each(["README.md", ...DOCS])("every link of %s to a file or heading has a t
     else expect(anchors(readFileSync(full, "utf8")), target).toContain(anchor);
   }
 });
+
+test("a text block under another heading is not the output of the last command", () => {
+  const guide = (between) => ["```sh", "# a comment", "date", "```", between, "```text", "noon", "```"].join("\n");
+  expect(blocksOf(guide("It prints:"))[0].expected).toEqual(["noon"]);
+  expect(blocksOf(guide("## Next"))[0].expected).toEqual([]);
+});
