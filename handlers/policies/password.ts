@@ -69,16 +69,21 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   // Switch to a newer password only when all servers answer, because an unreachable server might not accept it.
   // Exception: switch at once if every reachable server refuses the current password. The sentinels could otherwise not
   // log in to the master.
-  const isRefusedByAll = logins.length > 0 && logins.every(({ accepts }) => !accepts.includes(facts.inUse));
-  const inUse = (complete || isRefusedByAll ? byAge.find(acceptedByAll) : undefined) ?? facts.inUse;
+  const refusedByAll = (password: string): boolean =>
+    logins.length > 0 && logins.every(({ accepts }) => !accepts.includes(password));
+  const inUse = (complete || refusedByAll(facts.inUse) ? byAge.find(acceptedByAll) : undefined) ?? facts.inUse;
   const behind = complete && acceptedByAll(inUse) ? asDefault.filter(({ uses }) => uses !== inUse) : [];
   // Switch a container back to the current password if it started with a newer one. Other servers may still refuse the
   // newer password, and sentinels that cannot log in would elect another master.
   const isAhead = ({ uses, startedWith = inUse }: L): boolean => byAge.indexOf(uses ?? startedWith) < byAge.indexOf(inUse);
-  const ahead = complete ? [] : asDefault.filter(isAhead);
+  // A recovery does not wait for this plan, so it may have given a sentinel a password that every server refuses. That
+  // cannot wait for a silent pod. If a sentinel's password is not known, it may be any of the former ones.
+  const mayBeLockedOut = ({ uses }: L): boolean =>
+    acceptedByAll(inUse) && (uses === undefined ? others : [uses]).some(refusedByAll);
+  const urgent = complete ? [] : asDefault.filter((login) => isAhead(login) || mayBeLockedOut(login));
   // Update the servers in `behind` only while the group is calm: a password change makes a sentinel reconnect, which
-  // can disturb an election. Update the servers in `ahead` at once, because they may be unable to log in.
-  for (const login of calm ? [...behind, ...ahead] : ahead) steps.push({ kind: "use", login, password: inUse });
+  // can disturb an election. Update the servers in `urgent` at once, because they may be unable to log in.
+  for (const login of calm ? [...behind, ...urgent] : urgent) steps.push({ kind: "use", login, password: inUse });
   return {
     steps,
     postponed: !calm && behind.length > 0,

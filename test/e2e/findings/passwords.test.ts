@@ -91,7 +91,12 @@ test("restarted pods keep the new password if only a silent pod accepts the form
   });
 
   await write(group, "late", 1);
-  for (const pod of [A, B]) expect([await authPass(group, pod), await parameter(group, pod, "masterauth")]).toEqual([NEW, NEW]);
+  await waitUntil("both sentinels to reach the master while the third pod is silent", READ_MS, async () => {
+    for (const pod of [A, B]) {
+      expect([await authPass(group, pod), await parameter(group, pod, "masterauth")]).toEqual([NEW, NEW]);
+      expect(await monitored(group, pod, "flags")).toBe("master");
+    }
+  });
   await signalAll(group, [C], ["redis", SENTINEL], "SIGCONT");
   await untilWhole(group);
   await expectKept(group, "old");

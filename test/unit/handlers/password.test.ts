@@ -94,6 +94,17 @@ describe("the next steps", () => {
     expect(planPassword({ ...facts, logins: [], complete: false }).inUse).toBe("old");
   });
 
+  test.each([
+    [undefined, ["a use new"]],
+    ["old", ["a use new"]],
+    ["new", []],
+  ])("a sentinel with the password %s is not left locked out while a server is silent", (uses, wanted) => {
+    const restarted = { startedWith: "new", accepts: ["new"] };
+    const logins = [login("a", { ...restarted, part: "sentinel", uses }), login("b", { ...restarted, uses: "new" })];
+    for (const inUse of ["old", "new"])
+      expect(stepTexts(planPassword({ ...facts, logins, inUse, complete: false, calm: false }))).toEqual(wanted);
+  });
+
   test("if the user's own rules do not accept the new password, the former one stays in use", () => {
     const logins = [login("a", { userDecides: true }), login("b", { startedWith: "new", accepts: ["new", "old"], uses: "new" })];
     const plan = planPassword({ ...facts, logins });
