@@ -9,6 +9,7 @@ import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { keepHandlerOutside } from "./lib/handlers.ts";
+import { untilWebhookAnswers } from "./lib/installation.ts";
 import { test } from "./lib/scenario.ts";
 import { untilSettled } from "./lib/settled.ts";
 
@@ -56,4 +57,5 @@ test.for(["kube-proxy", "stateless"] as const)("translation by %s", { timeout: 4
     // The subscriber and the BLPOP are idle, so only the agent can have ended them.
     expect(sockets).toBeGreaterThanOrEqual(2);
   });
+  await untilWebhookAnswers(k8s);
 });

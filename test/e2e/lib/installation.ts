@@ -27,6 +27,17 @@ export async function webhookPods(k8s: K8s): Promise<Pod[]> {
   return (await k8s.kube.list<Pod>(PATH.pods(SYSTEM), { query })).items;
 }
 
+/** Waits until every pod of the webhook answers. After a node has booted again, its pods still look Ready for a while. */
+export async function untilWebhookAnswers(k8s: K8s): Promise<void> {
+  await waitUntil("all pods of the webhook", 90_000, async () => {
+    for (const pod of await webhookPods(k8s)) {
+      const name = pod.metadata?.name;
+      await k8s.kubectl(["get", "--raw", `${PATH.pods(SYSTEM, name)}:8080/proxy/readyz`, "--request-timeout=2s"]);
+      if (!isReady(pod)) throw new Error(`${name} is not Ready`);
+    }
+  });
+}
+
 /**
  * Returns the value of a metric series, such as `name{label="value"}`, from each handlers pod. The value is NaN for a
  * pod that does not export the series.
