@@ -59,7 +59,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.namespace
             # These settings keep the memory below the limit. In a benchmark without them, large AdmissionReviews raised
-            # the memory use to 310 MiB permanently (docs/measurements.md).
+            # the memory use to 310 MiB permanently (docs/design/webhook-limits.md).
             - name: NODE_OPTIONS
               value: --expose-gc --max-semi-space-size=4 --max-old-space-size=160
             - name: MALLOC_ARENA_MAX
