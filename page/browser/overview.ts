@@ -1,6 +1,8 @@
 /** The list of all groups, the worst state first. */
+
+import { plural } from "../../model/plural.ts";
 import { refusalOf, writesText } from "../../model/writes.ts";
-import { bytes, plural } from "../model/format.ts";
+import { bytes } from "../model/format.ts";
 import { type StateWord, spaced, wordOf } from "../model/words.ts";
 import type { GroupRow, Overview } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";

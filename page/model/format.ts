@@ -53,9 +53,6 @@ export function bytes(amount: number): string {
 /** `12 345`, with narrow non-breaking spaces. */
 export const grouped = (amount: number): string => String(amount).replace(/\B(?=(\d{3})+$)/g, "\u202f");
 
-/** `1 replica`, `2 replicas` */
-export const plural = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
-
 /** Formats the time of a step in a change of master, such as `7.4 ms`, `120 ms` or `1.84 s`. */
 export function stepTime(ms: number): string {
   if (ms >= 1000) return `${(ms / 1000).toFixed(2)} s`;

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { absolute, ago, bytes, clock, duration, grouped, plural, stepTime } from "../../../page/model/format.ts";
+import { plural } from "../../../model/plural.ts";
+import { absolute, ago, bytes, clock, duration, grouped, stepTime } from "../../../page/model/format.ts";
 import { spaced } from "../../../page/model/words.ts";
 
 test.each([
