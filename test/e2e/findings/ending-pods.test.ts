@@ -7,7 +7,7 @@ import { eventsSoFar, waitForEvent } from "../lib/events.ts";
 import { type Space, test } from "../lib/scenario.ts";
 import { info, monitored, podNamed, redis, SENTINEL } from "./lib/ask.ts";
 import { signalAll, untilConfigured } from "./lib/faults.ts";
-import { A, B, C, SERVICE, startStore } from "./lib/store.ts";
+import { A, B, C, GRACE_S, SERVICE, startStore } from "./lib/store.ts";
 
 async function scaledToOne(space: Space): Promise<Group> {
   const group = await startStore(space, { endsSlowly: true });
@@ -35,6 +35,10 @@ test("the quorum is lowered only when the sentinels of deleted pods have ended",
   for (const pod of [A, B, C]) expect(await monitored(group, pod, "quorum"), `the quorum of ${pod}`).toBe("2");
 
   await signalAll(group, [B, C], ["redis"], "SIGKILL");
+  // The kubelet usually stops a sidecar right after its Redis, but promises that only for the end of the grace period.
+  await waitUntil("both pods to end", (GRACE_S + 45) * 1000, async () => {
+    expect(await group.pods({ terminating: true })).toHaveLength(1);
+  });
   await waitUntil("a quorum of 1", 45_000, async () => expect(await monitored(group, A, "quorum")).toBe("1"));
 });
 

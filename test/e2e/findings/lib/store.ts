@@ -11,6 +11,7 @@ import { untilSettled } from "../../lib/settled.ts";
 export const [A, B, C] = ["store-0", "store-1", "store-2"] as const;
 export const SERVICE = masterServiceName("store");
 export const HOLD = "/data/hold";
+export const GRACE_S = 120;
 export const THREE = { replicas: 2, sentinels: 3 };
 
 /** The server's options for data files. `snapshot` saves only after an hour, so no periodic save runs during a test. */
@@ -42,7 +43,7 @@ function manifest({ pods = 3, files = "snapshot", volumes = false, endsSlowly = 
     // before the test has set up its fault.
     metadata: { labels, annotations: { [ANNOTATION.cluster]: "store", [ANNOTATION.guard]: "disabled", ...annotations } },
     spec: {
-      terminationGracePeriodSeconds: 120,
+      terminationGracePeriodSeconds: GRACE_S,
       containers: [container],
       volumes: volumes ? [] : [{ name: "data", emptyDir: {} }],
     },
