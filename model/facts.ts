@@ -349,6 +349,8 @@ export interface GroupFacts extends OtherControllerFacts {
   readonly comparison?: Comparison | undefined;
   /** absent: no pod has the annotation `users-from`, or this process does not lead */
   readonly secretUsers?: SecretUsers | undefined;
+  /** a server has just started during a password change, and the sentinels may not be logged in to it yet */
+  readonly loginsPending?: boolean;
   /** the claims of the pods, of the recorded masters and of their StatefulSets; read only after a total outage */
   readonly claims?: readonly ClaimFact[] | undefined;
   /** absent: the pods do not get their claims from one pool */

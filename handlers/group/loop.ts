@@ -42,6 +42,8 @@ const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
  * TLS connections (docs/design/tls.md). The delay is short, because the skipped round may have left an event unhandled.
  */
 const TLS_WAIT_ROUND_MS = 200;
+/** The pause between the steps that let the sentinels log in to a restarted server. A recovery waits for these steps. */
+const LOGIN_ROUND_MS = 50;
 
 export class Group {
   readonly #options: GroupOptions;
@@ -168,6 +170,7 @@ export class Group {
     const now = steadyNow();
     if (this.#hints.hint(now) !== undefined) return PROMOTION_POLL_MS;
     if (this.#waitsForTls && this.#objects.tls.halted === undefined) return TLS_WAIT_ROUND_MS;
+    if (this.#objects.passwords.areLoginsPending(this.#facts?.members ?? [], this.#links)) return LOGIN_ROUND_MS;
     if (this.#plan?.state === "handover") {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
@@ -290,6 +293,7 @@ export class Group {
       nodes: source.nodes?.(),
       ...outsiders,
       secretUsers: source.leading() ? this.#secretUsers.of(members) : undefined,
+      loginsPending: this.#objects.passwords.areLoginsPending(members, this.#links),
       masterService,
       endpoints: source.endpoints.pods(),
       proxiesFreeInMs: source.proxiesFreeInMs(),

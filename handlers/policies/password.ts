@@ -72,18 +72,22 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
   const refusedByAll = (password: string): boolean =>
     logins.length > 0 && logins.every(({ accepts }) => !accepts.includes(password));
   const inUse = (complete || refusedByAll(facts.inUse) ? byAge.find(acceptedByAll) : undefined) ?? facts.inUse;
-  const behind = complete && acceptedByAll(inUse) ? asDefault.filter(({ uses }) => uses !== inUse) : [];
+  const canSwitch = ({ uses }: L): boolean => uses !== inUse && acceptedByAll(inUse);
   // Switch a container back to the current password if it started with a newer one. Other servers may still refuse the
   // newer password, and sentinels that cannot log in would elect another master.
   const isAhead = ({ uses, startedWith = inUse }: L): boolean => byAge.indexOf(uses ?? startedWith) < byAge.indexOf(inUse);
-  // A recovery does not wait for this plan, so it may have given a sentinel a password that every server refuses. That
-  // cannot wait for a silent pod. If a sentinel's password is not known, it may be any of the former ones.
-  const mayBeLockedOut = ({ uses }: L): boolean =>
-    acceptedByAll(inUse) && (uses === undefined ? others : [uses]).some(refusedByAll);
-  const urgent = complete ? [] : asDefault.filter((login) => isAhead(login) || mayBeLockedOut(login));
-  // Update the servers in `behind` only while the group is calm: a password change makes a sentinel reconnect, which
-  // can disturb an election. Update the servers in `urgent` at once, because they may be unable to log in.
-  for (const login of calm ? [...behind, ...urgent] : urgent) steps.push({ kind: "use", login, password: inUse });
+  // A container starts with one password, and Sentinel never repeats a refused login. So a sentinel stays locked out of
+  // such a container until it reconnects, and would replace it as master although it works.
+  const wasRefused = (password: string): boolean =>
+    logins.some(({ accepts, startedWith = password }) => startedWith !== password || !accepts.includes(password));
+  const mayBeLockedOut = ({ part, uses }: L): boolean => {
+    const possiblePasswords = uses === undefined ? others : [uses];
+    return possiblePasswords.some(part === "sentinel" ? wasRefused : refusedByAll);
+  };
+  const urgent = asDefault.filter((login) => (!complete && isAhead(login)) || (canSwitch(login) && mayBeLockedOut(login)));
+  // The others wait until the group is calm: a password change makes a sentinel reconnect, which can disturb an election.
+  const behind = complete ? asDefault.filter((login) => canSwitch(login) && !urgent.includes(login)) : [];
+  for (const login of calm ? [...urgent, ...behind] : urgent) steps.push({ kind: "use", login, password: inUse });
   return {
     steps,
     postponed: !calm && behind.length > 0,

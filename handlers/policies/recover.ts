@@ -207,6 +207,9 @@ function recoverWith(context: Context, best: RedisMember, record: MasterRecord):
   const { facts } = context;
   if (best.redis.keys === 0 && facts.outsidersUnread === true && mayBeOutside(redisMembers(facts), record))
     return waiting(REASON.WaitingForPods, CHECKS_OUTSIDERS);
+  // Sentinels that cannot log in would replace the new master. But the data of a terminating pod cannot wait.
+  if (facts.loginsPending === true && !best.member.pod.terminating)
+    return waiting(REASON.WaitingForSentinel, "the password has changed, so the sentinels first log in to the restarted servers");
   const message = `${nameOf(best.member)} becomes master after a total outage: ${whyChosen(best, unlessReplaced(facts, record))}`;
   return start(context, startCandidateOf(facts, best), {
     actions: [

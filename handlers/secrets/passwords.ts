@@ -11,12 +11,14 @@ import type { Notice, Plan } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
+import { RECOVERY } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
 import { accept, hashOf, type LinkedLogin, readLogins, refuse, use } from "../act/logins.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import { type PasswordPlan, planPassword } from "../policies/password.ts";
+import type { Link } from "../redis/link.ts";
 import { KeptPasswords, limited } from "./kept-passwords.ts";
 import { passwordSecretOf, type SecretPlace } from "./password-secret.ts";
 
@@ -43,6 +45,8 @@ function lostMaster(members: readonly MemberFact[], links: GroupLinks): boolean 
   });
 }
 
+const hasConnectedWithin = (link: Link | undefined, ms: number): boolean => link?.state === "up" && link.forMs <= ms;
+
 export class GroupPasswords {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
@@ -57,8 +61,9 @@ export class GroupPasswords {
   readonly #keeping = new BackgroundTask();
   /** when the servers' passwords were last read */
   #lookedAt = 0;
-  /** true if the last password plan had steps or postponed steps; the next round then reads the passwords again */
-  #unfinished = false;
+  /** whether the last password plan had steps, or postponed some; the next round then reads the passwords again */
+  #hadSteps = false;
+  #hasPostponed = false;
   /** true if this process has seen an unfinished password change, and has not reported its end yet */
   #changing = false;
   /** why the password in the Secret is not used */
@@ -161,10 +166,12 @@ export class GroupPasswords {
     const inUse = hashOf(this.#inUse ?? "");
     const next = planPassword({ wanted, others, inUse, logins, complete: logins.length === read.length, calm });
     this.#inUse = this.#withHash(next.inUse);
-    const done = await this.#do(next, links.masterName);
+    await this.#do(next, links.masterName);
+    this.#forgetRefusedAuthPass(logins);
     if (this.#all !== all) return;
-    this.#unfinished = !done || next.postponed || next.steps.length > 0;
-    this.#changing ||= this.#unfinished || next.waitingFor.length > 0;
+    this.#hadSteps = next.steps.length > 0;
+    this.#hasPostponed = next.postponed;
+    this.#changing ||= this.#hadSteps || this.#hasPostponed || next.waitingFor.length > 0;
     if (next.over.length > 0) this.#all = this.#all.filter((one) => !next.over.includes(hashOf(one)));
     // Update the notices only when no steps are left, or when ACL rules block the change.
     if (next.steps.length === 0 || next.blockedBy.length > 0) this.#lastingNotices = noticesOf(next, this.#options);
@@ -172,6 +179,13 @@ export class GroupPasswords {
     this.#changing = false;
     this.#lastingNotices = [];
     this.#notifier.report(REASON.PasswordChanged, changedTo(this.#options));
+  }
+
+  /** Whether a server has just started during a password change, and the sentinels may not be logged in to it yet. */
+  areLoginsPending(members: readonly MemberFact[], links: GroupLinks): boolean {
+    if (this.#all.length <= 1 || !this.#options.source.leading()) return false;
+    const hasNewServer = members.some(({ pod }) => hasConnectedWithin(links.redisLink(pod.uid), RECOVERY.loginsMs));
+    return hasNewServer && (this.#hadSteps || this.#hasUnreadLogin(members, links));
   }
 
   /**
@@ -202,10 +216,14 @@ export class GroupPasswords {
   }
 
   #due(members: readonly MemberFact[], links: GroupLinks): boolean {
-    const since = steadyNow() - this.#lookedAt;
-    const isNew = ({ pod }: MemberFact): boolean =>
-      [links.redisLink(pod.uid), links.sentinelLink(pod.uid)].some((link) => link?.state === "up" && link.forMs <= since);
-    return this.#unfinished || since >= LOOK_MS || members.some(isNew);
+    const isTime = steadyNow() - this.#lookedAt >= LOOK_MS;
+    return this.#hadSteps || this.#hasPostponed || isTime || this.#hasUnreadLogin(members, links);
+  }
+
+  #hasUnreadLogin(members: readonly MemberFact[], links: GroupLinks): boolean {
+    const sinceMs = steadyNow() - this.#lookedAt;
+    const allLinks = members.flatMap(({ pod }) => [links.redisLink(pod.uid), links.sentinelLink(pod.uid)]);
+    return allLinks.some((link) => hasConnectedWithin(link, sinceMs));
   }
 
   /** Fills in `uses` for a sentinel from `#given`, because a sentinel does not report its password for Redis. */
@@ -213,14 +231,24 @@ export class GroupPasswords {
     return login.part === "sentinel" ? { ...login, uses: login.uses ?? this.#given.get(login.link) } : login;
   }
 
+  /**
+   * Makes the plan set a sentinel's password again if a server has refused it. That reconnects the sentinel, which does
+   * not repeat a refused login by itself.
+   */
+  #forgetRefusedAuthPass(logins: readonly LinkedLogin[]): void {
+    const managed = logins.filter(({ userDecides }) => !userDecides);
+    for (const { link } of logins) {
+      const given = this.#given.get(link);
+      if (given !== undefined && managed.some(({ accepts }) => !accepts.includes(given))) this.#given.delete(link);
+    }
+  }
+
   #withHash(hash: string): string | undefined {
     return this.#all.find((one) => hashOf(one) === hash);
   }
 
-  /**
-   * Takes the steps in parallel and returns whether all succeeded. Failed steps are planned again from the next facts.
-   */
-  async #do({ steps }: PasswordPlan<LinkedLogin>, masterName: string): Promise<boolean> {
+  /** Takes the steps in parallel. Failed steps are planned again from the next facts. */
+  async #do({ steps }: PasswordPlan<LinkedLogin>, masterName: string): Promise<void> {
     const results = await Promise.allSettled(
       steps.map(async (step) => {
         if (step.kind === "accept") await accept(step.login, step.passwords);
@@ -234,7 +262,6 @@ export class GroupPasswords {
       if (result.status === "fulfilled") this.#notifier.log(REASON.PasswordChanging, DONE[step?.kind ?? "accept"], where);
       else this.#notifier.logFailure(messageOf(result.reason), where);
     }
-    return results.every(({ status }) => status === "fulfilled");
   }
 
   async #use(login: LinkedLogin, password: string | undefined, masterName: string): Promise<void> {

@@ -49,6 +49,8 @@ export const FAILOVER = {
 
 /** The choice of a master after a total outage (handlers/policies/recover.ts). See also `recovery-wait`. */
 export const RECOVERY = {
+  /** during a password change: how long after a server's first answer a recovery waits at most for the sentinels' logins */
+  loginsMs: 3000,
   /**
    * How long to wait when a volume has no pod. A short gap is normal: a StatefulSet creates the replacement only after
    * the old pod is gone.

@@ -70,7 +70,7 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   FailedOver: "the handlers promoted a replica in place of a lost master",
   FailoverBySentinel: "Sentinel promoted a replica by itself",
   FailoverImpossible: "the master is lost, and no replica can be promoted safely",
-  WaitingForSentinel: "the failover waits for the sentinels",
+  WaitingForSentinel: "a failover or recovery waits for the sentinels",
   WaitingForReplica: "the failover waits for a replica that may have newer data",
   WorkersDismissed: "job workers were disconnected before a hand-over",
   HandoverStarted: "a planned change of master has begun",

@@ -37,6 +37,7 @@ export interface Situation {
   readonly pauses?: Readonly<Record<string, PauseState>>;
   readonly hint?: string | null;
   readonly epochHeard?: number;
+  readonly loginsPending?: boolean;
   /** the time until kube-proxy can apply the next Service change, in ms; default 0 */
   readonly proxiesFreeInMs?: number;
 }
@@ -110,6 +111,7 @@ export function expand(situation: Situation, ordered = ""): GroupFacts {
     pool: situation.pool,
     outsiderSelector: undefined,
     proxiesFreeInMs: situation.proxiesFreeInMs ?? 0,
+    loginsPending: situation.loginsPending ?? false,
     outsidersUnread: situation.outsideUnread ?? false,
     masterService,
     endpoints: endpointsOf(situation.service, pods),

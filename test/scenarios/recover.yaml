@@ -9,6 +9,21 @@ all pods return, with that of the last master among them:
       because: [it was the last master (same pod)]
       state: waiting
 
+all servers restart during a password change:
+  about: sentinels that cannot log in would replace the new master, so the recovery waits for their logins
+  rounds:
+    - redis: { a: replica none 5000 rdb=-60s, b: replica none 4000 rdb=-30s, c: replica none 4000 rdb=-30s }
+      pods: { a: volume=data-a, b: volume=data-b, c: volume=data-c }
+      sentinels: { a: idle, b: idle, c: idle }
+      service: { selects: a, record: a epoch 7 ip=10.0.0.9 }
+      loginsPending: true
+      plan: []
+      notices: [WaitingForSentinel]
+      state: waiting
+    - loginsPending: false
+      plan: ["promote a for recovery after none: votes 0 epoch 8 others b c told a b c"]
+      state: waiting
+
 all pods return on a machine that was stalled, so every sentinel is in TILT:
   about: without a master to monitor they would stay in TILT for ever, so the recovery does not wait for its end
   rounds:

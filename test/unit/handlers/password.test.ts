@@ -105,6 +105,22 @@ describe("the next steps", () => {
       expect(stepTexts(planPassword({ ...facts, logins, inUse, complete: false, calm: false }))).toEqual(wanted);
   });
 
+  test.each([
+    [undefined, true, ["a use new"]],
+    ["old", true, ["a use new"]],
+    ["new", true, []],
+    [undefined, false, ["a use old"]],
+  ])("a sentinel with the password %s logs in again to a restarted server (all answer: %s)", (uses, complete, wanted) => {
+    const restarted = login("b", { ...both, startedWith: "new", uses: complete ? "new" : "old" });
+    const logins = [login("a", { ...both, part: "sentinel", uses }), restarted];
+    expect(stepTexts(planPassword({ ...facts, logins, complete, calm: false }))).toEqual(wanted);
+  });
+
+  test("a sentinel that no server has refused does not reconnect during a change of master", () => {
+    const logins = [login("a", { ...both, part: "sentinel", uses: undefined }), login("b", both)];
+    expect(planPassword({ ...facts, logins, calm: false })).toMatchObject({ steps: [], postponed: true });
+  });
+
   test("if the user's own rules do not accept the new password, the former one stays in use", () => {
     const logins = [login("a", { userDecides: true }), login("b", { startedWith: "new", accepts: ["new", "old"], uses: "new" })];
     const plan = planPassword({ ...facts, logins });
