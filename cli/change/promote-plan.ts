@@ -1,4 +1,6 @@
 /** Describes the effects of a promotion that a user requests, or explains why it is not possible. Pure. */
+
+import { plural } from "../../model/plural.ts";
 import type { Candidate, GroupStatus } from "../../model/status.ts";
 import { bytes, table } from "../terminal.ts";
 
@@ -49,8 +51,8 @@ function losses({ record, candidates, members }: GroupStatus, chosen: Candidate)
     const behind = freshest.offset - chosen.offset;
     lines.push(
       freshest.replid === chosen.replid
-        ? `lost: ${bytes(Math.max(0, behind))} of writes that ${chosen.pod} does not have. ${freshest.pod} has ${freshest.keys} keys, ${chosen.pod} has ${chosen.keys}`
-        : `lost: everything that only ${freshest.pod} has (${freshest.keys} keys; another replication history, so the loss cannot be measured)`,
+        ? `lost: ${bytes(Math.max(0, behind))} of writes that ${chosen.pod} does not have. ${freshest.pod} has ${plural(freshest.keys, "key")}, ${chosen.pod} has ${chosen.keys}`
+        : `lost: everything that only ${freshest.pod} has (${plural(freshest.keys, "key")}; another replication history, so the loss cannot be measured)`,
     );
   }
   const unreachable = members.filter(({ redis, ended }) => redis !== undefined && redis.state !== "up" && !ended);

@@ -17,6 +17,7 @@ import {
   sentinelMembers,
 } from "../../model/members.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { plural } from "../../model/plural.ts";
 import { isSibling } from "../../model/pool.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
@@ -264,7 +265,7 @@ export const release: Policy = ({ facts, found, memory }): Step => {
   const hasOwnKeys = successor.redis.keys > 0 && !isSibling(found.member.pod.volume);
   if (successor.redis.role === "master" && hasOwnKeys && !hasHistoryOf(successor.redis, found.redis)) {
     const text =
-      `${successor.pod}, which runs without redis-ha, has ${successor.redis.keys} keys that are not from ${nameOf(found.member)}. redis-ha does not overwrite them. ` +
+      `${successor.pod}, which runs without redis-ha, has ${plural(successor.redis.keys, "key that is", "keys that are")} not from ${nameOf(found.member)}. redis-ha does not overwrite them. ` +
       `To keep the data of ${found.member.pod.name}, run FLUSHALL on ${successor.pod} before ${found.member.pod.name} ends, or annotate the workload again`;
     return { actions: [], notices: [{ reason: REASON.Adopting, message: text }], state: "handover" };
   }

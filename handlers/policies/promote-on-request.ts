@@ -6,6 +6,7 @@ import { hasArchiver } from "../../model/archive-settings.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { highestEpoch, lastAnswer, missedAnswer, nameOf, redisMembers, redisUp, sentinelsUp } from "../../model/members.ts";
 import { REQUEST } from "../../model/names.ts";
+import { plural } from "../../model/plural.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
@@ -45,7 +46,7 @@ export const promoteOnRequest: Policy = (context): Step => {
     return refuse(context, `the group has no redis pod ${asked}. It has: ${names}`);
   }
   if (chosen.redis.loading) return NOTHING;
-  const message = `${nameOf(chosen.member)} becomes master because a user chose this pod (${chosen.redis.keys} keys, offset ${chosen.redis.offset})`;
+  const message = `${nameOf(chosen.member)} becomes master because a user chose this pod (${plural(chosen.redis.keys, "key")}, offset ${chosen.redis.offset})`;
   return {
     actions: [
       {

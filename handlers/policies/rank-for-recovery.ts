@@ -1,6 +1,7 @@
 /** Finds which of several restarted servers has the freshest data (docs/design/recovery.md). Pure. */
 import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
 import { hasReplid, missedAnswer, monitoring, type RedisMember, redisUp } from "../../model/members.ts";
+import { plural } from "../../model/plural.ts";
 import { RECOVERY } from "../../model/timing.ts";
 
 /** Whether the server runs in the last confirmed master's pod, or uses that pod's volume. */
@@ -141,7 +142,7 @@ function ofHistory({ redis }: RedisMember, record: MasterRecord | undefined): bo
 export function whyChosen(chosen: RedisMember, record: MasterRecord | undefined): string {
   const time = fileTime(chosen);
   const age = time === 0 ? "" : `, its files were last written at ${new Date(time).toISOString()}`;
-  const keys = `${chosen.redis.keys} keys`;
+  const keys = plural(chosen.redis.keys, "key");
   if (record !== undefined && chosen.member.pod.uid === record.uid) return `it was the last master (same pod), ${keys}${age}`;
   if (record !== undefined && isLastMaster(chosen, record))
     return `its volume ${record.volume ?? ""} was the last master's, ${keys}${age}`;

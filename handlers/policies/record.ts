@@ -12,6 +12,7 @@ import {
   sameAddress,
   sentinelElecting,
 } from "../../model/members.ts";
+import { plural } from "../../model/plural.ts";
 import { REASON } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
 import { SENTINELS } from "../../model/timing.ts";
@@ -42,7 +43,7 @@ export const record: Policy = ({ facts, found, memory }) => {
     };
   }
   if (lostForMs(facts, memory.lostAt) < SENTINELS.startMs) return { actions: [], state: "masterless" };
-  const pods = redisUp(facts).map(({ member, redis }) => `${member.pod.name} (${redis.keys} keys)`);
+  const pods = redisUp(facts).map(({ member, redis }) => `${member.pod.name} (${plural(redis.keys, "key")})`);
   const message =
     `Service ${service.name} has no record of a master. Sentinels that name ${address.ip} as the master: ${naming.length}; needed to restore the record: ${majority(facts)}. ` +
     `Choose the master from ${listed(pods)} with: ${toChoose(facts)}`;

@@ -86,7 +86,7 @@ test("the last claim is restored: the group asks, and the command serves its key
   await followAdvice(
     group,
     REASON.HaltedSourcesDiffer,
-    /the replaced claim data-store-2 \(1 keys\): kubectl (.*?)\. To start with/,
+    /the replaced claim data-store-2 \(1 key\): kubectl (.*?)\. To start with/,
   );
   await waitUntil("the restored key", WHOLE_MS, async () => {
     const keys = await group.client.command(await group.throughService(), "KEYS", "*");

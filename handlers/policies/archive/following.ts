@@ -17,6 +17,7 @@ import {
 } from "../../../model/members.ts";
 import { LABEL } from "../../../model/names.ts";
 import type { Action, Notice } from "../../../model/plan.ts";
+import { plural } from "../../../model/plural.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { type Following, NO_MASTER, RESTORE_WORD } from "../../../model/restore.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
@@ -133,7 +134,7 @@ function promote(context: Context, restoration: Following, head: Head | undefine
   const { facts } = context;
   const source = subjectOf(facts, restoration);
   const endWith = (master: RedisMember, remark = head?.replay.warning ?? head?.replay.error): Step => {
-    const message = `a user promoted the group, which no longer follows ${source} (${master.redis.keys} keys)${remark ? `. ${remark}` : ""}`;
+    const message = `a user promoted the group, which no longer follows ${source} (${plural(master.redis.keys, "key")})${remark ? `. ${remark}` : ""}`;
     return end(context, master, { ...restoration, step: "done", message });
   };
   const wait = (...actions: Action[]): Step =>

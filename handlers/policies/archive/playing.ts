@@ -5,6 +5,7 @@ import type { GroupFacts } from "../../../model/facts.ts";
 import { hasReplid, isRecording, type RedisMember, redisUp, sameAddress } from "../../../model/members.ts";
 import { LABEL } from "../../../model/names.ts";
 import type { Action } from "../../../model/plan.ts";
+import { plural } from "../../../model/plural.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { NO_MASTER, PHASES, type Phase, type Playing, RESTORE_WORD, type Restoration } from "../../../model/restore.ts";
 import { ARCHIVING, CAUSES } from "../../../model/timing.ts";
@@ -97,7 +98,7 @@ function promote(context: Context, restoration: Playing, player: RedisMember | u
   if (!isComplete) return player?.member.archiver === undefined ? withoutPlayer(context, restoration) : undefined;
   const { last, warning } = replayOf(player.member, restoration.id) ?? {};
   const until = last === undefined || restoration.source === "file" ? "" : `, last write at ${timeText(last.at)}`;
-  const message = `${subjectOf(facts, restoration)} is restored (${player.redis.keys} keys${until})${warning ? `. ${warning}` : ""}`;
+  const message = `${subjectOf(facts, restoration)} is restored (${plural(player.redis.keys, "key")}${until})${warning ? `. ${warning}` : ""}`;
   return end(context, player, { ...restoration, step: "done", message });
 }
 

@@ -12,6 +12,7 @@ import {
 } from "../../../model/members.ts";
 import { ANNOTATION, REQUEST } from "../../../model/names.ts";
 import type { Action, MarkRestorationAction } from "../../../model/plan.ts";
+import { plural } from "../../../model/plural.ts";
 import { REASON } from "../../../model/reasons.ts";
 import {
   type Checking,
@@ -75,7 +76,7 @@ function begin(facts: GroupFacts, checked: Omit<Playing, "step" | "phase">): Mar
   const restoration: Playing = { ...checked, step: "playing", phase: "unmonitor" };
   const withKeys = redisUp(facts).filter((one) => hasOwnKeys(facts, one));
   if (restoration.mustFlush || withKeys.length === 0) return mark(restoration);
-  const pods = listed(withKeys.map(({ member, redis }) => `${member.pod.name} (${redis.keys} keys)`));
+  const pods = listed(withKeys.map(({ member, redis }) => `${member.pod.name} (${plural(redis.keys, "key")})`));
   const message = `${subjectOf(facts, restoration)} will replace the data of ${pods}, which may be in no archive`;
   return mark(restoration, { reason: REASON.ReplacingData, message });
 }

@@ -4,6 +4,7 @@ import type { GroupFacts } from "../../../model/facts.ts";
 import type { RedisMember } from "../../../model/members.ts";
 import { ANNOTATION } from "../../../model/names.ts";
 import type { Notice } from "../../../model/plan.ts";
+import { plural } from "../../../model/plural.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { RESTORE_WORD } from "../../../model/restore.ts";
 import { listed } from "../../../model/short.ts";
@@ -51,7 +52,7 @@ export function question(facts: GroupFacts, candidate: StartCandidate, archive: 
 export function restoreQuestion(facts: GroupFacts, restored: Restored, archive: InArchive, { name }: StartRow): string {
   const { server, unread, ownServer, ownClaims } = restored;
   const onClaim = (what: string, { member: { pod }, redis }: RedisMember): Choice => [
-    `${what} ${pod.volume ?? pod.name} (${redis.keys} keys)`,
+    `${what} ${pod.volume ?? pod.name} (${plural(redis.keys, "key")})`,
     toChoose(facts, pod.name),
   ];
   const withoutPod = (what: string, claims: readonly string[]): Choice[] =>

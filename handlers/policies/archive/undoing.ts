@@ -3,6 +3,7 @@ import { PLAYER } from "../../../model/archive.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { missedAnswer, type RedisMember, redisMembers, redisUp, sameAddress } from "../../../model/members.ts";
 import type { Action } from "../../../model/plan.ts";
+import { plural } from "../../../model/plural.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { NO_MASTER, type Undoing } from "../../../model/restore.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
@@ -47,7 +48,7 @@ export function undoing(context: Context, restoration: Undoing): Step {
   // The only pod is the only way out.
   if (contentOf(facts, chosen) === "partial" && up.some((one) => contentOf(facts, one) !== "partial"))
     return refusing(facts, "promote", `${asked} may have a part of the restore. Choose another pod`, halt);
-  return endWith(chosen, `A user chose the data of ${asked} (${chosen.redis.keys} keys)`);
+  return endWith(chosen, `A user chose the data of ${asked} (${plural(chosen.redis.keys, "key")})`);
 }
 
 /** A restore that redis-ha began is tried again when the pods change, because a user may have removed the cause. */
