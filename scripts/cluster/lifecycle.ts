@@ -12,6 +12,7 @@ import { stillRuns } from "./daemons.ts";
 import type { IpFamily } from "./families.ts";
 import { saveHostSettings } from "./host-settings.ts";
 import { archivesOf } from "./images/catalog.ts";
+import { recordImport } from "./images/last-import.ts";
 import { copyStore, seedStore } from "./images/store.ts";
 import { hostServer, writeKubeconfig } from "./kubeconfig.ts";
 import { type Layout, layoutOf, type NodeMachine } from "./layout.ts";
@@ -77,6 +78,7 @@ export async function up(options: UpOptions = {}): Promise<Layout> {
     await step(`start the cluster ${name} (Kubernetes ${version}, ${record.nodes} nodes)`, async () => {
       await start(layout, binaries, store, record.auditLog);
     });
+    for (const node of layout.nodes) await recordImport(node, archives);
     writeRecord({ ...record, ready: true });
     return layout;
   });

@@ -1,5 +1,5 @@
 /**
- * Finds and removes the mounts below a folder, for example the /proc that an interrupted debootstrap has left. A folder
+ * Finds and removes the mounts below a folder, for example the /proc that an interrupted mmdebstrap has left. A folder
  * that contains mounts cannot be removed.
  */
 import { readFileSync } from "node:fs";

@@ -4,6 +4,7 @@ import type { Binaries } from "./build/all.ts";
 import { killCgroup, removeCgroup } from "./cgroups.ts";
 import { containerdAnswers, ctr } from "./ctr.ts";
 import { insideMachine, logOf, startInside, stillRuns, withRestarts } from "./daemons.ts";
+import { recordImport, wereImportedLast } from "./images/last-import.ts";
 import { innerServer, writeKubeconfig } from "./kubeconfig.ts";
 import type { Layout, NodeMachine } from "./layout.ts";
 import { cniConfig, containerdConfig, kubeletConfig, podsCgroup } from "./node-config.ts";
@@ -69,7 +70,11 @@ export async function startContainerd(layout: Layout, binaries: Binaries, node: 
 
 /** Imports image archives (in the format of `docker save`) into the containerd of a running node. */
 export async function importImages(binaries: Binaries, node: NodeMachine, archives: readonly string[]): Promise<void> {
+  if (await wereImportedLast(node, archives)) return;
+  // An import that fails halfway has moved some tags too.
+  await recordImport(node, []);
   for (const archive of archives) await ctr(binaries, containerdSocket(node), ["images", "import", archive]);
+  await recordImport(node, archives);
 }
 
 /** Starts the kubelet and kube-proxy of a node, in the mount namespace of the node's containerd. */

@@ -54,7 +54,7 @@ export const DEBIAN_PACKAGES: Readonly<Record<string, string>> = {
   conntrack: "/usr/sbin/conntrack",
   ethtool: "/usr/sbin/ethtool",
   socat: "/usr/bin/socat",
-  debootstrap: "/usr/sbin/debootstrap",
+  mmdebstrap: "/usr/bin/mmdebstrap",
   iproute2: "/usr/sbin/ip",
   nftables: "/usr/sbin/nft",
   "libseccomp-dev": "/usr/include/seccomp.h",

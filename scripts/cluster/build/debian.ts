@@ -7,6 +7,8 @@ import { run } from "../process.ts";
 import { step } from "../progress.ts";
 import { DEBIAN_PACKAGES } from "../versions.ts";
 
+export const DEBIAN_KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg";
+
 /** Installs the Debian packages that are missing on the host. */
 export async function installPackages(): Promise<void> {
   await install(DEBIAN_PACKAGES);
@@ -70,8 +72,7 @@ export async function downloadPackage(name: string, folder: string, log: string)
  */
 export async function downloadFromSuite(suite: string, names: readonly string[], folder: string, log: string): Promise<void> {
   const [sources, lists] = [join(folder, "sources.list"), join(folder, "lists")];
-  const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
-  writeFileSync(sources, `deb [signed-by=${keyring} target=Packages] ${await debianMirror()} ${suite} main\n`);
+  writeFileSync(sources, `deb [signed-by=${DEBIAN_KEYRING} target=Packages] ${await debianMirror()} ${suite} main\n`);
   mkdirSync(join(lists, "partial"), { recursive: true });
   const settings = [
     `Dir::Etc::SourceList=${sources}`,

@@ -60,3 +60,8 @@ export async function sha256(file: string): Promise<string> {
   for await (const chunk of createReadStream(file, { highWaterMark: 1 << 20 })) hash.update(chunk as Buffer);
   return hash.digest("hex");
 }
+
+/** Identifies the content of an archive: by its path if the name contains a hash, and otherwise by its SHA-256. */
+export async function identityOf(archive: string): Promise<string> {
+  return /-[0-9a-f]{10,}\.tar$/.test(archive) ? archive : await sha256(archive);
+}

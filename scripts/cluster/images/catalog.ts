@@ -22,7 +22,7 @@ type Recipe = {
 };
 
 /** Increase this number to force a rebuild of the cached images. `recipeHash` does not cover the build code. */
-const REVISION = 3;
+const REVISION = 4;
 
 function server(name: string, what: Server, tags: readonly string[]): Recipe {
   const all = [name, ...tags].map((tag) => `docker.io/${what.flavour === "redis" ? "library" : "valkey"}/${what.flavour}:${tag}`);

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { debianMirror } from "../build/debian.ts";
+import { DEBIAN_KEYRING, debianMirror } from "../build/debian.ts";
 import { run } from "../process.ts";
 
 /** Removed from all images: manuals, translations, caches and logs. */
@@ -26,8 +26,6 @@ const FOR_BASES = [
   "var/lib/dpkg/info",
 ];
 
-const SCRIPTS = "/usr/share/debootstrap/scripts";
-
 /**
  * Makes a minimal Debian with a few packages in the folder `target`. With `isBase`, apt stays usable, because other
  * images are built on this Debian.
@@ -42,9 +40,8 @@ export async function debianRootfs(
   rmSync(target, { recursive: true, force: true });
   const mirror = await debianMirror();
   const include = packages.length === 0 ? [] : [`--include=${packages.join(",")}`];
-  // If debootstrap does not know a new suite, use its script for sid.
-  const script = existsSync(join(SCRIPTS, suite)) ? [] : [join(SCRIPTS, "sid")];
-  await run("debootstrap", ["--variant=minbase", ...include, suite, target, mirror, ...script], { log, timeoutMs: 900_000 });
+  const options = ["--variant=minbase", "--format=directory", `--keyring=${DEBIAN_KEYRING}`, ...include];
+  await run("mmdebstrap", [...options, suite, target, mirror], { log, timeoutMs: 900_000 });
   for (const folder of isBase ? USELESS : [...USELESS, ...FOR_BASES]) emptyFolder(join(target, folder));
 }
 

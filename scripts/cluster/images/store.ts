@@ -7,7 +7,7 @@ import { cached } from "../build/artifact.ts";
 import { containerdAnswers, ctr } from "../ctr.ts";
 import type { NodeMachine } from "../layout.ts";
 import { run, waitFor } from "../process.ts";
-import { sha256 } from "./archive.ts";
+import { identityOf } from "./archive.ts";
 
 /** How many sets of images the cache keeps. */
 const KEPT = 3;
@@ -26,11 +26,6 @@ export async function seedStore(binaries: Binaries, archives: readonly string[])
     kept: KEPT,
     make: async (target, log) => await fillStore(binaries, archives, target, log),
   });
-}
-
-/** Identifies the content of an archive: by its path if the name contains a hash, and otherwise by its SHA-256. */
-async function identityOf(archive: string): Promise<string> {
-  return /-[0-9a-f]{10,}\.tar$/.test(archive) ? archive : await sha256(archive);
 }
 
 async function fillStore(binaries: Binaries, archives: readonly string[], target: string, log: string): Promise<void> {
