@@ -32,14 +32,14 @@ export async function countFirstKeys(group: Group): Promise<number> {
   return Number(await group.client.command(await group.throughService(), "EVAL", COUNT_KEYS, "0"));
 }
 
-/** Annotates the Deployment while the writers run. `readyMs` ends when the group could survive a failure. */
+/** Annotates the Deployment while the writers run. `readyMs` ends when all pods are Ready and agree on the master. */
 export async function adopt(group: Group, expected: Expected): Promise<{ readyMs: number; noticed: Noticed }> {
   const { client, cluster } = group;
   const annotations = [`${ANNOTATION.cluster}=${cluster}`, `${ANNOTATION.replicas}=${expected.replicas + 1}`];
   await client.window(true);
   const startedAt = performance.now();
   await showKubectl(group, "annotate", "deployment", cluster, ...annotations);
-  await waitUntil("the group", READY_MS, () => group.whole(expected));
+  await waitUntil("the group", READY_MS, () => group.whole(expected, { lists: false }));
   const readyMs = Math.round(performance.now() - startedAt);
   const window = await client.window(true);
   const { missing } = await client.verify(await group.throughService());

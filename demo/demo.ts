@@ -5,6 +5,7 @@ import { Command, Option } from "commander";
 import { isNotFound } from "../kube/error.ts";
 import { step } from "../scripts/cluster/progress.ts";
 import { type K8s, SYSTEM } from "../scripts/driver/k8s.ts";
+import { removeNamespace } from "../scripts/driver/lost-namespace.ts";
 import { messageOf, waitUntil } from "../scripts/driver/wait.ts";
 import { dockerCluster } from "./docker-cluster.ts";
 import { fromCache, fromDownload, fromPackages, fromSource } from "./local-cluster.ts";
@@ -64,8 +65,10 @@ async function demo(options: Options): Promise<void> {
   try {
     headline("2. redis-ha, once for each cluster");
     command("kubectl apply -k manifests/overlays/default");
+    const hadNamespace = await removeLastDemo(k8s);
     await step("install redis-ha", () => cluster.install());
-    await emptyNamespace(k8s);
+    if (hadNamespace) await step("remove the last demo's Redis", () => untilRemoved(k8s));
+    await createNamespace(k8s);
     const result = await tellStory(k8s, NAMESPACE, options.all);
     if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify(result, null, 2)}\n`);
     if (options.down) await cluster.remove();
@@ -78,19 +81,26 @@ async function demo(options: Options): Promise<void> {
   }
 }
 
-async function emptyNamespace(k8s: K8s): Promise<void> {
-  const path = `/api/v1/namespaces/${NAMESPACE}`;
-  const exists = await k8s.kube.get(path).then(
-    () => true,
-    (error: unknown) => {
-      if (isNotFound(error)) return false;
-      throw error;
-    },
-  );
-  if (exists) await step("remove the last demo's Redis", () => k8s.kubectl(["delete", "namespace", NAMESPACE, "--timeout=100s"]));
+/** Begins to remove the namespace of an earlier run, and returns whether there was one. */
+async function removeLastDemo(k8s: K8s): Promise<boolean> {
+  try {
+    await k8s.kube.get(`/api/v1/namespaces/${NAMESPACE}`);
+    await removeNamespace(k8s, NAMESPACE);
+    return true;
+  } catch (error) {
+    if (isNotFound(error)) return false;
+    throw error;
+  }
+}
+
+async function untilRemoved(k8s: K8s): Promise<void> {
+  await k8s.kubectl(["delete", "namespace", NAMESPACE, "--ignore-not-found", "--timeout=100s"]);
+}
+
+async function createNamespace(k8s: K8s): Promise<void> {
   await k8s.kube.create("/api/v1/namespaces", { metadata: { name: NAMESPACE } });
   await waitUntil("the namespace's service account", 10_000, async () => {
-    await k8s.kube.get(`${path}/serviceaccounts/default`);
+    await k8s.kube.get(`/api/v1/namespaces/${NAMESPACE}/serviceaccounts/default`);
   });
 }
 
