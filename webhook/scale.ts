@@ -45,7 +45,7 @@ export function checkScale(request: ReviewRequest, stored: JsonObject | undefine
   if (errors.length > 0) return { ...NOTHING, errors };
   const change = describeChange(workload, workload, workload.template, context.pool);
   const warnings = [
-    ...shrinkWarnings(change, replicas),
+    ...shrinkWarnings(change, replicas, "scaling"),
     ...belowAnnotation(change.settings.replicas, replicas),
     ...newClaimWarnings(change, replicas),
   ];

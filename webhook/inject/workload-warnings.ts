@@ -17,7 +17,11 @@ const ENOUGH_PODS: Readonly<Record<Role, number>> = { auto: 3, sentinel: 3, repl
  */
 export function changeWarnings(change: WorkloadChange, replicas: number): string[] {
   const { transition, workload, wasInGroup } = change;
-  const warnings = [...newClaimWarnings(change, replicas), ...shrinkWarnings(change, replicas), ...stoppedWarnings(change)];
+  const warnings = [
+    ...newClaimWarnings(change, replicas),
+    ...shrinkWarnings(change, replicas, "manifest"),
+    ...stoppedWarnings(change),
+  ];
   // An adoption has this advice in its summary.
   if (!wasInGroup && transition !== "adopt") warnings.push(...onePodAdvice(change, replicas));
   // The field cannot be changed, so the warning helps only while the StatefulSet has no data yet.
@@ -61,7 +65,11 @@ export function newClaimWarnings(change: WorkloadChange, replicas: number): stri
 }
 
 /** Says what fewer pods cost, and how to keep the pods. */
-export function shrinkWarnings({ settings, wasInGroup, oldReplicas, oldStorage }: WorkloadChange, replicas: number): string[] {
+export function shrinkWarnings(
+  { settings, wasInGroup, oldReplicas, oldStorage }: WorkloadChange,
+  replicas: number,
+  cause: "manifest" | "scaling",
+): string[] {
   if (!wasInGroup || replicas >= Math.min(oldReplicas, ENOUGH_PODS[settings.role])) return [];
   const fall = `spec.replicas: from ${oldReplicas} to ${replicas}`;
   if (replicas === 0 && settings.role === "auto") {
@@ -70,7 +78,9 @@ export function shrinkWarnings({ settings, wasInGroup, oldReplicas, oldStorage }
   }
   const annotation = `${ANNOTATION.replicas}=${Math.max(3, oldReplicas)}`;
   const howToKeep = `to keep the pods of a manifest with replicas: 1, annotate the workload with ${annotation}`;
-  return [`${fall}: too few pods for a failover`, ...(settings.replicas === undefined ? [howToKeep] : [])];
+  // The annotation does not override a scaling.
+  const annotationHelps = cause === "manifest" && settings.replicas === undefined;
+  return [`${fall}: too few pods for a failover`, ...(annotationHelps ? [howToKeep] : [])];
 }
 
 /** What is doubtful about the workload itself. Such a warning is given once, with the change that causes it. */

@@ -77,7 +77,7 @@ test("if the workload cannot be read, the scaling passes with a warning", () => 
 test("scaling below three pods gets a warning", () => {
   const group = workload({}, GROUP, { spec: { replicas: 5 } });
   expect(scale(group, 3).warnings).toEqual([]);
-  expect(scale(group, 1).warnings[0]).toContain("from 5 to 1: too few pods");
+  expect(scale(group, 1).warnings).toEqual(["spec.replicas: from 5 to 1: too few pods for a failover"]);
 });
 
 test.each(["redis-ha", "redis-ha-handlers-shop"])("the account %s can scale only to the number that is waited for", (account) => {
