@@ -1,6 +1,6 @@
 /** Makes the sentinels agree on a new master: by a hello message (hello.ts), or else by SENTINEL MONITOR. */
 import type { Address, MemberFact } from "../../model/facts.ts";
-import { sameAddress } from "../../model/members.ts";
+import { ownRedis, sameAddress } from "../../model/members.ts";
 import type { PromoteAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { wantedSettings } from "../../model/sentinel-settings.ts";
@@ -54,13 +54,14 @@ export async function announceRecoveredMaster(
   master: Address,
   epoch: number,
 ): Promise<void> {
+  const wasReplica = action.candidates.every((member) => ownRedis(member)?.role !== "master");
   const needsMonitor = ({ sentinel }: MemberFact): boolean => {
     const watched = sentinel?.state === "up" ? sentinel.master : undefined;
     // A sentinel ignores the hello if it has no master, no peer, or an equal or higher epoch.
     if (watched === undefined || watched.sentinels.length === 0 || watched.configEpoch >= epoch) return true;
-    // Also reset a sentinel that reports the new master as down. It might not reconnect for another 8 s, and could
-    // start an election meanwhile.
-    return watched.flags.includes("s_down") && sameAddress(watched.address, master);
+    // A hello with the same address does not reset how long the master has been silent or a replica. The sentinel could
+    // declare it down and start an election before it notices the promotion, which can take 8 s.
+    return sameAddress(watched.address, master) && (wasReplica || watched.flags.includes("s_down"));
   };
   await remonitor(context, action.sentinels.filter(needsMonitor), master);
   context.log(REASON.SentinelConfigured, "the recovered master was announced to the sentinels");
