@@ -40,7 +40,10 @@ export async function debianRootfs(
   rmSync(target, { recursive: true, force: true });
   const mirror = await debianMirror();
   const include = packages.length === 0 ? [] : [`--include=${packages.join(",")}`];
-  const options = ["--variant=minbase", "--format=directory", `--keyring=${DEBIAN_KEYRING}`, ...include];
+  // The index of Debian's testing suite expires after a week, and a caching mirror can be older. Old packages suffice for
+  // a test image, and apt still checks Debian's signature.
+  const acceptOldIndex = '--aptopt=Acquire::Check-Valid-Until "false"';
+  const options = ["--variant=minbase", "--format=directory", `--keyring=${DEBIAN_KEYRING}`, acceptOldIndex, ...include];
   await run("mmdebstrap", [...options, suite, target, mirror], { log, timeoutMs: 900_000 });
   for (const folder of isBase ? USELESS : [...USELESS, ...FOR_BASES]) emptyFolder(join(target, folder));
 }
