@@ -61,6 +61,9 @@ beforeAll(async () => {
   mkdirSync(root);
   copyFileSync((await kubectlCommand([], CLUSTER)).command, join(root, "kubectl"));
   copyFileSync(env.REDIS_HA_HELM ?? (await buildHelm()), join(root, "helm"));
+  // conda-forge's kubectl needs the dynamic loader.
+  const libraries = (await run("ldd", ["/bin/sh"])).stdout.match(/\/\S+/g) ?? [];
+  await run("cp", ["--parents", ...libraries, root]);
   writeFileSync(join(root, "kubeconfig"), (await k8s.kubectl(["config", "view", "--flatten"])).stdout);
   await k8s.kubectl(["create", "deployment", "cache", `--image=${IMAGE}`, "--port=6379"]);
   await k8s.kubectl(["rollout", "status", "deployment", "cache"]);
@@ -73,15 +76,15 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test("three commands make a group, which survives the death of its master", async () => {
+test("two commands make a group, which survives the death of its master", async () => {
   const startedAt = performance.now();
   const seconds = (): number => Math.round((performance.now() - startedAt) / 1000);
   await fromReadme("helm install", from("first"));
   const installedS = seconds();
   await fromReadme("kubectl annotate");
-  await fromReadme("kubectl rollout status");
-  await fromReadme("kubectl scale");
   group = new Group(k8s, await ClientPod.start(k8s, "default"), "default");
+  // The plain Redis had no password, and the group keeps that.
+  group.own = { service: "cache-master", password: undefined };
   await waitUntil("a whole group", 2 * WHOLE_MS, async () => await group.whole(THREE));
   const wholeS = seconds();
   await group.client.startWriters(await group.throughService());

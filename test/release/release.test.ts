@@ -46,7 +46,7 @@ const pull = (part: (typeof IMAGES)[number], architecture: Architecture): Promis
   unpack(`docker://${release.registry}/${REPOSITORY[part]}@${release.digests[part]}`, architecture, folder);
 
 function expectImagesByDigest(manifests: string): void {
-  const named = new Set(manifests.match(/\S+\/redis-ha(-boot)?:\S+/g));
+  const named = new Set(manifests.match(/[^\s"]+\/redis-ha(-boot)?:[^\s"]+/g));
   expect(named).toEqual(new Set(IMAGES.map((part) => referenceOf(release, part, release.digests[part]))));
 }
 
