@@ -92,7 +92,7 @@ test("a master that answers again after a slow election is not replaced", async 
   expect(await promotion(DEAD_MASTER, slowly(true))).toEqual([]);
 });
 
-test("after a recovery a sentinel that still reports the master's address as down gets a new MONITOR", async () => {
+test("after a recovery at the old address each sentinel gets a new MONITOR, also one that does not report it as down yet", async () => {
   const sent = await promotion({
     redis: { a: "replica none 400 keys=5 rdb=-60s", b: "replica none 500 keys=9 rdb=-5s" },
     sentinels: { a: "b 7 s_down", b: "b 7" },
@@ -101,5 +101,7 @@ test("after a recovery a sentinel that still reports the master's address as dow
   expect(sent.filter((line) => line.startsWith("sentinel"))).toEqual([
     "sentinel a: SENTINEL REMOVE cache",
     "sentinel a: SENTINEL MONITOR cache 10.0.0.2 6379 2",
+    "sentinel b: SENTINEL REMOVE cache",
+    "sentinel b: SENTINEL MONITOR cache 10.0.0.2 6379 2",
   ]);
 });
