@@ -244,7 +244,7 @@ static int pause_if_isolated(int own_state, bool *is_pausing) {
   if (tick < promised_until && is_isolated) want_pause("reaches too few pods of its group");
   if (tick < promised_until && own_state == IS_STOPPED) want_pause("was stopped");
   show_state(is_armed ? "armed" : needed == 0 ? obstacle : direct < connected ? "proxied" : "unconnected", direct, peer_count);
-  talk_to_server(is_urgent, needed > 0 || tick < promised_until);
+  talk_to_server(is_urgent, needed > 0 || tick < promised_until, note_replication);
   *is_pausing = is_urgent && is_unpaused_master();
   /* A user's higher min-replicas-to-write also pauses a master that has the majority. That master need not step down. */
   bool is_in_minority = is_isolated && reachable < peer_count / 2;

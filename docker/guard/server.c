@@ -7,7 +7,6 @@
 
 #include "client.h"
 #include "clock.h"
-#include "standing.h"
 
 enum { ASKS_ROLE = 'r', ASKS_PAUSE = 'p', ASKS_TITLE = 't', ASKS_STANDING = 's' };
 
@@ -31,15 +30,16 @@ static struct {
 #define TITLE_MARK " guard="
 static struct {
   char state[TEXT / 12]; /* from show_state */
+  const char *standing;  /* from show_standing */
   char stored[TEXT / 8];
   char own[TEXT / 5]; /* the template without the guard's state */
   bool is_own_known;
   long asked_at;
-} title;
+} title = {.standing = "good"};
 
 static const char *wanted_title(void) {
   static char wanted[TEXT / 8];
-  snprintf(wanted, sizeof wanted, TITLE_MARK "%s standing=%s", title.state, standing_word());
+  snprintf(wanted, sizeof wanted, TITLE_MARK "%s standing=%s", title.state, title.standing);
   return wanted;
 }
 
@@ -97,7 +97,7 @@ static void take_title(char *reply) {
 }
 
 /* Handles the replies that have arrived. Returns whether the connection has just turned out to be closed. */
-static bool take_replies(void) {
+static bool take_replies(replication_reader *read_replication) {
   static int failures;
   bool has_failed = false;
   char kind, *reply;
@@ -110,7 +110,7 @@ static bool take_replies(void) {
       is_master = strstr(reply, "\nrole:master") != NULL;
       if (!is_master) hold.cause = NULL;
       if (kind == ASKS_PAUSE && hold.cause != NULL) take_pause(reply);
-      note_replication(reply, kind == ASKS_STANDING);
+      read_replication(reply, kind == ASKS_STANDING);
     } else if (strstr(reply, "BUSY") == NULL) {
       /* redis-cli connects again by itself. If that fails too, a new one reads the renewed certificates. */
       has_failed = true;
@@ -127,9 +127,9 @@ void want_pause(const char *cause) {
   hold.rounds = 0;
 }
 
-void talk_to_server(bool is_urgent, bool can_arm) {
+void talk_to_server(bool is_urgent, bool can_arm, replication_reader *read_replication) {
   static long asked_at, paused_at;
-  if (take_replies()) asked_at = 0;
+  if (take_replies(read_replication)) asked_at = 0;
   long interval = can_arm && (is_urgent || hold.cause != NULL) ? REPEAT : can_arm ? CHECK : RARE_CHECK;
   /* The server starts after the guard, so even the first attempt waits. */
   if (server.pid == 0 && tick - server.opened_at >= (server.opened_at == 0 ? CHECK : interval)) open_client(&server, NULL);
@@ -150,6 +150,8 @@ void talk_to_server(bool is_urgent, bool can_arm) {
 void show_state(const char *state, int connected, int peers) {
   snprintf(title.state, sizeof title.state, "%s peers=%d/%d pauses=%d", state, connected, peers, hold.count);
 }
+
+void show_standing(const char *standing) { title.standing = standing; }
 
 bool ask_with_replication(const char *commands) {
   char request[2 * TEXT];

@@ -12,15 +12,21 @@
  */
 void want_pause(const char *cause);
 
+/* Takes a reply that ends with INFO replication. `is_own`: it answers ask_with_replication. */
+typedef void replication_reader(const char *reply, bool is_own);
+
 /*
- * Sends what is due in this tick.
+ * Passes on the replies that have arrived, and sends what is due in this tick.
  * - `is_urgent`: a pause may soon be needed.
  * - `can_arm`: the connection must be ready for that.
  */
-void talk_to_server(bool is_urgent, bool can_arm);
+void talk_to_server(bool is_urgent, bool can_arm, replication_reader *read_replication);
 
 /* Sets the state that talk_to_server stores: `armed`, or why the guard is not armed. */
 void show_state(const char *state, int connected, int peers);
+
+/* Sets the standing that talk_to_server stores: one of the words of GUARD_STANDINGS in model/guard.ts. */
+void show_standing(const char *standing);
 
 /* Lets the next talk_to_server ask often enough for has_replied_lately. */
 void watch_replies(void);
@@ -32,7 +38,7 @@ bool is_unpaused_master(void);
 
 /*
  * Sends lines of commands and then INFO replication, unless the last such request is unanswered. Returns whether it
- * sent them. The reply goes to note_replication (standing.h).
+ * sent them. The reply goes to the reader of talk_to_server.
  */
 bool ask_with_replication(const char *commands);
 

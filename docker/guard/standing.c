@@ -51,8 +51,8 @@ static bool is_verdict_outdated;
 
 static bool is_out(void) { return out.is_cut_off || out.is_copying; }
 
-const char *standing_word(void) {
-  return out.has_resigned ? "resigned" : out.is_copying ? "copying" : out.is_cut_off ? "cut-off" : "good";
+static void publish_standing(void) {
+  show_standing(out.has_resigned ? "resigned" : out.is_copying ? "copying" : out.is_cut_off ? "cut-off" : "good");
 }
 
 static void note_change(void) {
@@ -109,6 +109,7 @@ void note_replication(const char *reply, bool is_own) {
     must_check_minimum = true;
     minimum = -1;
   }
+  publish_standing();
 }
 
 static void step_down(const char *own_ip) {
@@ -182,6 +183,7 @@ static void resign(void) {
   const char *host = getenv("REDIS_HA_PLACEHOLDER_HOST");
   char commands[2 * TEXT];
   /* The report comes first. Without it the handlers would take this server for a master that has restarted. */
+  publish_standing();
   int length = write_report_command(commands);
   snprintf(commands + length, sizeof commands - length,
            "config get replica-priority\nconfig set replica-priority 0\nreplicaof %.45s %d", host != NULL ? host : "127.0.0.1",
@@ -242,6 +244,7 @@ void keep_standing(struct situation situation) {
   const char *verdict = finish(&tasks[STANDING]);
   if (verdict != NULL) take_verdict(verdict);
   send_commands();
+  publish_standing();
   if (situation.may_start_tasks) ask_task(situation.is_apart);
   if (is_out()) watch_replies();
 }

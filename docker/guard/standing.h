@@ -23,6 +23,3 @@ void keep_standing(struct situation situation);
 
 /* Takes a reply that ends with INFO replication. `is_own`: it answers a request of keep_standing. */
 void note_replication(const char *reply, bool is_own);
-
-/* One of the words of GUARD_STANDINGS in model/guard.ts. */
-const char *standing_word(void);
