@@ -114,7 +114,7 @@ export const MARK = {
   originalPublish: `${PREFIX}original-publish-not-ready`,
 } as const;
 
-/** The webhook writes this on a workload that ran a plain Redis (webhook/inject/adoption-record.ts). */
+/** The webhook writes this on a workload that ran a plain Redis (webhook/workload/adoption-record.ts). */
 export const ADOPTED = `${PREFIX}adopted`;
 
 /** The keys of a pool of claims (model/pool.ts). */

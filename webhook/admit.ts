@@ -2,17 +2,17 @@
 import { MAX_NAME_LENGTH } from "../model/names.ts";
 import { isInline } from "../model/pool.ts";
 import { disownOverridden } from "./field-managers.ts";
-import { type InjectResult, injectPod } from "./inject/pod.ts";
-import { mayShareVolume, originalClaimOf } from "./inject/pool.ts";
-import type { InjectContext } from "./inject/view.ts";
-import { injectWorkload } from "./inject/workload.ts";
-import { readWorkload } from "./inject/workload-reader.ts";
 import { asObject, asString, at, type JsonObject } from "./json.ts";
 import { isPodDeletion, whyPodStays } from "./keep-last-pod.ts";
 import { keepSelector } from "./keep-selector.ts";
+import { type InjectResult, injectPod } from "./pod/pod.ts";
+import { mayShareVolume, originalClaimOf } from "./pod/pool.ts";
+import type { InjectContext } from "./pod/view.ts";
 import type { ReviewRequest, ReviewVerdict } from "./review.ts";
 import { checkScale, scaledResource } from "./scale.ts";
 import { sizeProblem } from "./size-limits.ts";
+import { injectWorkload } from "./workload/workload.ts";
+import { readWorkload } from "./workload/workload-reader.ts";
 
 export type AdmissionOutcome = "injected" | "selector-kept" | "unchanged" | "skipped" | "denied";
 

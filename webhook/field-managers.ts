@@ -1,6 +1,7 @@
 /** Keeps kubectl from managing fields that the webhook overrides. Pure. */
-import type { Operation } from "./inject/patch.ts";
+
 import { asString, at, objects } from "./json.ts";
+import type { Operation } from "./pod/patch.ts";
 
 /**
  * Returns the operations that take the overridden fields of the spec from a client-side kubectl. As their manager, it

@@ -5,12 +5,12 @@
 import { LABEL, MAX_NAME_LENGTH, MAY_END } from "../model/names.ts";
 import { shell } from "../model/shell.ts";
 import { workloadOfPod } from "../model/workload-of.ts";
-import { endsAllPods } from "./inject/strategies.ts";
-import { readWorkload, type WorkloadFacts } from "./inject/workload-reader.ts";
 import { asNumber, asString, at, field, type JsonObject, objects, stringMap } from "./json.ts";
 import type { ReviewRequest } from "./review.ts";
 import type { ScaledResource } from "./scale.ts";
 import { sizeProblem } from "./size-limits.ts";
+import { endsAllPods } from "./workload/strategies.ts";
+import { readWorkload, type WorkloadFacts } from "./workload/workload-reader.ts";
 
 /** manifests/base/webhook.yaml sends only the deletion of a master by the controller of its workload. */
 export const isPodDeletion = ({ resource, subResource, operation }: ReviewRequest): boolean =>

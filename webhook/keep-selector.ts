@@ -3,8 +3,8 @@
  * the chart's selector keys to those of redis-ha, and the Service would then select no pod.
  */
 import { LABEL, MARK } from "../model/names.ts";
-import type { InjectResult } from "./inject/pod.ts";
 import { at, type Json, parseAnnotation, stringMap } from "./json.ts";
+import type { InjectResult } from "./pod/pod.ts";
 
 type StringMap = Readonly<Record<string, string>>;
 

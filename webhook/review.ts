@@ -3,7 +3,7 @@
 import type { Static } from "typebox";
 import { Compile } from "typebox/schema";
 import { MAX_NAME_LENGTH } from "../model/names.ts";
-import type { Operation } from "./inject/patch.ts";
+import type { Operation } from "./pod/patch.ts";
 
 const text = { type: "string", maxLength: MAX_NAME_LENGTH } as const;
 const GROUP_VERSION_KIND = {

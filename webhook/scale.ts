@@ -5,16 +5,16 @@
 import { pendingReplicas } from "../model/growth.ts";
 import { ANNOTATION, HANDLERS_ACCOUNT, handlersName, MANAGED_BY, SCALE_ROLE } from "../model/names.ts";
 import { shell } from "../model/shell.ts";
-import type { Operation } from "./inject/patch.ts";
-import type { InjectResult } from "./inject/pod.ts";
-import { describeChange } from "./inject/transition.ts";
-import type { InjectContext } from "./inject/view.ts";
-import { injectWorkload } from "./inject/workload.ts";
-import { readWorkload, type WorkloadFacts } from "./inject/workload-reader.ts";
-import { newClaimWarnings, shrinkWarnings } from "./inject/workload-warnings.ts";
 import { asNumber, asObject, asString, at, field, type JsonObject, objects } from "./json.ts";
+import type { Operation } from "./pod/patch.ts";
+import type { InjectResult } from "./pod/pod.ts";
+import type { InjectContext } from "./pod/view.ts";
 import type { ReviewRequest } from "./review.ts";
 import { sizeProblem } from "./size-limits.ts";
+import { describeChange } from "./workload/transition.ts";
+import { injectWorkload } from "./workload/workload.ts";
+import { readWorkload, type WorkloadFacts } from "./workload/workload-reader.ts";
+import { newClaimWarnings, shrinkWarnings } from "./workload/workload-warnings.ts";
 
 export type ScaledResource = "deployments" | "statefulsets";
 

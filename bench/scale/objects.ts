@@ -16,7 +16,7 @@ import {
   secretName,
 } from "../../model/names.ts";
 import type { Api } from "../../scripts/cluster/api.ts";
-import { injectPod } from "../../webhook/inject/pod.ts";
+import { injectPod } from "../../webhook/pod/pod.ts";
 import type { GroupPlan, ModelPod } from "./model-group.ts";
 
 /** All groups are in one namespace, the worst case for anything that searches a namespace. */

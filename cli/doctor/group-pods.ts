@@ -86,7 +86,7 @@ export const grow = (pod: Pod | undefined): string =>
 
 /**
  * Returns a `kubectl patch` command that sets an annotation in the pod template. `kubectl annotate` is not enough: a
- * value in the template overrides the workload's annotation (webhook/inject/copied-settings.ts).
+ * value in the template overrides the workload's annotation (webhook/workload/copied-settings.ts).
  */
 export function annotate(pod: Pod | undefined, key: string, value: string): string {
   const patch = { spec: { template: { metadata: { annotations: { [key]: value } } } } };

@@ -1,7 +1,7 @@
 /** Defines the commands `redis-ha inject` and `redis-ha uninject`. They read and print YAML, and need no cluster. */
 import { Command } from "commander";
 import { type InjectFlags, injectConfig, injectOptions } from "../../webhook/config.ts";
-import type { InjectContext } from "../../webhook/inject/pod.ts";
+import type { InjectContext } from "../../webhook/pod/pod.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { harmless } from "../terminal.ts";
 import { VERSION } from "../version.ts";

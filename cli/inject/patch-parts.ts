@@ -5,9 +5,9 @@
 
 import { ARCHIVER } from "../../model/archive-settings.ts";
 import { IN_SYNC_GATE, INJECTED } from "../../model/names.ts";
-import { CLI_PASSWORDS } from "../../webhook/inject/env.ts";
-import type { Operation } from "../../webhook/inject/patch.ts";
 import { asObject, asString, field } from "../../webhook/json.ts";
+import { CLI_PASSWORDS } from "../../webhook/pod/env.ts";
+import type { Operation } from "../../webhook/pod/patch.ts";
 
 export type Part =
   | "identity"

@@ -5,13 +5,13 @@
 
 import { ANNOTATION, LABEL, MARK, PREFIX } from "../../model/names.ts";
 import { nearestName } from "../../model/nearest.ts";
-import { NO_MEMBER, runsToItsEnd } from "../../webhook/inject/job-pod.ts";
-import { optsIn } from "../../webhook/inject/opt-in.ts";
-import type { Operation } from "../../webhook/inject/patch.ts";
-import { type InjectContext, injectPod } from "../../webhook/inject/pod.ts";
-import { withAssumedPool } from "../../webhook/inject/pool.ts";
-import { injectWorkload } from "../../webhook/inject/workload.ts";
 import { asObject, at, type JsonObject, objects, stringMap } from "../../webhook/json.ts";
+import { NO_MEMBER, runsToItsEnd } from "../../webhook/pod/job-pod.ts";
+import { optsIn } from "../../webhook/pod/opt-in.ts";
+import type { Operation } from "../../webhook/pod/patch.ts";
+import { type InjectContext, injectPod } from "../../webhook/pod/pod.ts";
+import { withAssumedPool } from "../../webhook/pod/pool.ts";
+import { injectWorkload } from "../../webhook/workload/workload.ts";
 import { documentsOf, type Item, itemsIn, type Source } from "./documents.ts";
 import { uninject } from "./uninject.ts";
 import { layoutOf, patchDocument } from "./yaml-patch.ts";

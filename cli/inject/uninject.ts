@@ -8,13 +8,6 @@
 import { ARCHIVER_VOLUMES } from "../../model/archive-settings.ts";
 import { ENV, IN_SYNC_GATE, INJECTED, LABEL, PREFIX, passwordCopyName, SENTINEL_PORT } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
-import { isArchiver } from "../../webhook/inject/archiver-container.ts";
-import { EVICTABLE_VOLUMES } from "../../webhook/inject/autoscaler.ts";
-import { jsonPointer, type Operation, type Path } from "../../webhook/inject/patch.ts";
-import { tcpProbes } from "../../webhook/inject/probes.ts";
-import { END_OF_LOG } from "../../webhook/inject/redis-container.ts";
-import { SENTINEL_PROBE_TIMES } from "../../webhook/inject/sentinel-container.ts";
-import { isOurSpread } from "../../webhook/inject/spread.ts";
 import {
   asArray,
   asObject,
@@ -29,6 +22,13 @@ import {
   stringMap,
   strings,
 } from "../../webhook/json.ts";
+import { isArchiver } from "../../webhook/pod/archiver-container.ts";
+import { EVICTABLE_VOLUMES } from "../../webhook/pod/autoscaler.ts";
+import { jsonPointer, type Operation, type Path } from "../../webhook/pod/patch.ts";
+import { tcpProbes } from "../../webhook/pod/probes.ts";
+import { END_OF_LOG } from "../../webhook/pod/redis-container.ts";
+import { SENTINEL_PROBE_TIMES } from "../../webhook/pod/sentinel-container.ts";
+import { isOurSpread } from "../../webhook/pod/spread.ts";
 import { isOurVariable } from "./patch-parts.ts";
 
 export interface UninjectOptions {

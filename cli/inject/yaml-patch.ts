@@ -1,6 +1,6 @@
 /** Applies the webhook's operations to the syntax tree of a YAML document: comments, order, quotes and anchors stay. */
 import { type Document, isMap, isScalar, isSeq, type ToStringOptions, type YAMLMap, type YAMLSeq } from "yaml";
-import type { Operation } from "../../webhook/inject/patch.ts";
+import type { Operation } from "../../webhook/pod/patch.ts";
 
 const unescaped = (part: string): string => part.replaceAll("~1", "/").replaceAll("~0", "~");
 

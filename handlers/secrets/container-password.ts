@@ -6,7 +6,7 @@ import {
   passwordInOptions,
   passwordSource,
   type ServerInPod,
-} from "../../webhook/inject/password-source.ts";
+} from "../../webhook/pod/password-source.ts";
 
 export interface ContainerPassword {
   /** "": the server has none */

@@ -5,8 +5,8 @@ import type { Facts, Finding } from "../../../cli/doctor/findings.ts";
 import { annotate, workloadOf } from "../../../cli/doctor/group-pods.ts";
 import type { NetworkPolicy } from "../../../cli/doctor/network.ts";
 import { ANNOTATION, MARK } from "../../../model/names.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { apply, contextAt } from "../webhook/support.ts";
 import { budget, DENY_ALL, event, group, healthy, redis, service, WITH_SERVICE } from "./doctor-facts.ts";
 

@@ -5,7 +5,7 @@ import { errorFromAnswer } from "../../../kube/error.ts";
 import { ADOPTED } from "../../../model/names.ts";
 import { silentLog } from "../../../report/log.ts";
 import type { Occurrence } from "../../../report/report.ts";
-import { recordText } from "../../../webhook/inject/adoption-record.ts";
+import { recordText } from "../../../webhook/workload/adoption-record.ts";
 
 const REF = { apiVersion: "apps/v1", kind: "Deployment", namespace: "shop", name: "cache" };
 const PATCH = [

@@ -16,7 +16,7 @@ import {
   SENTINELS,
   TRANSFER,
 } from "../../../model/timing.ts";
-import { DEFAULT_GRACE_S } from "../../../webhook/inject/env.ts";
+import { DEFAULT_GRACE_S } from "../../../webhook/pod/env.ts";
 
 const sum = (times: readonly number[]): number => times.reduce((total, ms) => total + ms, 0);
 const MAX_SYNC_MS = PROXIES.minSyncMs + Math.max(...PROXIES.syncMs);

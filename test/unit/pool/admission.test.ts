@@ -2,10 +2,10 @@
 import { expect, test } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";
 import { type Pool, type PoolRecord, poolOf } from "../../../model/pool.ts";
-import type { InjectResult } from "../../../webhook/inject/pod.ts";
-import { originalClaimOf } from "../../../webhook/inject/pool.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { asObject, at, type JsonObject } from "../../../webhook/json.ts";
+import type { InjectResult } from "../../../webhook/pod/pod.ts";
+import { originalClaimOf } from "../../../webhook/pod/pool.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { plainWorkload } from "../../adoption-table.ts";
 import { apply, contextAt } from "../webhook/support.ts";
 import { ON_CLAIM, ORIGINAL } from "./stand-in.ts";

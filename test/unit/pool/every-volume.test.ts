@@ -10,11 +10,11 @@ import { claimsOf, isPlaceholder, type Pool, poolOf, siblingName } from "../../.
 import { siblingSpec } from "../../../model/sibling-spec.ts";
 import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
 import { claimToRead } from "../../../webhook/admit.ts";
-import type { InjectResult } from "../../../webhook/inject/pod.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
-import { readWorkload } from "../../../webhook/inject/workload-reader.ts";
 import { asObject, at, type JsonObject, stringMap } from "../../../webhook/json.ts";
+import type { InjectResult } from "../../../webhook/pod/pod.ts";
 import type { ReviewRequest } from "../../../webhook/review.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
+import { readWorkload } from "../../../webhook/workload/workload-reader.ts";
 import { type Cell, plainWorkload, SPECIAL_CASES, type SpecialCase } from "../../adoption-table.ts";
 import { blocksOf } from "../../guides/blocks.ts";
 import { apply, contextAt, injected } from "../webhook/support.ts";

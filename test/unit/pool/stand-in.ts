@@ -9,7 +9,7 @@ import type { MasterRecord } from "../../../model/facts.ts";
 import { ANNOTATION, LABEL } from "../../../model/names.ts";
 import type { NodeFact } from "../../../model/nodes.ts";
 import { awaitsGrant, claimsOf, isPlaceholder, type Pool, poolOf } from "../../../model/pool.ts";
-import { readWorkload } from "../../../webhook/inject/workload-reader.ts";
+import { readWorkload } from "../../../webhook/workload/workload-reader.ts";
 import { type Cell, CLAIM_SPEC, plainWorkload } from "../../adoption-table.ts";
 import { contextAt, injected } from "../webhook/support.ts";
 

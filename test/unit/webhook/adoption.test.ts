@@ -1,9 +1,9 @@
-/** Tests what the webhook does when a workload that runs a plain Redis gets the annotation (webhook/inject/adoption.ts). */
+/** Tests what the webhook does when a workload that runs a plain Redis gets the annotation (webhook/workload/adoption.ts). */
 import { describe, expect, test } from "vitest";
 import { ADOPTED, ANNOTATION } from "../../../model/names.ts";
-import type { InjectResult } from "../../../webhook/inject/pod.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { asObject, at, type JsonObject, stringMap } from "../../../webhook/json.ts";
+import type { InjectResult } from "../../../webhook/pod/pod.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { CELLS, type Cell, plainWorkload, titleOf } from "../../adoption-table.ts";
 import { apply, contextAt } from "./support.ts";
 

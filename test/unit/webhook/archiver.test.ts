@@ -7,10 +7,10 @@ import { usedOfPod } from "../../../handlers/watch/used-fields.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { imageBeside } from "../../../model/archive-settings.ts";
 import { injectConfig } from "../../../webhook/config.ts";
-import { ephemeralArchiver } from "../../../webhook/inject/archiver-container.ts";
-import { injectPod } from "../../../webhook/inject/pod.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { asObject, at, type JsonObject, named, objects } from "../../../webhook/json.ts";
+import { ephemeralArchiver } from "../../../webhook/pod/archiver-container.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { apply, contextAt, injected, NOW, redisPod, workload } from "./support.ts";
 
 const ARCHIVED = { cluster: "cache", archive: "s3://backups/shop", "archive-secret": "store" };

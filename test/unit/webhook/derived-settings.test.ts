@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { containerPassword } from "../../../handlers/secrets/container-password.ts";
 import { ADOPTED, ANNOTATION } from "../../../model/names.ts";
-import { injectPod } from "../../../webhook/inject/pod.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { asObject, at, type JsonObject, objects, stringMap } from "../../../webhook/json.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { apply, contextAt } from "./support.ts";
 
 const WORD = "hunter2";

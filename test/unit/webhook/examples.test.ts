@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { ANNOTATION } from "../../../model/names.ts";
-import { injectPod } from "../../../webhook/inject/pod.ts";
-import { originalClaimOf, withAssumedPool } from "../../../webhook/inject/pool.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
+import { originalClaimOf, withAssumedPool } from "../../../webhook/pod/pool.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { apply, contextAt } from "./support.ts";
 
 const folder = new URL("../../../manifests/examples/", import.meta.url);

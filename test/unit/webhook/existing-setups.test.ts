@@ -1,8 +1,8 @@
 /** Tests how the webhook treats Redis workloads that previously ran without redis-ha. */
 import { describe, expect, test } from "vitest";
-import { injectPod } from "../../../webhook/inject/pod.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { apply, contextAt, redisPod, workload } from "./support.ts";
 
 const REDIS = { name: "redis", image: "redis:7" };

@@ -2,11 +2,11 @@
 import { expect, test } from "vitest";
 import { containerPassword } from "../../../handlers/secrets/container-password.ts";
 import { ANNOTATION } from "../../../model/names.ts";
-import type { InjectResult } from "../../../webhook/inject/pod.ts";
-import { readTemplate, serverIn } from "../../../webhook/inject/template-reader.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
-import { readWorkload } from "../../../webhook/inject/workload-reader.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
+import type { InjectResult } from "../../../webhook/pod/pod.ts";
+import { readTemplate, serverIn } from "../../../webhook/pod/template-reader.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
+import { readWorkload } from "../../../webhook/workload/workload-reader.ts";
 import { type Cell, plainWorkload } from "../../adoption-table.ts";
 import { apply, contextAt, injected } from "./support.ts";
 

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { injectPod } from "../../../webhook/inject/pod.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
 import { apply, contextAt, yaml } from "./support.ts";
 
 const folder = new URL("fixtures/", import.meta.url);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { contextAt, workload } from "./support.ts";
 
 function warnings(settings: Readonly<Record<string, string>>, replicas: number): string[] {

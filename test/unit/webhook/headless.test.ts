@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { ANNOTATION } from "../../../model/names.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { shortWarnings } from "../../../webhook/review.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { contextAt } from "./support.ts";
 
 const example = readFileSync(new URL("../../../manifests/examples/statefulset.yaml", import.meta.url), "utf8");

@@ -1,7 +1,7 @@
 /** Tests that the webhook warns about an image change if the new server cannot read the existing data. */
 import { expect, test } from "vitest";
-import { checkImages } from "../../../webhook/inject/image-change.ts";
-import { type PodTemplate, readTemplate } from "../../../webhook/inject/template-reader.ts";
+import { type PodTemplate, readTemplate } from "../../../webhook/pod/template-reader.ts";
+import { checkImages } from "../../../webhook/workload/image-change.ts";
 
 const pod = (image: string, name = "redis"): PodTemplate => readTemplate({ spec: { containers: [{ name, image }] } });
 const change = (from: string, to: string): string[] => checkImages(pod(from), pod(to));

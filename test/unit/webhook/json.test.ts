@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { jsonPointer, Patch } from "../../../webhook/inject/patch.ts";
 import { at, covers, field, named, objects, stringMap, strings } from "../../../webhook/json.ts";
+import { jsonPointer, Patch } from "../../../webhook/pod/patch.ts";
 
 describe("reading", () => {
   test("only own properties are read", () => {

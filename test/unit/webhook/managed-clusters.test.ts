@@ -1,8 +1,8 @@
 /** What an injected pod needs for the Cluster Autoscaler and for pod-level resources. No autoscaler runs here. */
 import { describe, expect, test } from "vitest";
 import { uninject } from "../../../cli/inject/uninject.ts";
-import { injectPod } from "../../../webhook/inject/pod.ts";
 import { asObject, at, type JsonObject, named, objects } from "../../../webhook/json.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
 import { apply, contextAt, injected, NOW, redisPod } from "./support.ts";
 
 describe("the Cluster Autoscaler", () => {

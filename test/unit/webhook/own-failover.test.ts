@@ -1,7 +1,7 @@
 /** A Redis whose master something else chooses is not adopted. */
 import { expect, test } from "vitest";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { contextAt } from "./support.ts";
 
 const SENTINEL = { name: "sentinel", image: "shop/own:1", ports: [{ containerPort: 26379 }] };

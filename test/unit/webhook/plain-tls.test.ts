@@ -1,8 +1,8 @@
-/** The adoption of a Redis that speaks TLS already (webhook/inject/plain-tls.ts). */
+/** The adoption of a Redis that speaks TLS already (webhook/pod/plain-tls.ts). */
 import { expect, test } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { asObject, at, type JsonObject, stringMap } from "../../../webhook/json.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { apply, contextAt } from "./support.ts";
 
 const FILES = "--tls-cert-file /cert/tls.crt --tls-key-file /cert/tls.key --tls-ca-cert-file /cert/ca.crt";

@@ -5,8 +5,8 @@ import { parse } from "yaml";
 import { ANNOTATION, ENV, INJECTED, LABEL, MARK } from "../../../model/names.ts";
 import { parseSettings } from "../../../model/settings.ts";
 import { injectConfig } from "../../../webhook/config.ts";
-import { injectPod } from "../../../webhook/inject/pod.ts";
 import { at, type JsonObject, named, stringMap } from "../../../webhook/json.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
 import { apply, contextAt, injected, NOW, redisPod, yaml } from "./support.ts";
 
 interface Refused {

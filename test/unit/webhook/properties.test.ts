@@ -2,9 +2,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ANNOTATION, LABEL, MARK } from "../../../model/names.ts";
-import { injectPod } from "../../../webhook/inject/pod.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { at, type Json, type JsonObject, objects } from "../../../webhook/json.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { apply, contextAt } from "./support.ts";
 
 /** The content of a field that no version of Kubernetes has yet. It must never be in a patch. */

@@ -1,7 +1,7 @@
 /** Bugs of other injectors that this webhook must not have. */
 import { describe, expect, test } from "vitest";
-import { injectPod } from "../../../webhook/inject/pod.ts";
 import { at, type JsonObject, objects } from "../../../webhook/json.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
 import { apply, contextAt, injected, NOW, redisPod } from "./support.ts";
 
 const namesOf = (list: unknown) => objects(list).map(({ object }) => object.name);

@@ -1,7 +1,7 @@
 /** The resources of the injected containers depend on the flags, on the user's containers and on an annotation. */
 import { expect, test } from "vitest";
-import { injectedResources } from "../../../webhook/inject/resources.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
+import { injectedResources } from "../../../webhook/pod/resources.ts";
 
 const all = { cpu: "2", memory: "4Gi" };
 const guaranteed = { spec: { containers: [{ name: "redis", resources: { requests: all, limits: all } }] } };

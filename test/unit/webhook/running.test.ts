@@ -1,8 +1,8 @@
-/** Tests which changes the webhook refuses while a workload runs (webhook/inject/running.ts). */
+/** Tests which changes the webhook refuses while a workload runs (webhook/workload/running.ts). */
 import { describe, expect, test } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { contextAt, workload } from "./support.ts";
 
 const cluster = { [ANNOTATION.cluster]: "cache" };

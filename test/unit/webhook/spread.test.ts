@@ -1,8 +1,8 @@
 /** Tests how the webhook spreads the pods of a group over nodes and zones. The user's constraints have priority. */
 import { describe, expect, test } from "vitest";
 import { uninject } from "../../../cli/inject/uninject.ts";
-import { injectPod } from "../../../webhook/inject/pod.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
 import { apply, contextAt, injected, NOW, redisPod } from "./support.ts";
 
 const pod = (annotations: Readonly<Record<string, string>> = {}, spec: JsonObject = {}, labels: JsonObject = {}): JsonObject => {

@@ -2,9 +2,9 @@
 import fastJsonPatch from "fast-json-patch";
 import { parse } from "yaml";
 import { injectConfig } from "../../../webhook/config.ts";
-import type { InjectContext, InjectResult } from "../../../webhook/inject/pod.ts";
-import { injectPod } from "../../../webhook/inject/pod.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
+import type { InjectContext, InjectResult } from "../../../webhook/pod/pod.ts";
+import { injectPod } from "../../../webhook/pod/pod.ts";
 
 export const NOW = Date.parse("2026-11-22T12:00:00Z");
 

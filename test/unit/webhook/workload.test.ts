@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { ANNOTATION, LABEL } from "../../../model/names.ts";
-import { injectWorkload } from "../../../webhook/inject/workload.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { apply, contextAt, workload } from "./support.ts";
 
 const cluster = { [ANNOTATION.cluster]: "cache" };

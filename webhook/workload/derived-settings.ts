@@ -1,10 +1,10 @@
 /** Lets the settings that an adoption derived from the pod template follow that template (docs/adoption.md). Pure. */
 import { ANNOTATION, REDIS_PORT } from "../../model/names.ts";
 import type { StringMap } from "../json.ts";
-import { authOf, hasPassword } from "./known-password.ts";
-import { passwordSource, type ServerInPod } from "./password-source.ts";
-import { serverPortOf, showsPort } from "./plain-server.ts";
-import { type PodTemplate, serverIn, unusedClaimsOf } from "./template-reader.ts";
+import { authOf, hasPassword } from "../pod/known-password.ts";
+import { passwordSource, type ServerInPod } from "../pod/password-source.ts";
+import { serverPortOf, showsPort } from "../pod/plain-server.ts";
+import { type PodTemplate, serverIn, unusedClaimsOf } from "../pod/template-reader.ts";
 import type { WorkloadFacts } from "./workload-reader.ts";
 
 export interface FollowedSettings {

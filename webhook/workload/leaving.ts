@@ -4,10 +4,10 @@
  */
 import { ANNOTATION } from "../../model/names.ts";
 import { isInline, isSibling } from "../../model/pool.ts";
-import { hasPassword } from "./known-password.ts";
+import { hasPassword } from "../pod/known-password.ts";
+import { serverIn } from "../pod/template-reader.ts";
 import type { RollOutPlan } from "./roll-out.ts";
 import { endsAllPods } from "./strategies.ts";
-import { serverIn } from "./template-reader.ts";
 import type { WorkloadChange } from "./transition.ts";
 import { readStrategy, type WorkloadFacts } from "./workload-reader.ts";
 

@@ -2,8 +2,8 @@
 import { ANNOTATION, LABEL, SECRET_KEY, TLS_FILES } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import type { StringMap } from "../json.ts";
+import type { PodTemplate } from "../pod/template-reader.ts";
 import { type ClaimWay, claimWayOf } from "./claim-per-pod.ts";
-import type { PodTemplate } from "./template-reader.ts";
 import type { WorkloadChange } from "./transition.ts";
 
 /** Old and new pods would write into one folder. */

@@ -4,7 +4,7 @@
  */
 import { ANNOTATION } from "../../model/names.ts";
 import type { StringMap } from "../json.ts";
-import { type PodTemplate, withAnnotations } from "./template-reader.ts";
+import { type PodTemplate, withAnnotations } from "../pod/template-reader.ts";
 import type { WorkloadFacts } from "./workload-reader.ts";
 
 export interface CopiedSettings {

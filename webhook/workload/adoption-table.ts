@@ -1,7 +1,7 @@
 /** Classifies a workload that runs a plain Redis, and says how each set-up is adopted. docs/adoption.md has the same rows. */
 import type { GroupSettings } from "../../model/settings.ts";
-import type { ServerInPod } from "./password-source.ts";
-import { mentionsReplication } from "./plain-server.ts";
+import type { ServerInPod } from "../pod/password-source.ts";
+import { mentionsReplication } from "../pod/plain-server.ts";
 import type { WorkloadChange } from "./transition.ts";
 
 export type AdoptionWay = NonNullable<GroupSettings["adoption"]>;

@@ -11,6 +11,8 @@
  * It also checks the pods that the workload would create, so that kubectl shows their errors at once.
  */
 import { LABEL } from "../../model/names.ts";
+import { type InjectContext, type InjectResult, injectPod, skip } from "../pod/pod.ts";
+import { serverIn } from "../pod/template-reader.ts";
 import { type Adoption, NO_ADOPTION, planAdoption } from "./adoption.ts";
 import { recordText } from "./adoption-record.ts";
 import { sharedFolderRefusal } from "./adoption-refusal.ts";
@@ -20,11 +22,9 @@ import { copySettings, removalWarnings } from "./copied-settings.ts";
 import { checkImages } from "./image-change.ts";
 import { checkLeaving, leavingWarnings } from "./leaving.ts";
 import { ownFailoverRefusal } from "./own-failover.ts";
-import { type InjectContext, type InjectResult, injectPod, skip } from "./pod.ts";
 import { checkRelease } from "./release-tag.ts";
 import { planRollOut, type RollOutPlan } from "./roll-out.ts";
 import { checkRunning } from "./running.ts";
-import { serverIn } from "./template-reader.ts";
 import { describeChange, runsPlain, type WorkloadChange } from "./transition.ts";
 import { rollOutPatch, workloadPatch } from "./workload-patch.ts";
 import { readStoredWorkload, readWorkload, type WorkloadFacts } from "./workload-reader.ts";

@@ -4,10 +4,10 @@
  * the workload was scaled to 0, every change is allowed.
  */
 import { ANNOTATION } from "../../model/names.ts";
-import { hasPassword } from "./known-password.ts";
-import { allOptions, startText } from "./plain-server.ts";
-import { plainTlsOf } from "./plain-tls.ts";
-import { type PodTemplate, serverIn } from "./template-reader.ts";
+import { hasPassword } from "../pod/known-password.ts";
+import { allOptions, startText } from "../pod/plain-server.ts";
+import { plainTlsOf } from "../pod/plain-tls.ts";
+import { type PodTemplate, serverIn } from "../pod/template-reader.ts";
 import type { WorkloadChange } from "./transition.ts";
 
 const ADVICE =

@@ -4,19 +4,19 @@
  */
 import { ANNOTATION, masterServiceName, REDIS_PORT, secretName } from "../../model/names.ts";
 import type { StringMap } from "../json.ts";
+import { authOf, passwordOf } from "../pod/known-password.ts";
+import type { ServerInPod } from "../pod/password-source.ts";
+import { mayHidePassword, serverPortOf, startText } from "../pod/plain-server.ts";
+import { certificateSecretOf, plainTlsOf } from "../pod/plain-tls.ts";
+import { serverIn, unusedClaimsOf, withAnnotations } from "../pod/template-reader.ts";
+import type { InjectContext } from "../pod/view.ts";
 import { type AdoptionRecord, isEmptyRecord } from "./adoption-record.ts";
 import { type AdoptionObstacle, adoptionRefusal, sharedFolderOf } from "./adoption-refusal.ts";
 import { type AdoptionRow, type AdoptionWay, adoptionRowOf, classify } from "./adoption-table.ts";
 import { claimWayOf } from "./claim-per-pod.ts";
 import { copySettings } from "./copied-settings.ts";
 import { followTemplate, stillDerived } from "./derived-settings.ts";
-import { authOf, passwordOf } from "./known-password.ts";
-import type { ServerInPod } from "./password-source.ts";
-import { mayHidePassword, serverPortOf, startText } from "./plain-server.ts";
-import { certificateSecretOf, plainTlsOf } from "./plain-tls.ts";
-import { serverIn, unusedClaimsOf, withAnnotations } from "./template-reader.ts";
 import { describeChange, requestedReplicas, runsPlain, type WorkloadChange } from "./transition.ts";
-import type { InjectContext } from "./view.ts";
 import type { WorkloadFacts } from "./workload-reader.ts";
 
 export interface Adoption extends AdoptionRecord {

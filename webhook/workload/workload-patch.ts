@@ -1,7 +1,7 @@
 /** Writes what the workload rules have decided as a JSON patch. */
 import { ADOPTED } from "../../model/names.ts";
+import { type Operation, Patch } from "../pod/patch.ts";
 import type { CopiedSettings } from "./copied-settings.ts";
-import { type Operation, Patch } from "./patch.ts";
 import type { RollOutPlan } from "./roll-out.ts";
 import type { WorkloadFacts } from "./workload-reader.ts";
 

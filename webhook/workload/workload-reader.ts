@@ -7,9 +7,9 @@ import { isRollingOut, type Progress } from "../../model/growth.ts";
 import { ADOPTED, ANNOTATION, PREFIX } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
 import { asNumber, asObject, asString, at, field, objects, parseAnnotation, type StringMap, stringMap } from "../json.ts";
+import { optsIn } from "../pod/opt-in.ts";
+import { type PodTemplate, readTemplate } from "../pod/template-reader.ts";
 import { type AdoptionRecord, DERIVED_SETTINGS } from "./adoption-record.ts";
-import { optsIn } from "./opt-in.ts";
-import { type PodTemplate, readTemplate } from "./template-reader.ts";
 
 export interface WorkloadFacts {
   readonly kind: "Deployment" | "StatefulSet";

@@ -2,8 +2,8 @@
 import type { Release } from "../../model/rdb-format.ts";
 import { shell } from "../../model/shell.ts";
 import { asString, field } from "../json.ts";
-import type { ServerInPod } from "./password-source.ts";
-import { isOfficialImage } from "./plain-server.ts";
+import type { ServerInPod } from "../pod/password-source.ts";
+import { isOfficialImage } from "../pod/plain-server.ts";
 import type { WorkloadFacts } from "./workload-reader.ts";
 
 /** Images such as `redis:8`, `docker.io/valkey/valkey:8.1-alpine` and `redis/redis-stack-server:7.4.0-v3`. */

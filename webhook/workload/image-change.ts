@@ -3,8 +3,8 @@
  * new pod. The versions come only from the tags of the images.
  */
 import { canRead, isKnown, type Release, writtenBy } from "../../model/rdb-format.ts";
+import type { PodTemplate } from "../pod/template-reader.ts";
 import { releaseName, releaseOf } from "./release-tag.ts";
-import type { PodTemplate } from "./template-reader.ts";
 
 export function checkImages(old: PodTemplate | undefined, next: PodTemplate): string[] {
   return [...next.images].flatMap(([container, image]) => {

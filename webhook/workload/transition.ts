@@ -2,7 +2,7 @@
 import { isInline, type Pool } from "../../model/pool.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { missingForSibling } from "../../model/sibling-spec.ts";
-import { isSameTemplate, type PodTemplate, readStorage, readTemplate, type Storage } from "./template-reader.ts";
+import { isSameTemplate, type PodTemplate, readStorage, readTemplate, type Storage } from "../pod/template-reader.ts";
 import type { WorkloadFacts } from "./workload-reader.ts";
 
 /**

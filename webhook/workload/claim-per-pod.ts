@@ -3,7 +3,7 @@ import { ANNOTATION, SCALE_ROLE } from "../../model/names.ts";
 import { thousandths } from "../../model/quantity.ts";
 import { missingForSibling } from "../../model/sibling-spec.ts";
 import type { StringMap } from "../json.ts";
-import { dataVolumeOf, type VolumeObstacle } from "./data-volume.ts";
+import { dataVolumeOf, type VolumeObstacle } from "../pod/data-volume.ts";
 import type { WorkloadChange } from "./transition.ts";
 
 export type ClaimWay =
