@@ -1,5 +1,6 @@
 /** Defines the state that decide() keeps between the rounds of a group's loop. Losing this state does no harm. */
 
+import type { RecentOffsets } from "./caught-up.ts";
 import type { CausesMemory } from "./causes.ts";
 import type { CopiesMemory } from "./copies.ts";
 import type { Address } from "./facts.ts";
@@ -9,6 +10,7 @@ export interface Memory extends CausesMemory, CopiesMemory {
   /** the answer of the last round; absent without a confirmed master */
   readonly survival?: Survival | undefined;
   readonly spread?: SpreadMemory | undefined;
+  readonly offsets?: RecentOffsets;
   /** the last confirmed master */
   readonly master:
     | {

@@ -13,6 +13,8 @@ export { COPIES } from "./timing/copies.ts";
 export { BOOTSTRAP, FAILOVER, RECOVERY } from "./timing/failover.ts";
 // The guard, which tells a lost master from a busy master.
 export { GUARD } from "./timing/guard.ts";
+// How far a replica may be behind.
+export { LAG } from "./timing/lag.ts";
 // When a silent pod is given up, and how the node agent ends the connections to it.
 export { GIVE_UP, SWEEP } from "./timing/node-agent.ts";
 // The Lease of the leader, and the rounds that run on a timer.

@@ -1,4 +1,5 @@
 /** Runs the policies in order and returns the plan. No I/O, no clock, no randomness (law 3 in docs/principles.md). */
+import { rememberOffsets } from "../../model/caught-up.ts";
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { majorityAnswers, redisUp, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
@@ -62,7 +63,7 @@ function byName(a: MemberFact, b: MemberFact): number {
 export function decide(observed: GroupFacts, before: Memory): Plan {
   const facts: GroupFacts = { ...observed, members: [...observed.members].sort(byName) };
   const found = findMaster(facts);
-  let memory = remember(facts, found, before);
+  let memory = remember(facts, found, { ...before, offsets: rememberOffsets(facts, before.offsets) });
   const actions: Action[] = [];
   const notices: Notice[] = [];
   let state: Plan["state"] | undefined;

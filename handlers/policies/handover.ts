@@ -2,6 +2,8 @@
  * Replaces the master without losing a write: if its pod is being deleted, its node is cordoned, it cannot save, or a
  * user requests it (docs/architecture.md, "A planned change of master").
  */
+import { hasCaughtUp } from "../../model/caught-up.ts";
+import { dataState, hasCopy } from "../../model/data-state.ts";
 import type { Address, GroupFacts } from "../../model/facts.ts";
 import {
   addressOf,
@@ -19,8 +21,11 @@ import {
   sentinelElecting,
   votingSentinels,
 } from "../../model/members.ts";
+import type { WantedChange } from "../../model/memory.ts";
 import { ANNOTATION, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
+import { listed } from "../../model/short.ts";
+import { LAG } from "../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { pendingHandover, proxiesAreReady } from "./proxies.ts";
 import { handoverCandidates, lacksData, priorityOf, rank } from "./successor.ts";
@@ -70,8 +75,10 @@ function askedFor(context: Context, candidates: readonly RedisMember[]): RedisMe
  * For `promotion: sentinel`: returns all replicas that Sentinel may promote, or an error message if one is not in sync.
  * All must be in sync, because Sentinel may choose any replica whose priority is not 0. Sentinel bases its choice on
  * INFO replies that can be 1 to 10 s old (docs/design/failover.md).
+ * @param fit the replicas that redis-ha itself would promote. They lack files only if there is no other way
  */
-function sentinelMayChoose(facts: GroupFacts, master: Address): RedisMember[] | string {
+function sentinelMayChoose(facts: GroupFacts, master: Address, fit: readonly RedisMember[]): RedisMember[] | string {
+  const needsFiles = fit.some(({ redis }) => dataState(redis) === "on-disk");
   const others = redisMembers(facts).filter(
     (member) => !sameAddress(addressOf(member), master) && !member.pod.orphan && priorityOf(member) !== 0,
   );
@@ -81,12 +88,38 @@ function sentinelMayChoose(facts: GroupFacts, master: Address): RedisMember[] | 
     // Skip a replica that is not running. Sentinel cannot connect to it, and so does not choose it.
     if (member.redis === undefined || member.redis.state === "refused") continue;
     const one = up.find((seen) => seen.member === member);
-    const follows = one !== undefined && sameAddress(one.redis.master, master) && one.redis.linkUp;
-    if (!follows || one.redis.syncing || one.redis.loading || lacksData(facts, one, master))
+    if (one === undefined || !hasCopy(one.redis, master) || lacksData(facts, one, master))
       return `${nameOf(member)}, which Sentinel may choose, is not in sync`;
+    if (needsFiles && dataState(one.redis) !== "on-disk")
+      return `${nameOf(member)}, which Sentinel may choose, has not finished its first append-only file`;
     successors.push(one);
   }
   return rank(facts, successors, false);
+}
+
+/**
+ * Puts the lagging replicas last. None is eligible if a pause of writes would be in vain, unless the master ends anyway:
+ * only pauses then let a replica get the writes that would otherwise end with it.
+ */
+function worthAPause(
+  { facts, memory }: Context,
+  master: RedisMember,
+  replicas: readonly RedisMember[],
+): { eligible: RedisMember[]; lagging: RedisMember[] } {
+  const lagging = replicas.filter(({ redis }) => hasCaughtUp(memory.offsets, redis, master.redis) === false);
+  const close = replicas.filter((one) => !lagging.includes(one));
+  const { terminating, orphan } = master.member.pod;
+  const wouldSucceed = facts.settings.promotion === "sentinel" ? lagging.length === 0 : close.length > 0;
+  return { eligible: wouldSucceed || terminating || orphan ? [...close, ...lagging] : [], lagging };
+}
+
+/** Waits out a short lag without a word, and reports a longer one. */
+function awaitCatchUp(context: Context, handoverWanted: WantedChange, lagging: readonly RedisMember[]): Step {
+  const memory = { handoverWanted };
+  if (context.facts.at - handoverWanted.since < LAG.shortMs) return { actions: [], state: "handover", memory };
+  const names = listed(lagging.map(({ member }) => member.pod.name));
+  const message = `${handoverWanted.cause}, but ${names} would not catch up in a pause of writes. Write less, or give the pods more CPU or network bandwidth`;
+  return { ...impossible(context, message, request(context) !== undefined), memory };
 }
 
 /** Sorts the sentinels by how many candidates they consider healthy, highest count first. */
@@ -147,8 +180,10 @@ export const handover: Policy = (context): Step => {
       true,
     );
   }
-  const eligible = bySentinel ? sentinelMayChoose(facts, found.address) : fit;
-  if (typeof eligible === "string") return impossible(context, `${why}, but ${eligible}`, asked !== undefined);
+  const possible = bySentinel ? sentinelMayChoose(facts, found.address, fit) : fit;
+  if (typeof possible === "string") return impossible(context, `${why}, but ${possible}`, asked !== undefined);
+  const { eligible, lagging } = worthAPause(context, found, possible);
+  if (eligible.length === 0) return awaitCatchUp(context, handoverWanted, lagging);
   const chosen = eligible[0];
   // A request without a specific pod (such as `any`) gets only one try, so remove it in this round. A request for a
   // specific pod is removed when the hand-over succeeds (`fulfilsRequest` in act/route-service.ts).

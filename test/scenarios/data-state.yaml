@@ -122,3 +122,26 @@ after an outage, a master that had no append-only file does not beat complete vo
     - at: 5s
       redis: { a: replica none 0 keys=90 replid=new-a aof=-21s, c: replica none 0 keys=99 replid=new-c aof=-20s }
       plan: ["promote c for recovery after none: votes 0 epoch 8 others a b told a b c"]
+
+with promotion=sentinel a hand-over waits for the append-only file of every replica that Sentinel may choose:
+  rounds:
+    - settings: { promotion: sentinel }
+      pods: { a: terminating }
+      redis: { a: master 1000, b: replica a 1000 first-rewrite, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+      says: [HandoverImpossible]
+      because: [has not finished its first append-only file]
+    - at: 1s
+      redis: { b: replica a 1000 }
+      plan: ["handover a to b c by Sentinel: votes 2 epoch 8 others c told a b c"]
+
+with promotion=sentinel a deleted master does not wait if no replica has an append-only file:
+  rounds:
+    - settings: { promotion: sentinel }
+      pods: { a: terminating }
+      redis: { a: master 1000, b: replica a 1000 first-rewrite, c: replica a 1000 first-rewrite }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: ["handover a to b c by Sentinel: votes 2 epoch 8 others c told a b c"]

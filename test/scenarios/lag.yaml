@@ -1,0 +1,33 @@
+a requested hand-over pauses no writes until a replica has caught up:
+  rounds:
+    - &behind
+      redis: { a: master 50000000, b: replica a 1000, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - &requested
+      at: 1s
+      service: { selects: a, record: a epoch 7, handover: c }
+      plan: []
+      says: []
+    - at: 2s
+      when: c lacks 50 MB, but only the writes since the last round
+      redis: { a: master 100000000, c: replica a 50000000 }
+      plan: ["handover a to c: votes 2 epoch 8 others b told a b c"]
+
+a request is refused if the lag lasts:
+  rounds:
+    - *behind
+    - *requested
+    - at: 16s
+      plan: [mark service not halted clear handover]
+      says: [HandoverImpossible]
+      because: [c would not catch up in a pause of writes]
+
+a deleted master prefers the replica that has caught up, but does not give up the other:
+  rounds:
+    - *behind
+    - at: 1s
+      pods: { a: terminating, b: revision=2 created=5s }
+      redis: { c: replica a 50000000 }
+      plan: ["handover a to c b: votes 2 epoch 8 others b told a b c"]
