@@ -1,0 +1,48 @@
+/** Fills one set-up, takes it through the steps under writes, and checks its data after each. */
+import { step as progress } from "../../scripts/cluster/progress.ts";
+import { fill, keysIn, missingKeys } from "./data.ts";
+import type { SetUp } from "./setup.ts";
+import { STEPS } from "./steps.ts";
+import type { Sample } from "./table.ts";
+import { workSince } from "./work.ts";
+
+/** Up to 200 writes a second. More would take the two cores from the servers. */
+const WRITERS = { writers: 2, pauseMs: 10 };
+const RECENT_WRITE_MS = 200;
+
+export async function* samplesOf(
+  setUp: SetUp,
+  cluster: string,
+  megabytes: number,
+  only: readonly string[],
+): AsyncGenerator<Sample> {
+  const { kind, client, where } = setUp;
+  const keys = keysIn(megabytes);
+  await setUp.deploy();
+  const empty = await setUp.untilWhole(1);
+  await progress(`${kind}: write ${megabytes} MB`, async () => await fill(client, empty.master.target, keys));
+  let whole = await setUp.untilWhole(1);
+  await client.startWriters(where, WRITERS);
+  let lostBefore = 0;
+  for (const [step, { kinds, run }] of Object.entries(STEPS)) {
+    // The other steps need the three pods of the adoption.
+    const isWanted = step === "adoption" || only.includes(step);
+    if (!isWanted || kinds?.includes(kind) === false) continue;
+    await setUp.until("calm writes", async () => await client.calm());
+    await client.window(true);
+    setUp.longestForkMs = 0;
+    const startedAt = Date.now();
+    whole = await run(setUp, whole, cluster);
+    const gapMs = await setUp.until("writes", async () => {
+      const window = await client.window();
+      if (window.sinceAckMs > RECENT_WRITE_MS) throw new Error(`none for ${window.sinceAckMs} ms`);
+      return window.gapMs;
+    });
+    const times = { wholeMs: Date.now() - startedAt, gapMs, longestForkMs: setUp.longestForkMs };
+    const work = workSince(setUp.logs.read(), startedAt);
+    const { acked, missing } = await client.verify(where);
+    const losses = { acked, lostWrites: missing - lostBefore, missingKeys: await missingKeys(client, whole.master.target, keys) };
+    lostBefore = missing;
+    yield { megabytes, kind, step, ...times, ...work, ...losses };
+  }
+}
