@@ -8,7 +8,7 @@ import type { ArchiverStatus } from "./archive.ts";
 import type { BootReport } from "./boot-report.ts";
 import type { CarriedRecord } from "./carried.ts";
 import type { FailedCreate, Kill, Obstacle, Usage } from "./causes.ts";
-import type { Comparison } from "./comparison.ts";
+import type { Comparison, Workload } from "./comparison.ts";
 import type { CopyLoad, ServerMemory } from "./copies.ts";
 import type { GuardReport } from "./guard.ts";
 import type { JoinedClaims } from "./joined-claims.ts";
@@ -49,6 +49,9 @@ export interface PodFact extends ServerMemory {
   readonly createdAt: number;
   /** the UID of its StatefulSet or ReplicaSet */
   readonly owner?: string | undefined;
+  /** its Deployment or StatefulSet, and the image of its server; only for advice */
+  readonly workload?: Workload | undefined;
+  readonly image?: string | undefined;
   /** hash of the pod template; "" when unknown */
   readonly revision: string;
   readonly terminating: boolean;

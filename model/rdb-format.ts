@@ -28,3 +28,21 @@ export function isKnown({ product, major, minor = Number.POSITIVE_INFINITY }: Re
 
 export const canRead = (reader: Release, writer: Release["product"], format: number): boolean =>
   writtenBy(reader) >= format && (reader.product === writer || format <= LAST_SHARED_FORMAT);
+
+/** Reads a server's version, such as `valkey 8.1.4`. */
+function releaseIn(version: string): (Release & { readonly minor: number }) | undefined {
+  const [, product, major, minor] = /^(redis|valkey) (\d+)\.(\d+)/.exec(version) ?? [];
+  return product === "redis" || product === "valkey" ? { product, major: Number(major), minor: Number(minor) } : undefined;
+}
+
+/**
+ * Whether a replica of one version can follow a master of another. An older release of the same product cannot be relied on,
+ * even with the same format, because it lacks the newer commands. Versions that cannot be read count as equal.
+ */
+export function canFollow(replicaVersion: string, masterVersion: string): boolean {
+  if (replicaVersion === masterVersion) return true;
+  const [replica, master] = [releaseIn(replicaVersion), releaseIn(masterVersion)];
+  if (replica === undefined || master === undefined) return true;
+  if (replica.product !== master.product) return canRead(replica, master.product, writtenBy(master));
+  return (replica.major - master.major || replica.minor - master.minor) >= 0;
+}

@@ -1,8 +1,11 @@
 /** Doctor's checks of what a group needs for production (docs/production.md), apart from memory and CPU. */
 import type { Pod } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { workloadIn } from "../../model/advice/kubectl.ts";
 import { ANNOTATION } from "../../model/names.ts";
+import { workloadOfPod } from "../../model/workload-of.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
-import { kubectlFor, type NewestPod, ofNewestPods, printedPodsOf, workloadOf } from "./group-pods.ts";
+import { type NewestPod, ofNewestPods, printedPodsOf } from "./group-pods.ts";
 
 const EXAMPLE = "manifests/examples/production.yaml";
 
@@ -51,7 +54,7 @@ function startOrder({ group, pod }: NewestPod, { statefulSets = [] }: Facts): Fi
       "hint",
       "persistence",
       `the StatefulSet of ${group.name} starts its pods one after the other, so one pod that cannot start keeps the later ones down`,
-      `set podManagementPolicy: Parallel in your manifest. The field cannot be changed in place, so first run: ${kubectlFor(pod)} delete ${workloadOf(pod)} --cascade=orphan   (the pods keep running)`,
+      ADVICE.startPodsInParallel(workloadIn(group.namespace, workloadOfPod(pod))).text,
     ),
   ];
 }

@@ -1,12 +1,19 @@
 /**
  * Reports replicas that cannot load the data that they copy from the master, for example after a change of the image.
  */
+
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { workloadIn } from "../../model/advice/kubectl.ts";
 import { withHelp } from "../../model/causes.ts";
-import type { RedisUp } from "../../model/facts.ts";
-import { redisUp, sameAddress } from "../../model/members.ts";
+import type { GroupFacts } from "../../model/facts.ts";
+import { type RedisMember, redisUp, sameAddress } from "../../model/members.ts";
+import { canFollow } from "../../model/rdb-format.ts";
 import { REASON } from "../../model/reasons.ts";
+import type { FoundMaster } from "./find-master.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 import { whyCopyFails } from "./stalls.ts";
+import { handoverCandidates } from "./successor.ts";
 
 /**
  * The policy reports a replica only after this many failed full syncs. A replica retries every second. A few failures
@@ -33,16 +40,32 @@ export const failedCopies: Policy = ({ facts, found, memory }) => {
     const limit = redis.version === version ? whyCopyFails({ pod: master, redis: found.redis }, MIN_FAILURES) : undefined;
     const message =
       limit === undefined
-        ? `pod ${member.pod.name} copies the data of the master ${master} again and again, and cannot load it. ${otherVersion(redis, version)}`
+        ? cannotLoad(facts, { member, redis }, found)
         : withHelp(`pod ${member.pod.name} gets no data: its copy from the master ${master} ${limit.words}`, limit.help);
     return { reason: REASON.CopyFailed, message, pods: [member.pod.name] };
   });
   return { actions: [], notices, memory: { fullSyncCounts: waiting.length === 0 ? undefined : { master: runId, baseline } } };
 };
 
-function otherVersion({ version }: RedisUp, ofMaster: string): string {
-  return (
-    `The pod runs ${version}, which probably cannot read the data of ${ofMaster} on the master. ` +
-    "The group continues with its other pods. Undo the roll-out (kubectl rollout undo), or choose an image that can read the data"
-  );
+type Master = FoundMaster & { readonly kind: "confirmed" };
+
+function cannotLoad(facts: GroupFacts, replica: RedisMember, master: Master): string {
+  const cause =
+    `pod ${replica.member.pod.name} copies the data of the master ${master.member.pod.name} again and again, and cannot load it. ` +
+    `The pod runs ${replica.redis.version}, which probably cannot read the data of ${master.redis.version} on the master. ` +
+    "The group continues with its other pods";
+  return withHelp(cause, versionAdvice(facts, replica, master).text);
+}
+
+/** An older replica stays in sync with a newer master as long as it needs no full copy. It is the only way back. */
+function versionAdvice(facts: GroupFacts, { member: { pod }, redis }: RedisMember, master: Master): Advice {
+  const { group, masterService } = facts;
+  // By name, because the order of the candidates varies with their offsets, and each new text is another Event.
+  const [older] = handoverCandidates(facts, master.address)
+    .filter((one) => one.redis.version !== master.redis.version && canFollow(redis.version, one.redis.version))
+    .map(({ member }) => member.pod.name)
+    .sort();
+  if (older !== undefined && masterService !== undefined) return ADVICE.handOverToOlderVersion(group, masterService.name, older);
+  const workload = workloadIn(group.namespace, pod.workload);
+  return ADVICE.useImageOfMaster(workload, pod.settings.container ?? "redis", master.member.pod.image ?? "IMAGE");
 }

@@ -17,6 +17,7 @@ import {
   sameAddress,
 } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
+import { canFollow } from "../../model/rdb-format.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { isAheadOf } from "./rank-for-recovery.ts";
 
@@ -134,19 +135,29 @@ export function newestRevision(facts: GroupFacts): string {
   return [...pods].sort((a, b) => b.createdAt - a.createdAt || (a.name < b.name ? -1 : 1))[0]?.revision ?? "";
 }
 
+/** The versions of the servers that will have to follow the next master. A lost master may restart, so it counts too. */
+function stayingVersions({ members }: GroupFacts): string[] {
+  const staying = members.filter(({ pod }) => !pod.terminating && !pod.orphan && !pod.ended);
+  return [...new Set(staying.flatMap((member) => lastAnswer(member)?.version ?? []))];
+}
+
 /**
  * Sorts candidates, best first. The criteria, in order: highest offset, has keys, can save, will stay, has its data on
- * disk, newest revision, configured role (`master`, then `auto`), lowest priority value (as in Redis), pod name. There are
+ * disk, the others can follow its version (so that an upgrade can still be undone), newest revision, configured role
+ * (`master`, then `auto`), lowest priority value (as in Redis), pod name. There are
  * no ties, so all processes of redis-ha choose the same candidate.
  * @param byOffset false: compare offsets only after the priority. A hand-over lets the replica catch up anyway
  */
 export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOffset: boolean): RedisMember[] {
   const newest = newestRevision(facts);
+  const versions = stayingVersions(facts);
+  const followable = new Set(versions.filter((ofMaster) => versions.every((version) => canFollow(version, ofMaster))));
   const score = ({ member, redis }: RedisMember): number =>
-    (redis.keys > 0 ? 64 : 0) +
-    (redis.cannotSave ? 0 : 32) +
-    (willStay(member) ? 16 : 0) +
-    (dataState(redis) === "on-disk" ? 8 : 0) +
+    (redis.keys > 0 ? 128 : 0) +
+    (redis.cannotSave ? 0 : 64) +
+    (willStay(member) ? 32 : 0) +
+    (dataState(redis) === "on-disk" ? 16 : 0) +
+    (followable.has(redis.version) ? 8 : 0) +
     (member.pod.revision === newest ? 4 : 0) +
     (member.pod.role === "master" ? 2 : 0) +
     (member.pod.role === "auto" ? 1 : 0);

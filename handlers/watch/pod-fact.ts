@@ -3,10 +3,22 @@ import type { Container, ContainerStatus, Pod } from "../../kube/types.ts";
 import { word } from "../../model/archive.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { lastError } from "../../model/last-error.ts";
-import { ANNOTATION, GIVEN_UP, IN_SYNC_GATE, INJECTED, LABEL, LOST_SLOT, MARK, MAY_END, POOL } from "../../model/names.ts";
+import {
+  ANNOTATION,
+  GIVEN_UP,
+  IN_SYNC_GATE,
+  INJECTED,
+  LABEL,
+  LOST_SLOT,
+  MARK,
+  MAX_NAME_LENGTH,
+  MAY_END,
+  POOL,
+} from "../../model/names.ts";
 import { claimsOf, inlineOriginal } from "../../model/pool.ts";
 import { type GroupSettings, parseSettings } from "../../model/settings.ts";
 import { POD_NAME_LABEL } from "../../model/stateful-set.ts";
+import { workloadOfPod } from "../../model/workload-of.ts";
 import { kubeletWords } from "./kubelet-words.ts";
 import { admittedSettings, groupOf, withFixedSettings } from "./pod-spec.ts";
 
@@ -48,6 +60,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     hasSentinel: labels[LABEL.sentinel] === "true",
     createdAt: pod.metadata?.creationTimestamp === undefined ? 0 : new Date(pod.metadata.creationTimestamp).getTime(),
     owner: word(pod.metadata?.ownerReferences?.find(({ controller }) => controller === true)?.uid) || undefined,
+    ...namesForAdvice(pod, redis),
     revision: labels["pod-template-hash"] ?? labels["controller-revision-hash"] ?? "",
     terminating: pod.metadata?.deletionTimestamp !== undefined,
     graceMs: (pod.metadata?.deletionGracePeriodSeconds ?? pod.spec?.terminationGracePeriodSeconds ?? 30) * 1000,
@@ -77,6 +90,18 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     settingErrors: errors,
     ...(isInvalid ? { settingsInvalid: true } : {}),
     ...(forbidden?.has(ANNOTATION.tls) ? { tlsForbidden: true } : {}),
+  };
+}
+
+/** The longest name of an image, with a tag and a digest. */
+const MAX_IMAGE_LENGTH = 512;
+
+/** The API server limits neither of these names. */
+function namesForAdvice(pod: Pod, redis: Container | undefined): Pick<PodFact, "workload" | "image"> {
+  const workload = workloadOfPod(pod);
+  return {
+    ...(workload !== undefined && workload.name.length <= MAX_NAME_LENGTH && { workload }),
+    ...(redis?.image !== undefined && redis.image.length <= MAX_IMAGE_LENGTH && { image: redis.image }),
   };
 }
 

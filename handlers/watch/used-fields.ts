@@ -40,7 +40,7 @@ const POD: Fields<Pod> = {
     resources: RESOURCES,
     terminationGracePeriodSeconds: true,
     readinessGates: true,
-    containers: CONTAINER,
+    containers: { ...CONTAINER, image: true },
     initContainers: CONTAINER,
     volumes: { name: true, secret: { secretName: true }, persistentVolumeClaim: true, hostPath: {}, nfs: {} },
   },

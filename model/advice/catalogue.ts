@@ -1,0 +1,22 @@
+/** The catalogue of advice: `ADVICE.NAME(facts)` returns a piece with its text and its commands. */
+import type { Advice, Piece } from "./advice.ts";
+import { ON_VERSIONS } from "./versions.ts";
+import { ON_WORKLOADS } from "./workloads.ts";
+
+export const PIECES = {
+  ...ON_VERSIONS,
+  ...ON_WORKLOADS,
+};
+
+export type AdviceName = keyof typeof PIECES;
+
+type Catalogue = { readonly [Name in AdviceName]: (...facts: Parameters<(typeof PIECES)[Name]["word"]>) => Advice };
+
+const named =
+  (name: string, { effect, word }: Piece<never[]>) =>
+  (...facts: never[]): Advice => {
+    const wording = word(...facts);
+    return { name, effect, ...(typeof wording === "string" ? { text: wording, commands: [] } : wording) };
+  };
+
+export const ADVICE = Object.fromEntries(Object.entries(PIECES).map(([name, piece]) => [name, named(name, piece)])) as Catalogue;

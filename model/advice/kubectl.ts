@@ -1,0 +1,40 @@
+/** Builds the kubectl commands of the catalogue from the facts of a workload. */
+import type { Workload } from "../comparison.ts";
+import { ANNOTATION } from "../names.ts";
+import { shell } from "../shell.ts";
+import { command, type Wording } from "./advice.ts";
+
+type Annotations = Readonly<Record<string, string>>;
+
+export interface AdvisedWorkload extends Workload {
+  readonly namespace: string;
+  /** the annotations of the workload itself, and those of its pod template; absent: not known */
+  readonly annotations?: { readonly own: Annotations; readonly template: Annotations } | undefined;
+}
+
+/** @param workload undefined: the pod has another kind of owner, so the user must fill in the name */
+export const workloadIn = (namespace: string, workload: Workload = { kind: "deployment", name: "NAME" }): AdvisedWorkload => ({
+  ...workload,
+  namespace,
+});
+
+export const inNamespace = (namespace: string, ...parts: readonly string[]): Wording =>
+  command(shell`kubectl -n ${namespace}`, ...parts);
+
+export const onWorkload = ({ namespace, kind, name }: AdvisedWorkload, verb: string, ...parts: readonly string[]): Wording =>
+  inNamespace(namespace, verb, shell`${kind} ${name}`, ...parts);
+
+export const patchTemplate = (workload: AdvisedWorkload, template: object): Wording =>
+  onWorkload(workload, "patch", shell`-p ${JSON.stringify({ spec: { template } })}`);
+
+/**
+ * Sets an annotation where the user keeps it. The webhook copies those of the workload into the template, but a value
+ * that the user has written into the template wins.
+ * @param value null removes the annotation
+ */
+export function setAnnotation(workload: AdvisedWorkload, key: string, value: string | null): Wording {
+  const { own = {}, template = {} } = workload.annotations ?? {};
+  const isOnWorkload = own[key] === template[key] && (own[key] ?? own[ANNOTATION.cluster]) !== undefined;
+  if (!isOnWorkload) return patchTemplate(workload, { metadata: { annotations: { [key]: value } } });
+  return onWorkload(workload, "annotate", value === null ? shell`${`${key}-`}` : shell`${`${key}=${value}`} --overwrite`);
+}
