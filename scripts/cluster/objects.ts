@@ -62,6 +62,7 @@ async function storageClass(api: Api): Promise<void> {
     metadata: { name: STORAGE_CLASS, annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
     provisioner: PROVISIONER,
     reclaimPolicy: "Delete",
+    allowVolumeExpansion: true,
     volumeBindingMode: "WaitForFirstConsumer",
   });
 }

@@ -14,6 +14,7 @@ import { runningLayout } from "./state.ts";
 type Claim = {
   metadata: { name: string; namespace: string; uid: string; annotations?: Record<string, string> };
   spec: { storageClassName?: string; volumeName?: string; accessModes: string[]; resources: { requests: { storage: string } } };
+  status?: { capacity?: { storage: string } };
 };
 type Volume = {
   metadata: { name: string; annotations?: Record<string, string> };
@@ -50,6 +51,16 @@ export function volumeFor(claim: Claim, folderOn: (node: string, name: string) =
   };
 }
 
+/** A stand-in for the resizer of a storage driver. A folder has no size, so only the reported capacity grows. */
+async function reportGrowth(api: Api, { metadata, spec, status }: Claim): Promise<void> {
+  const capacity = { storage: spec.resources.requests.storage };
+  const isOwn = spec.volumeName === `pvc-${metadata.uid}`;
+  if (!isOwn || status?.capacity === undefined || status.capacity.storage === capacity.storage) return;
+  await api.call("PATCH", `${VOLUMES}/${spec.volumeName}`, { spec: { capacity } });
+  const claim = `/api/v1/namespaces/${metadata.namespace}/persistentvolumeclaims/${metadata.name}`;
+  await api.call("PATCH", `${claim}/status`, { status: { capacity } });
+}
+
 async function reconcile(layout: Layout, api: Api): Promise<void> {
   const folderOn = (node: string, name: string): string => {
     const folder = join(nodeOf(layout, node).dir, "volumes", name);
@@ -62,6 +73,7 @@ async function reconcile(layout: Layout, api: Api): Promise<void> {
   for (const claim of claims?.items ?? []) {
     const volume = volumeFor(claim, folderOn);
     if (volume !== undefined) await api.create(VOLUMES, volume);
+    await reportGrowth(api, claim);
   }
   const volumes = await api.get<{ items: Volume[] }>(VOLUMES);
   for (const { metadata, spec, status } of volumes?.items ?? []) {

@@ -29,7 +29,6 @@ test("ten roll-outs leave at most four claims, and a larger original enlarges th
   expect((await plain.pool()).claims.size).toBeLessThanOrEqual(4);
   expect(new Set(await plain.usedClaims()).size).toBe(3);
 
-  await plain.kubectl("patch", "storageclass", "standard", "-p", '{"allowVolumeExpansion":true}');
   await waitUntil("larger claims", STEP_MS, async () => {
     await plain.kubectl("patch", "pvc", "cache", "-p", '{"spec":{"resources":{"requests":{"storage":"2Gi"}}}}');
     expect(new Set([...(await plain.pool()).claims.values()].map(sizeOfClaim))).toEqual(new Set(["2Gi"]));
