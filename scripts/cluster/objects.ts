@@ -16,8 +16,9 @@ export async function createBaseObjects(api: Api, layout: Layout): Promise<void>
       { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: READ },
     ]),
     grant(api, "redis-ha:volumes", [
-      { apiGroups: [""], resources: ["persistentvolumes"], verbs: [...READ, "create", "delete"] },
+      { apiGroups: [""], resources: ["persistentvolumes"], verbs: [...READ, "create", "patch", "delete"] },
       { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: READ },
+      { apiGroups: [""], resources: ["persistentvolumeclaims/status"], verbs: ["patch"] },
     ]),
     dnsService(api, layout),
     storageClass(api),
