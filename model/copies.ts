@@ -73,7 +73,6 @@ export interface AdoptionSource {
   readonly uid: string;
   readonly runId: string;
   readonly keys: number;
-  readonly offset: number;
   /** the UIDs of the pods whose data is only a copy of it */
   readonly copies: readonly string[];
 }

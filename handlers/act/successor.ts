@@ -1,7 +1,9 @@
 /** Makes sure that the new master of a planned change answers no client with NOREPLICAS. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";
 import { memberAt, ownRedis } from "../../model/members.ts";
+import { minReplicasOf } from "../../model/min-replicas.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import type { ActContext, Server } from "./context.ts";
 import { Pause } from "./pause.ts";
@@ -41,7 +43,8 @@ export async function prepareSuccessor(context: ActContext, master: Server, foll
 
 function replicasNeeded({ facts }: ActContext, { address }: Server): number {
   const member = memberAt(facts, address);
-  return Number((member && ownRedis(member))?.parameters["min-replicas-to-write"] ?? 0);
+  const redis = member && ownRedis(member);
+  return redis === undefined ? 0 : minReplicasOf(redis);
 }
 
 /**

@@ -3,6 +3,8 @@
  * The new pod copies the data and takes over without loss. Until then, its readiness gate keeps the roll-out from
  * deleting the old pod. A release does the reverse after the user removes the annotation.
  */
+
+import { hasCaughtUp } from "../../model/caught-up.ts";
 import { dataState, hasCopy } from "../../model/data-state.ts";
 import type { Address, GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from "../../model/facts.ts";
 import { isHeld } from "../../model/hold.ts";
@@ -24,13 +26,13 @@ import { isClaim, REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { areOfOneStatefulSet } from "../../model/stateful-set.ts";
+import { LAG } from "../../model/timing.ts";
 import { start } from "./archive/start.ts";
 import { plainCandidate } from "./archive/start-sources.ts";
 import { beforeAdoption, carryOver } from "./carry-over.ts";
 import { followersOf, withinMemory } from "./copies/in-adoption.ts";
 import { adopter, comparedMember, comparedOutsider, heir } from "./copy-pair.ts";
 import { unlessEmptied } from "./emptied-source.ts";
-import { CAUGHT_UP_BYTES } from "./marks.ts";
 import { isLeftOver, knownPool, newestClaim, plainPodIsCurrent } from "./newest-claim.ts";
 import { type Context, NOTHING, type Policy, type Step, waiting } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
@@ -137,9 +139,7 @@ function copyAndTakeOver({ facts, found, memory }: Context, source: OutsiderFact
   if (dataState(successor.redis) !== "on-disk")
     return waiting(REASON.Adopting, `${nameOf(successor.member)} writes its append-only file, while ${source.pod} keeps serving`);
   // A hand-over pauses writes. Do not start it while the replica is far behind, or right after a failed try.
-  // The copy is read before its source, so under many writes it never seems close. It must have those of the last round.
-  const lastRound = memory.adoptionSource?.runId === plain.runId ? memory.adoptionSource.offset : plain.offset;
-  const isBehind = successor.redis.offset < Math.min(lastRound, plain.offset - CAUGHT_UP_BYTES);
+  const isBehind = hasCaughtUp(memory.offsets, successor.redis, plain) !== true;
   if (isBehind || facts.at < memory.handoverNotBefore) return { actions: [], state: "waiting", stop: true };
   const handoverWanted = pendingHandover(memory, "adoption", facts.at);
   if (!proxiesAreReady({ facts }, undefined, handoverWanted))
@@ -268,7 +268,9 @@ export const release: Policy = ({ facts, found, memory }): Step => {
   };
   if (hasTakenOver(facts, successor.redis, found.redis)) return complete;
   if (hasCopy(successor.redis, found.address)) {
-    const early = found.redis.offset - successor.redis.offset > CAUGHT_UP_BYTES || facts.at < memory.handoverNotBefore;
+    // The master ends anyway, so a short lag is worth a pause.
+    const early =
+      hasCaughtUp(memory.offsets, successor.redis, found.redis, LAG.shortMs) !== true || facts.at < memory.handoverNotBefore;
     if (early) return { actions: [], state: "handover", stop: true };
     const handoverWanted = pendingHandover(memory, "release", facts.at);
     if (!proxiesAreReady({ facts }, found.member.pod, handoverWanted))

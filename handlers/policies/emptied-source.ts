@@ -37,7 +37,7 @@ export function unlessEmptied(context: Context, source: OutsiderFact, next: (cop
     const step = plain.state === "up" ? waiting(REASON.Adopting, `${source.pod} loads its data`) : next([]);
     return remembering({ ...step, actions: [...detach(left), ...step.actions] }, before);
   }
-  const now = { uid: source.uid, runId: plain.runId, keys: plain.keys, offset: plain.offset };
+  const now = { uid: source.uid, runId: plain.runId, keys: plain.keys };
   const recorded = facts.masterService?.halted?.startsWith(HALT) ? facts.masterService.halted.slice(HALT.length) : undefined;
   if (recorded !== undefined && facts.masterService?.requests.promote === source.pod)
     return remembering(GO_ON, { ...now, copies: redisMembers(facts).map(({ pod }) => pod.uid) });
@@ -66,7 +66,7 @@ const remembering = (step: Step, adoptionSource: AdoptionSource | undefined): St
 function formerSource({ uid, redis: plain }: OutsiderFact, followers: readonly RedisMember[]): AdoptionSource | undefined {
   const copy = followers.find(({ redis }) => !redis.linkUp && redis.linkDownMs < Number.MAX_SAFE_INTEGER && redis.keys > 0);
   if (copy === undefined || (plain.state === "up" && hasReplid(plain, copy.redis.replid))) return undefined;
-  return { uid, runId: "", keys: copy.redis.keys, offset: copy.redis.offset, copies: [copy.member.pod.uid] };
+  return { uid, runId: "", keys: copy.redis.keys, copies: [copy.member.pod.uid] };
 }
 
 /** The message of the halt, which must not change with the writes. Undefined if the source has not lost its data. */

@@ -2,6 +2,7 @@
  * The first part of the way back. The webhook refuses the deletion of the group's last pod until this policy marks the
  * pod, so the copy may take as long as it needs. The policy `release` then moves the role within the grace period.
  */
+import { hasCaughtUp, type RecentOffsets } from "../../model/caught-up.ts";
 import { withHelp } from "../../model/causes.ts";
 import { copyState, withFirstRewrite } from "../../model/data-state.ts";
 import type { GroupFacts, OutsiderFact } from "../../model/facts.ts";
@@ -13,7 +14,6 @@ import { shell } from "../../model/shell.ts";
 import { CAUSES } from "../../model/timing.ts";
 import { copyToHeir } from "./adopt.ts";
 import { heir } from "./copy-pair.ts";
-import { CAUGHT_UP_BYTES } from "./marks.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { handoverCandidates } from "./successor.ts";
 
@@ -30,7 +30,7 @@ export const lastPod: Policy = ({ facts, found, memory }): Step => {
 
   const successor = isLeaving ? heir(facts) : undefined;
   if (successor === undefined) return { actions: mark(false) };
-  const marks = mark(hasAllData(successor, found));
+  const marks = mark(hasAllData(successor, found, memory.offsets));
   // The policy `fullCopies` reports a copy that it holds back.
   const obstacle = memory.sourceHistory?.postponed === undefined ? obstacleOf(facts, successor, found) : undefined;
   if (obstacle !== undefined) return { actions: marks, notices: [stalled(facts, successor, found, obstacle)] };
@@ -41,12 +41,12 @@ export const lastPod: Policy = ({ facts, found, memory }): Step => {
 };
 
 /** Whether the plain Redis could take over at once, and would still have the data after a restart. */
-function hasAllData({ redis }: OutsiderFact, master: RedisMember): boolean {
+function hasAllData({ redis }: OutsiderFact, master: RedisMember, offsets: RecentOffsets | undefined): boolean {
   if (redis.state !== "up") return false;
   // No earlier answer of a plain Redis is kept, so every rewrite before the mark counts as its first.
   const plain = withFirstRewrite(redis, undefined, master.member.pod.mayEnd === true);
   const isComplete = copyState(plain, addressOf(master.member)) === "on-disk" && !plain.cannotSave;
-  return isComplete && master.redis.offset - plain.offset <= CAUGHT_UP_BYTES;
+  return isComplete && hasCaughtUp(offsets, plain, master.redis) === true;
 }
 
 /** Says why the copy does not get on; undefined: it does, or it is too early to say. */

@@ -1,28 +1,36 @@
 /** Plans updates to the role label, readiness gate and deletion cost of the pods. Plans no change in Redis. */
+
+import { hasCaughtUp } from "../../model/caught-up.ts";
 import { copyState } from "../../model/data-state.ts";
-import type { MemberFact } from "../../model/facts.ts";
-import { addressOf, redisMembers, sameAddress } from "../../model/members.ts";
+import type { MemberFact, RedisUp } from "../../model/facts.ts";
+import { addressOf, type RedisMember, redisMembers, sameAddress } from "../../model/members.ts";
+import type { Memory } from "../../model/memory.ts";
 import type { Action } from "../../model/plan.ts";
+import { LAG } from "../../model/timing.ts";
 import { awaitsEndpoints } from "./endpoints.ts";
 import { countsAsGivenUp } from "./give-up.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { waitsForProxies } from "./proxies.ts";
 
-/** A replica has caught up when it is less than this many bytes behind the master. */
-export const CAUGHT_UP_BYTES = 1024 * 1024;
+/** A pod must catch up to become ready. After that a short lag does not count, or each burst of writes would block a drain. */
+function lagsTooMuch({ offsets }: Memory, { member, redis }: RedisMember, master: RedisUp): boolean {
+  if (member.pod.inSync === true) return hasCaughtUp(offsets, redis, master, LAG.shortMs) === false;
+  return hasCaughtUp(offsets, redis, master) !== true;
+}
 
 /**
  * Returns the value for the readiness gate. The value is true for the master, and for a replica that has caught up
  * and that the master counts. Returns undefined if the state is unknown; the gate then stays unchanged.
  */
-export function inSync({ facts, found }: Context, member: MemberFact): boolean | undefined {
+export function inSync({ facts, found, memory }: Context, member: MemberFact): boolean | undefined {
   const { redis } = member;
   if (found.kind !== "confirmed") return undefined;
   if (member === found.member) return true;
   if (redis?.state !== "up") return redis?.state === "refused" ? false : undefined;
   if (redis.role === "master") return false;
   const state = copyState(redis, found.address);
-  if (state === "incomplete" || found.redis.offset - redis.offset >= CAUGHT_UP_BYTES) return false;
+  if (state === "incomplete") return false;
+  if (lagsTooMuch(memory, { member, redis }, found.redis)) return false;
   // Readiness lets a roll-out end the next pod, whose files may be the last complete ones. A pod that is ready stays so:
   // when a user switches `appendonly` on, all replicas make their first file at once.
   if (state === "in-memory" && member.pod.inSync !== true) return false;

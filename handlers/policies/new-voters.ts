@@ -3,6 +3,7 @@
  * make the side without the master a majority. The election there would discard all writes since the partition began.
  * `may_vote` in docker/boot/sentinel leaves the doubtful cases to these functions. Pure.
  */
+
 import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
 import {
   lastAnswer,
@@ -16,6 +17,7 @@ import {
   sentinelsUp,
   votingSentinels,
 } from "../../model/members.ts";
+import { minReplicasOf } from "../../model/min-replicas.ts";
 import { SENTINELS } from "../../model/timing.ts";
 
 /** The members whose sentinel answers, but watches no master. */
@@ -43,7 +45,7 @@ function hasStoppedWrites(facts: GroupFacts, lost: Address): boolean {
   if (member === undefined || last?.role !== "master") return false;
   const here = last.replicas.filter(({ ip }) => redisUp(facts).some((one) => one.member.pod.ip === ip));
   const isUpToDate = here.some(({ online, lagS }) => online && lagS <= member.pod.settings.minReplicasMaxLagS);
-  return isUpToDate && last.replicas.length - here.length < Number(last.parameters["min-replicas-to-write"] ?? 0);
+  return isUpToDate && last.replicas.length - here.length < minReplicasOf(last);
 }
 
 /**

@@ -1,10 +1,12 @@
 /** Measures whether the pods that are not ready or not in sync still get on. Pure. */
 
+import { hasCaughtUp, type RecentOffsets } from "../../model/caught-up.ts";
 import type { Obstacle, PodProgress } from "../../model/causes.ts";
 import { dataState } from "../../model/data-state.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
 import { memberAt, ownRedis, sameAddress } from "../../model/members.ts";
-import { CAUGHT_UP_BYTES } from "./marks.ts";
+import type { Memory } from "../../model/memory.ts";
+import { LAG } from "../../model/timing.ts";
 
 /** The server that a replica copies from: a member, or a plain Redis in an adoption. */
 export interface CopySource {
@@ -28,7 +30,7 @@ export function obstacleOf(member: MemberFact): Obstacle | undefined {
 }
 
 /** Whether the pod has nothing left to do. Without a master, a replica that answers can only wait. */
-function isSettled(facts: GroupFacts, member: MemberFact, hasMaster: boolean): boolean {
+function isSettled(facts: GroupFacts, member: MemberFact, hasMaster: boolean, offsets: RecentOffsets | undefined): boolean {
   const { pod, sentinel } = member;
   if (pod.ended || pod.orphan) return true;
   if (pod.terminating || obstacleOf(member) !== undefined || (pod.hasSentinel && sentinel?.state !== "up")) return false;
@@ -38,7 +40,8 @@ function isSettled(facts: GroupFacts, member: MemberFact, hasMaster: boolean): b
   if (redis.role === "master") return true;
   const source = copySourceOf(facts, redis);
   if (source?.redis.role !== "master") return !hasMaster;
-  return redis.linkUp && source.redis.offset - redis.offset < CAUGHT_UP_BYTES;
+  const withinMs = pod.inSync === true ? LAG.shortMs : LAG.caughtUpMs;
+  return redis.linkUp && hasCaughtUp(offsets, redis, source.redis, withinMs) === true;
 }
 
 /** How many full copies the source has begun since this pod began to copy. */
@@ -90,12 +93,13 @@ function advance(facts: GroupFacts, before: PodProgress | undefined, own: Record
 export function podProgressOf(
   facts: GroupFacts,
   hasMaster: boolean,
-  before: ReadonlyMap<string, PodProgress> | undefined,
+  { progress: before, offsets }: Memory,
 ): Map<string, PodProgress> {
   const now = new Map<string, PodProgress>();
   for (const member of facts.members) {
     const { uid } = member.pod;
-    if (!isSettled(facts, member, hasMaster)) now.set(uid, advance(facts, before?.get(uid), steps(member), ownRedis(member)));
+    if (!isSettled(facts, member, hasMaster, offsets))
+      now.set(uid, advance(facts, before?.get(uid), steps(member), ownRedis(member)));
   }
   for (const { uid, redis } of facts.outsiders)
     if (redis.state === "up" && redis.role === "replica") now.set(uid, advance(facts, before?.get(uid), {}, redis));

@@ -2,18 +2,16 @@
  * Counts the replicas that have the master's data. Redis itself also counts those that still load it, so its own check of
  * min-replicas-to-write can pass although no write has a copy (docs/design/data-state.md).
  */
+
 import { listedHasCopy } from "../../model/data-state.ts";
-import type { GroupFacts, RedisUp, ReplicaSeen } from "../../model/facts.ts";
+import type { GroupFacts, ReplicaSeen } from "../../model/facts.ts";
 import { addressOf, lastAnswer, memberAt, ownRedis, type RedisMember, redisMembers, sameAddress } from "../../model/members.ts";
+import { minReplicasOf, reportedWithin } from "../../model/min-replicas.ts";
 import { minReplicasFor } from "../../model/settings.ts";
-
-export const MIN_REPLICAS = "min-replicas-to-write";
-
-const minReplicasOf = ({ parameters }: RedisUp): number => Number(parameters[MIN_REPLICAS] ?? 0);
 
 /** The replicas that Redis counts for min-replicas-to-write. */
 export const countedByRedis = ({ member, redis }: RedisMember): ReplicaSeen[] =>
-  redis.replicas.filter(({ online, lagS }) => online && lagS <= member.pod.settings.minReplicasMaxLagS);
+  reportedWithin(redis, member.pod.settings.minReplicasMaxLagS);
 
 function hasData(facts: GroupFacts, master: RedisMember, listed: ReplicaSeen): boolean {
   const member = memberAt(facts, listed);
@@ -59,7 +57,11 @@ export function standingMinReplicas(facts: GroupFacts, master: RedisMember): num
   const own = minReplicasOf(master.redis);
   if (!demandsCopies(master)) return own;
   const members = redisMembers(facts);
-  const ofOthers = members.flatMap((member) => (member === master.member ? [] : (lastAnswer(member) ?? []))).map(minReplicasOf);
+  const ofOthers = members
+    .flatMap((member) => (member === master.member ? [] : (lastAnswer(member) ?? [])))
+    .map((redis) => minReplicasOf(redis));
   if (ofOthers.length === 0) return own;
   return Math.min(own, Math.max(minReplicasFor(members.length, master.member.pod.settings), ...ofOthers));
 }
+
+export { MIN_REPLICAS } from "../../model/min-replicas.ts";

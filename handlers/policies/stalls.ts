@@ -33,7 +33,7 @@ interface Cause {
 
 export const stalls: Policy = (context) => {
   const { facts, found, memory, notices = [] } = context;
-  const progress = podProgressOf(facts, found.kind === "confirmed", memory.progress);
+  const progress = podProgressOf(facts, found.kind === "confirmed", memory);
   const wait = facts.members.length === 0 ? undefined : notices.find(({ reason }) => WAITS.has(reason));
   const waitingSince = wait === undefined ? undefined : (memory.waitingSince ?? facts.at);
   const standing = facts.members.filter(({ pod }) => {

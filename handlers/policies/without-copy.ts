@@ -16,13 +16,14 @@ import {
   sameAddress,
   sentinelsReaching,
 } from "../../model/members.ts";
+import { minReplicasOf } from "../../model/min-replicas.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { minReplicasFor } from "../../model/settings.ts";
 import { REPLICATION } from "../../model/timing.ts";
 import type { Policy } from "./policy.ts";
-import { countedByRedis, MIN_REPLICAS, replicasWithData } from "./replica-count.ts";
+import { countedByRedis, replicasWithData } from "./replica-count.ts";
 
 /** In these states a guard knows the size of its group, so it raises min-replicas-to-write when a replica is back. */
 const KNOWS_GROUP: ReadonlySet<GuardReport["state"]> = new Set(["armed", "unconnected", "proxied"]);
@@ -63,10 +64,12 @@ export const withoutCopy: Policy = ({ facts, found, memory }) => {
   if (found.kind !== "confirmed") return forget;
   const others = redisMembers(facts).filter((member) => member !== found.member && !member.pod.terminating);
   if (minReplicasFor(others.length + 1, found.member.pod.settings) === 0) return forget;
-  const { runId, parameters, keys } = found.redis;
+  const { runId, keys } = found.redis;
   const before = memory.protection?.runId === runId ? memory.protection : undefined;
-  const isStrict = parameters[MIN_REPLICAS] !== "0";
-  const takesWrites = countedByRedis(found).length >= Number(parameters[MIN_REPLICAS] ?? 1);
+  // A server that refuses CONFIG GET may well be strict.
+  const needed = minReplicasOf(found.redis, 1);
+  const isStrict = needed > 0;
+  const takesWrites = countedByRedis(found).length >= needed;
   const isAlone = takesWrites && replicasWithData(facts, found) === 0;
   const aloneSince = isAlone ? (before?.aloneSince ?? facts.at) : undefined;
   const protection = { runId, wasStrict: (isStrict && !isAlone) || before?.wasStrict === true, aloneSince };

@@ -2,10 +2,12 @@
  * Answers "does this group take writes now, and if not, why?". The answer comes from what the servers report, so no key
  * is written. `status`, the page, the metrics and the alerts all show it. Pure.
  */
+
 import { listedHasCopy } from "../../model/data-state.ts";
 import type { GroupFacts, RedisUp } from "../../model/facts.ts";
 import { isHeld, MAX_LAG } from "../../model/hold.ts";
 import { monitoring, redisUp, sameAddress } from "../../model/members.ts";
+import { minReplicasOf, reportedWithin } from "../../model/min-replicas.ts";
 import type { Plan } from "../../model/plan.ts";
 import { mebibytes } from "../../model/pod-remarks.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -97,10 +99,10 @@ const unsaved = ({ pod, redis }: Server): Refusal | undefined =>
     : undefined;
 
 function fewReplicas({ pod, redis }: Server): Refusal | undefined {
-  const needed = Number(redis.parameters["min-replicas-to-write"] ?? 0);
+  const needed = minReplicasOf(redis);
   const maxLagS = Number(redis.parameters[MAX_LAG] ?? 0);
   // The server's own count includes an archiver, which `replicas` leaves out.
-  const good = redis.goodReplicas ?? redis.replicas.filter(({ online, lagS }) => online && lagS <= maxLagS).length;
+  const good = redis.goodReplicas ?? reportedWithin(redis, maxLagS).length;
   // Redis does not check the replicas if either setting is 0.
   if (!(maxLagS > 0 && good < needed)) return undefined;
   // The handlers raise the number while replicas load, because Redis counts those too (policies/replica-count.ts).

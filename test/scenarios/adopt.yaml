@@ -57,7 +57,7 @@ the group waits for the first answer of a new plain Redis:
       state: waiting
 
 a copy that is far behind does not take over yet:
-  about: the adoption pauses writes while the copy receives the last bytes, so only few bytes may be missing before
+  about: the adoption pauses writes while the copy receives the last bytes, so only the latest writes may be missing before
   rounds:
     - redis: { a: replica f 500 }
       sentinels: { a: idle }
@@ -66,7 +66,8 @@ a copy that is far behind does not take over yet:
       plan: []
       state: waiting
     - at: 1s
-      redis: { a: replica f 4900000 }
+      redis: { a: replica f 5000000 }
+      outside: { f: master 9000000 no-report }
       plan: [adopt f by a epoch 0]
 
 an adoption that stopped after the old server was demoted is completed:

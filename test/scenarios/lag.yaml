@@ -31,3 +31,22 @@ a deleted master prefers the replica that has caught up, but does not give up th
       pods: { a: terminating, b: revision=2 created=5s }
       redis: { c: replica a 50000000 }
       plan: ["handover a to c b: votes 2 epoch 8 others b told a b c"]
+
+readiness follows the age of what a replica lacks, not its size:
+  show: [mark-pod]
+  rounds:
+    - redis: { a: master 50000000, b: replica a 1000, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+      pods: { a: gate in-sync label=master, b: gate in-sync label=replica, c: gate out-of-sync label=replica }
+    - at: 1s
+      when: c is 50 MB behind, and b has stopped
+      redis: { a: master 100000000, c: replica a 50000000 }
+      plan: [mark c in sync]
+    - at: 14s
+      pods: { c: gate in-sync label=replica }
+      redis: { c: replica a 100000000 }
+      plan: []
+    - at: 15s
+      plan: [mark b not in sync]

@@ -2,7 +2,7 @@ labels and gates follow the facts:
   about: the -replicas Service, roll-outs and users rely on them
   show: [mark-pod]
   rounds:
-    - redis: { a: master 9000000, b: replica a 9000000, c: replica a 1000 }
+    - redis: { a: master 9000000, b: replica a 9000000, c: replica a 1000 down=5s }
       pods: { a: label=replica gate, b: label=master gate, c: gate in-sync }
       sentinels: { a: a 7, b: a 7, c: a 7 }
       service: { selects: a, record: a epoch 7 }

@@ -1,7 +1,9 @@
 /** Makes one archiver record, beside a replica if it can, and reports what keeps writes from the archive. */
+
 import { hasCopy } from "../../../model/data-state.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import { isRecording, type RedisMember, redisUp, sameAddress } from "../../../model/members.ts";
+import { minReplicasOf } from "../../../model/min-replicas.ts";
 import type { Action, Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { isRunning } from "../../../model/restore.ts";
@@ -60,7 +62,7 @@ const isLinked = ({ redis }: RedisMember): boolean => redis.role === "master" ||
 const hasArchiver = ({ member }: RedisMember): boolean =>
   member.archiver !== undefined && member.pod.settings.archive !== undefined;
 /** Such a master would count an archiver as one of them. */
-const needsReplicas = ({ redis }: RedisMember): boolean => Number(redis.parameters["min-replicas-to-write"] ?? 0) > 0;
+const needsReplicas = ({ redis }: RedisMember): boolean => minReplicasOf(redis) > 0;
 
 function masterMayRecord(facts: GroupFacts, master: RedisMember, unrecordedSince: number = facts.at): boolean {
   const expectsReplica = redisUp(facts).some(({ member }) => member !== master.member && !member.pod.terminating);
