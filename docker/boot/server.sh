@@ -36,6 +36,8 @@
 . "$HA_BIN/hold.sh"
 # shellcheck source=standing.sh
 . "$HA_BIN/standing.sh"
+# shellcheck source=rest.sh
+. "$HA_BIN/rest.sh"
 # shellcheck source=watch.sh
 . "$HA_BIN/watch.sh"
 

@@ -193,10 +193,18 @@ wait_for_news() {
   [ -n "$digest" ] && [ "$digest" = "${before:-$digest}" ] || rounds=0
 }
 
+# True if this round has left nothing to do, so that another one with the same replies and files would do nothing. A step
+# that needs another round sets `rest_s` to the seconds until then.
+is_calm() {
+  [ "$settled $restored $is_protected" = "yes yes yes" ] && [ -z "$rest_s" ] || return 1
+  [ "$aof_ends" != yes ] && [ "$pending" != yes ] && [ -z "${problem:-}" ] || return 1
+  [ "${current_checksum:-}" = "${loaded_checksum:-}" ]
+}
+
 watch_server() {
   main=$1
   placeholder='' said='' said_at=0 settled=no restored=no observation='' observation_since=0 failover_asked=0 rounds=0 early=0 news='' named=''
-  held_since='' target_offset='' highest=0 quick_rounds=15
+  held_since='' target_offset='' highest=0 quick_rounds=15 rest_digest=''
   rm -f "$HA_HOME/redis/stopping"
   [ "$master_ip $master_port" != "$HA_PLACEHOLDER_HOST $HA_PLACEHOLDER_PORT" ] || start_placeholder
   # server.sh waits for this file, for up to 1 s, before it starts the server.
@@ -207,10 +215,16 @@ watch_server() {
     while kill -0 "$main" 2>/dev/null; do sleep 10; done
   fi
   while kill -0 "$main" 2>/dev/null; do
-    due=0 rest_s=10
+    due=0 rest_s='' is_protected=no
     apply_users
     act_on_role
     reload_certificate
+    if is_calm; then
+      rounds=0
+      rest
+      continue
+    fi
+    rest_digest=
     if [ "$pending" = yes ] && [ $early -lt 100 ]; then
       # The server does not answer yet, so apply_users could not set the users of applications. Try again soon, because
       # applications may log in as soon as the server answers.
@@ -218,7 +232,7 @@ watch_server() {
       nap
     elif [ $settled = yes ]; then
       rounds=0
-      sleep $rest_s
+      sleep "${rest_s:-$HA_ROUND_S}"
     else
       wait_for_news
     fi
@@ -292,7 +306,7 @@ act_on_role() {
   [ "$settled" = no ] || [ $# -eq 0 ] || protect_writes "$1"
 }
 
-# protect_writes ROLE: does what must not wait for the handlers. May shorten `rest_s`, the time until the next round.
+# protect_writes ROLE: does what must not wait for the handlers. Sets `is_protected` if nothing is left to do.
 protect_writes() {
   [ ! -e "$HA_HOME/redis/stopping" ] || return 0
   # shellcheck disable=SC2046 # two numbers
@@ -304,8 +318,19 @@ protect_writes() {
     finish_hold "$1"
   else
     held_since=
+    if has_enough_min_replicas "$1" "$3"; then is_protected=yes; fi
     raise_min_replicas "$1" "$3"
   fi
+}
+
+# has_enough_min_replicas ROLE VALUE: true if VALUE need not rise until another replica connects. Replicas that lag or
+# copy count too, and an archiver does not.
+has_enough_min_replicas() {
+  [ "$1" = master ] && min_replicas_may_rise || return 0
+  own info replication | awk -v value="$2" '
+    /^role:master/ { answers = 1 }
+    /^slave[0-9]+:.*,port=[0-9]/ { replicas++ }
+    END { exit !(answers && int(replicas / 2) <= value + 0) }'
 }
 
 # finish_hold ROLE: ends a hold that has outlived the handlers. A replaced master follows its successor first.

@@ -1,32 +1,17 @@
 #define _GNU_SOURCE
 #include "await.h"
 
-#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "client.h"
 #include "clock.h"
+#include "digest.h"
 
 /* A server that does not answer within this time counts as silent. */
 enum { ANSWER_MS = 500 };
-
-/* FNV-1a */
-static unsigned add_to_digest(unsigned digest, const char *bytes, size_t length) {
-  while (length-- > 0) digest = (digest ^ (unsigned char)*bytes++) * 16777619;
-  return digest;
-}
-
-static unsigned add_file(unsigned digest, const char *path) {
-  char bytes[TEXT];
-  int file = open(path, O_RDONLY | O_CLOEXEC);
-  for (ssize_t length; (length = read(file, bytes, sizeof bytes)) > 0;) digest = add_to_digest(digest, bytes, length);
-  close(file);
-  return digest;
-}
 
 /* Returns how much of a reply matters. The offsets in ROLE change all the time, and so does a link that is not up. */
 static size_t steady_length(const char *reply) {
@@ -38,12 +23,8 @@ static size_t steady_length(const char *reply) {
 }
 
 static unsigned add_reply(unsigned digest, struct client *client, long deadline_ms) {
-  char kind, *reply;
-  while ((reply = next_reply(client, &kind)) == NULL) {
-    long left_ms = deadline_ms - now_ms();
-    if (client->pid == 0 || left_ms <= 0) return digest;
-    poll(&(struct pollfd){.fd = client->socket, .events = POLLIN}, 1, left_ms);
-  }
+  const char *reply = await_reply(client, deadline_ms);
+  if (reply == NULL) return digest;
   return add_to_digest(digest, reply, steady_length(reply));
 }
 
@@ -52,7 +33,7 @@ int await_change(int seconds, const char *before, char **sources, int count) {
   if (clients == NULL) return 1;
   for (int i = 0; i < count; i++)
     if (sources[i][0] != '/') open_client(&clients[i], sources[i]);
-  char text[16];
+  char text[DIGEST_TEXT];
   long asked_ms = now_ms(), end_ms = asked_ms + seconds * 1000L;
   do {
     long left_ms = asked_ms + 1000 - now_ms();
@@ -62,7 +43,7 @@ int await_change(int seconds, const char *before, char **sources, int count) {
       sscanf(sources[i], "%*s %*s %n", &command);
       if (sources[i][0] != '/') ask(&clients[i], '?', sources[i] + command);
     }
-    unsigned digest = 2166136261;
+    unsigned digest = EMPTY_DIGEST;
     for (int i = 0; i < count; i++)
       digest = sources[i][0] == '/' ? add_file(digest, sources[i]) : add_reply(digest, &clients[i], asked_ms + ANSWER_MS);
     sprintf(text, "%08x", digest);

@@ -2,6 +2,7 @@
 #include "client.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -64,4 +65,14 @@ char *next_reply(struct client *client, char *kind) {
   *kind = client->pending[0];
   memmove(client->pending, client->pending + 1, sizeof client->pending - 1);
   return client->text;
+}
+
+char *await_reply(struct client *client, long deadline_ms) {
+  char kind, *reply;
+  while ((reply = next_reply(client, &kind)) == NULL) {
+    long left_ms = deadline_ms - now_ms();
+    if (client->pid == 0 || left_ms <= 0) return NULL;
+    poll(&(struct pollfd){.fd = client->socket, .events = POLLIN}, 1, left_ms);
+  }
+  return reply;
 }

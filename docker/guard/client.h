@@ -31,3 +31,6 @@ bool ask(struct client *client, char kind, const char *commands);
  * not complete yet. Never waits. The next call overwrites the text.
  */
 char *next_reply(struct client *client, char *kind);
+
+/* Like next_reply, but waits until now_ms() reaches the deadline. */
+char *await_reply(struct client *client, long deadline_ms);

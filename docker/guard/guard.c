@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "clock.h"
+#include "peer-news.h"
 #include "server.h"
 #include "standing.h"
 #include "task.h"
@@ -103,7 +104,7 @@ static struct peer *find_peer(const char *ip) {
 
 /*
  * Updates `needed` and `peers` from the output `NEEDED IP…` or `OBSTACLE IP…` of the task `peers`. Runs the task often
- * after the peers or their connections have changed, and seldom once the guard is armed.
+ * after the peers or their connections have changed, and later only on news (peer-news.h).
  */
 static void refresh_peers(int own_state, bool is_armed) {
   struct task *task = &tasks[PEERS];
@@ -119,9 +120,9 @@ static void refresh_peers(int own_state, bool is_armed) {
   }
   if (failures >= TRIES) strcpy(obstacle, "no-answer");
   char *text = finish(task);
-  long interval = is_armed && tick - changed_at > CLOSE ? REFRESH_MAX : REFRESH_MIN + (tick - changed_at) / 8;
+  long interval = peers_interval(tick - changed_at, is_armed);
   /* Delay the task after a connection has closed. The master may have died, and the failover needs the CPU. */
-  if (tick - closed_at >= REFRESH_DELAY) start(task, interval < REFRESH_MAX ? interval : REFRESH_MAX, NULL);
+  if (tick - closed_at >= REFRESH_DELAY) start(task, interval, NULL);
   if (text == NULL) return;
   struct peer listed[MAX_PEERS];
   int count = 0;

@@ -18,6 +18,7 @@
 #include "listen.h"
 #include "remove.h"
 #include "resolve.h"
+#include "rest.h"
 #include "task.h"
 #include "timeout.h"
 
@@ -32,6 +33,10 @@ int main(int count, char **words) {
     script = words[4];
     return await_change(atoi(words[2]), words[3], words + 5, count - 5);
   }
+  if (count > 6 && strcmp(words[1], "rest") == 0) {
+    script = words[5];
+    return rest_until_change(atoi(words[2]), atoi(words[3]), words[4], words[6], words + 7);
+  }
   if (count > 2 && strcmp(words[1], "remove-abandoned") == 0) return remove_abandoned(words + 2);
   if (count == 3 && strcmp(words[1], "resolve") == 0) return print_addresses(words[2]);
   if (count == 3 && strcmp(words[1], "created") == 0) return print_creation_time(words[2]);
@@ -44,6 +49,7 @@ int main(int count, char **words) {
   if (count == 2 && strcmp(words[1], "lock") == 0) return flock(0, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
   if (count != 5) {
     fputs("usage: guard SERVER_PID POD_IP PORT SCRIPT | timeout SECONDS COMMAND... | await SECONDS DIGEST SCRIPT SOURCE..."
+          " | rest PERIOD SECONDS DIGEST SCRIPT COMMANDS FILE..."
           " | lock | resolve NAME | created FILE | remove-abandoned FILE... | listen IP PORT"
           " | find-damage FILE LOG | count-commands FILE OFFSET | cut-zeros FILE | cut FILE BYTES COPY\n",
           stderr);

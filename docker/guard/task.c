@@ -8,7 +8,9 @@
 
 #include "clock.h"
 
-struct task tasks[TASKS] = {{.name = "peers"}, {.name = "is-silent"}, {.name = "report"}, {.name = "standing"}};
+struct task tasks[TASKS] = {
+    {.name = "peers"}, {.name = "is-silent"}, {.name = "report"}, {.name = "standing"}, {.name = "await-peers"},
+};
 
 char *script;
 

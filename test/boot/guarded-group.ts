@@ -23,6 +23,8 @@ export interface Kind {
   readonly quorum?: number;
   /** true: the replicas can be elected, and no annotation fixes min-replicas-to-write */
   readonly withDefaults?: boolean;
+  /** a command that runs the start command of each container */
+  readonly through?: readonly string[];
 }
 
 export interface Group {
@@ -31,12 +33,14 @@ export interface Group {
   readonly otherReplica: Pod;
   /** Sends a command with all rights. */
   call(pod: Pod, ...words: string[]): Promise<string[]>;
+  /** Sends a subcommand of SENTINEL with all rights. */
+  callSentinel(pod: Pod, ...words: string[]): Promise<string[]>;
   untilReport(pod: Pod, wanted: Partial<GuardReport>): Promise<unknown>;
 }
 
 export async function startGroup(
   { expect, onTestFinished }: TestContext,
-  { version, shell, tls, separate, quorum = 2, withDefaults = false }: Kind,
+  { version, shell, tls, separate, quorum = 2, withDefaults = false, through = [] }: Kind,
 ): Promise<Group> {
   const sandbox = await Sandbox.make(await (version === "redis 6.2" ? redis6Binary() : serverBinary(version)), shell);
   onTestFinished(() => sandbox.close());
@@ -49,6 +53,7 @@ export async function startGroup(
   };
   const send = (pod: Pod, port: number, words: string[]): Promise<string[]> => ask(pod.ip, port, login, words).catch(() => []);
   const call = (pod: Pod, ...words: string[]): Promise<string[]> => send(pod, REDIS_PORT, words);
+  const callSentinel = (pod: Pod, ...words: string[]): Promise<string[]> => send(pod, SENTINEL_PORT, ["sentinel", ...words]);
   const env = {
     [ENV.guardPort]: String(GUARD_PORT),
     ...(withDefaults ? {} : { [ENV.minReplicasToWrite]: "1" }),
@@ -56,13 +61,13 @@ export async function startGroup(
     ...(separate ? { [ENV.systemPassword]: SYSTEM_PASSWORD } : {}),
   };
   for (const pod of pods) {
-    pod.startSentinel(env);
-    pod.startRedis(["--proc-title-template", OWN_TITLE], { env });
+    pod.startSentinel(env, through);
+    pod.startRedis(["--proc-title-template", OWN_TITLE], { env, through });
   }
   for (const pod of pods) {
     await pod.up();
     await call(pod, "replicaof", ...(pod === master ? ["no", "one"] : [master.ip, String(REDIS_PORT)]));
-    const sentinel = (...words: string[]): Promise<string[]> => send(pod, SENTINEL_PORT, ["sentinel", ...words]);
+    const sentinel = (...words: string[]): Promise<string[]> => callSentinel(pod, ...words);
     await until("the sentinel", async () => (await sentinel("monitor", GROUP, master.ip, "6379", String(quorum)))[0] === "OK");
     if (separate) await sentinel("set", GROUP, "auth-user", USER.system);
     await sentinel("set", GROUP, "auth-pass", login.password, "down-after-milliseconds", "600000");
@@ -81,5 +86,5 @@ export async function startGroup(
         interval: 250,
       })
       .toMatchObject(wanted);
-  return { master, replica, otherReplica, call, untilReport };
+  return { master, replica, otherReplica, call, callSentinel, untilReport };
 }
