@@ -172,6 +172,8 @@ export interface RedisUp {
   readonly goodReplicas?: number;
   /** it reports a pause of writes, which only Valkey 8.1 and later do */
   readonly paused?: true;
+  /** since when its preStop hook runs. `isCalledOff`: the server has outlived its grace period (model/stopping.ts) */
+  readonly stopping?: { readonly since: number; readonly isCalledOff: boolean };
   /** undefined: the boot script did not start this server */
   readonly report: BootReport | undefined;
   /** absent: the pod has no guard, or one that has not reported */

@@ -3,12 +3,15 @@
 # (docs/design/hand-over.md, "The final save"). The preStop hook uses these functions after lib.sh and hold.sh.
 
 # A pod may not ask the API server which pods end, so each hook says it in a setting of its server. This setting has no
-# effect without Redis Cluster, the handlers never copy it, and it ends with the process.
+# effect without Redis Cluster, the handlers never copy it, and it ends with the process. The handlers read it too
+# (model/stopping.ts).
 ENDING_MARK=cluster-announce-bus-port
 # The pod's preStop hook runs.
 MARK_ENDING=1
 # The master ends too, and has sent its last write.
 MARK_SAVE_NOW=2
+# The hook hands over through Sentinel, and relies on the pause of writes.
+MARK_HANDING_OVER=3
 # A slow disk. It estimates the save of a server that has not saved yet.
 SAVE_BYTES_PER_S=50000000
 
@@ -18,6 +21,8 @@ setting_of() { cli 1 "$2" "$3" config get "$1" | awk -v name="$1" 'last == name 
 own_setting() { setting_of "$1" "$HA_LOCAL" "$HA_PORT"; }
 
 announce_ending() { [ "$(own config set $ENDING_MARK $MARK_ENDING)" = OK ]; }
+
+announce_hand_over() { [ "$(own config set $ENDING_MARK $MARK_HANDING_OVER)" = OK ]; }
 
 is_told_to_save() { [ "$(own_setting $ENDING_MARK)" = $MARK_SAVE_NOW ]; }
 
@@ -49,7 +54,8 @@ lasting_files() {
 cannot_save() { own info persistence | grep -Eq '^(rdb_last_bgsave|aof_last_write)_status:err'; }
 
 # Prints `IP PORT HAS_COPY` for each replica that this server lists, except the archiver. A master calls a replica
-# online while it still loads, so only an acknowledged offset counts (listedHasCopy in model/data-state.ts).
+# online while it still loads, so only an acknowledged offset counts (listedHasCopy in model/data-state.ts). Unlike the
+# handlers, the hook does not know whether a replica lives, so it also demands a recent acknowledgement.
 listed_replicas() {
   own info replication | tr -d '\r' | awk -F , '
     /^slave[0-9]+:/ {
@@ -66,7 +72,7 @@ with_fate() {
   while read -r ip port rest; do
     [ -n "$ip" ] || continue
     case $(setting_of $ENDING_MARK "$ip" "$port" </dev/null) in
-    "$MARK_ENDING" | "$MARK_SAVE_NOW") echo "$ip $port $rest ends" ;;
+    "$MARK_ENDING" | "$MARK_SAVE_NOW" | "$MARK_HANDING_OVER") echo "$ip $port $rest ends" ;;
     '') echo "$ip $port $rest silent" ;;
     *) echo "$ip $port $rest stays" ;;
     esac &

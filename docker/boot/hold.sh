@@ -4,14 +4,20 @@
 
 # A year: TRANSFER.holdMs in model/timing/transfer.ts.
 hold_ms=31536000000
+# TRANSFER.pauseMs
+pause_ms=10000
 
 own() { cli 1 "$HA_LOCAL" "$HA_PORT" "$@"; }
 
 # Makes writes wait without a time limit, and without the error NOREPLICAS when the replicas leave (model/hold.ts).
+# The setting turns a protection off, so a short pause precedes it. It also shows the hold, so the long pause follows it.
 hold() {
-  [ "$(own client pause $hold_ms write)" = OK ] || return 1
+  pause_writes $pause_ms || return 1
   own config set min-replicas-max-lag 0 >/dev/null
+  pause_writes $hold_ms || pause_writes $hold_ms
 }
+
+pause_writes() { [ "$(own client pause "$1" write)" = OK ]; }
 
 disconnect_clients() {
   own client kill type normal skipme yes >/dev/null

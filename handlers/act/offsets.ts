@@ -4,7 +4,7 @@ import type { MemberFact } from "../../model/facts.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import type { Link } from "../redis/link.ts";
 import { type ActContext, redisLink } from "./context.ts";
-import { type ReplicationField, replicationOf } from "./replication-info.ts";
+import { type Replication, replicationOf } from "./replication-info.ts";
 
 /**
  * Returns the first candidate in the list that has reached the paused master's offset. Returns undefined on a timeout,
@@ -57,14 +57,11 @@ async function askUntil<T>(
 
 /** For each replica, whether it has the master's offset. undefined: the master does not answer. */
 async function equalNow(old: Link, replicas: readonly (Link | undefined)[]): Promise<boolean[] | undefined> {
-  const [target, ...reached] = await Promise.all([
-    offset(old, "master_repl_offset"),
-    ...replicas.map((link) => offset(link, "slave_repl_offset")),
-  ]);
-  return target === undefined ? undefined : replicas.map((_, at) => (reached[at] ?? -1) >= target);
+  const [master, ...answers] = await Promise.all([old, ...replicas].map((link) => replicationOf(link)));
+  return master?.has("master_repl_offset") === true ? answers.map((replica) => hasEveryByte(replica, master)) : undefined;
 }
 
-async function offset(link: Link | undefined, field: ReplicationField): Promise<number | undefined> {
-  const text = (await replicationOf(link))?.get(field);
-  return text === undefined ? undefined : Number(text);
-}
+/** Offsets with different replication IDs cannot be compared. The preStop hook has the same rule (test/handover-cases.ts). */
+export const hasEveryByte = (replica: Replication | undefined, master: Replication): boolean =>
+  replica?.get("master_replid") === master.get("master_replid") &&
+  Number(replica?.get("slave_repl_offset")) >= Number(master.get("master_repl_offset"));

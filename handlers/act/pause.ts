@@ -3,8 +3,10 @@ import type { Address, PauseState } from "../../model/facts.ts";
 import { HELD, MAX_LAG, type SentinelAnswer, whyPauseStays } from "../../model/hold.ts";
 import { livingSentinels, sameAddress } from "../../model/members.ts";
 import type { PauseAction, UnpauseAction } from "../../model/plan.ts";
+import { isEnding, STOP_MARK, STOP_PARAMETER } from "../../model/stopping.ts";
 import { FAILOVER, LEADERSHIP, TRANSFER } from "../../model/timing.ts";
-import { isMasterRole } from "../observe/replies.ts";
+import { flatFields, isMasterRole } from "../observe/replies.ts";
+import { LinkError } from "../redis/calls.ts";
 import type { Link } from "../redis/link.ts";
 import {
   type ActContext,
@@ -30,7 +32,7 @@ export class Pause {
   readonly address: Address;
   readonly #leading: () => boolean;
   /** absent for a plain Redis: no sentinel watches it, and its settings stay as they are */
-  readonly #member: { readonly context: ActContext; readonly maxLagS: number } | undefined;
+  readonly #member: { readonly context: ActContext; readonly maxLagS: number; readonly isEnding: boolean } | undefined;
   #startedAt = Number.NEGATIVE_INFINITY;
   #abandonedAt = Number.NEGATIVE_INFINITY;
   #hasEnded = false;
@@ -42,7 +44,7 @@ export class Pause {
     newest.set(link, this);
     if (!("facts" in context)) return;
     const member = context.facts.members.find((one) => redisLink(context, one) === link);
-    this.#member = member && { context, maxLagS: member.pod.settings.minReplicasMaxLagS };
+    this.#member = member && { context, maxLagS: member.pod.settings.minReplicasMaxLagS, isEnding: isEnding(member) };
   }
 
   /** No other process can have the Lease within `marginMs` of the start, so one that shuts down can still undo its pause. */
@@ -77,11 +79,13 @@ export class Pause {
    */
   async end(former?: Address): Promise<ActResult> {
     const { link, address } = this;
-    const [role] = await link.all([["ROLE"]]);
+    const readMark = this.#member?.isEnding === true ? [["CONFIG", "GET", STOP_PARAMETER]] : [];
+    const [role, mark] = await link.all([["ROLE"], ...readMark]);
     const isReplica = Array.isArray(role) && !isMasterRole(role);
     const answers = isReplica || this.#member === undefined ? [] : await askSentinels(this.#member.context);
     const sentinels = answers.map((one) => (one !== "silent" && sameAddress(one.master?.address, former) ? {} : one));
-    const why = whyPauseStays({ isOwner: this.isOwn, isReplica, address, sentinels, mayHaveSuccessor: false });
+    const isOwner = this.isOwn && (isReplica || !hookMayNeedPause(mark));
+    const why = whyPauseStays({ isOwner, isReplica, address, sentinels, mayHaveSuccessor: false });
     this.#abandonedAt = performance.now();
     if (why !== undefined) return refused(`the pause of ${address.ip} stays, because ${why}`);
     const setting = this.#member === undefined ? [] : [["CONFIG", "SET", MAX_LAG, String(this.#member.maxLagS)]];
@@ -90,6 +94,10 @@ export class Pause {
     return this.#hasEnded ? DONE : failed(`CLIENT UNPAUSE on ${address.ip}: ${messageOf(answer)}`);
   }
 }
+
+/** The preStop hook sets its mark before it looks for a pause. So a hook that has missed this pause shows the mark by now. */
+const hookMayNeedPause = (reply: unknown): boolean =>
+  reply instanceof LinkError || flatFields(reply).get(STOP_PARAMETER) === STOP_MARK.handingOver;
 
 async function askSentinels(context: ActContext): Promise<SentinelAnswer[]> {
   const members = livingSentinels(context.facts);

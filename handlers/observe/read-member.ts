@@ -8,6 +8,7 @@ import { GUARD_REPORT_PARAMETER } from "../../model/guard.ts";
 import { sizeOf } from "../../model/limits/size.ts";
 import { missedAnswer } from "../../model/members.ts";
 import { BOOT_REPORT_PARAMETER, TLS_PORT, TLS_REPLICATION } from "../../model/names.ts";
+import { STOP_PARAMETER, withStopping } from "../../model/stopping.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import { LinkError } from "../redis/calls.ts";
 import type { Link } from "../redis/link.ts";
@@ -34,7 +35,14 @@ export interface Member {
   endedSince?: number;
 }
 
-const CONFIG_NAMES = [BOOT_REPORT_PARAMETER, "min-replicas-to-write", "min-replicas-max-lag", ...SAVING, GUARD_REPORT_PARAMETER];
+const CONFIG_NAMES = [
+  BOOT_REPORT_PARAMETER,
+  "min-replicas-to-write",
+  "min-replicas-max-lag",
+  ...SAVING,
+  GUARD_REPORT_PARAMETER,
+  STOP_PARAMETER,
+];
 
 /** An adopted server in a group without TLS may have a second port with TLS (owned/further-services.ts). */
 function tlsParameters({ tlsSecret, adoption }: Member["pod"]["settings"]): string[] {
@@ -63,7 +71,8 @@ export async function readRedis(member: Member, withSettings: boolean, withUsers
     if (fact !== undefined && withUsers && member.users.needsReading(fact)) await member.users.read(link, fact.runId);
     if (fact !== undefined && reserve(member, link, fact)) {
       member.missedAt.redis = undefined;
-      const withRewrite = withFirstRewrite(fact, member.lastRedis, member.pod.inSync === true);
+      const withStop = withStopping(fact, member.lastRedis, steadyNow(), member.pod.graceMs);
+      const withRewrite = withFirstRewrite(withStop, member.lastRedis, member.pod.inSync === true);
       member.lastRedis = withLists(member, withCopyTime(withRewrite, member.lastRedis, steadyNow()), withSettings, withUsers);
       return member.lastRedis;
     }

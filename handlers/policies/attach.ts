@@ -20,6 +20,7 @@ import {
 import { TLS_REPLICATION } from "../../model/names.ts";
 import type { Action } from "../../model/plan.ts";
 import { minReplicasFor } from "../../model/settings.ts";
+import { STOP_MARK, STOP_PARAMETER } from "../../model/stopping.ts";
 import { ROLL_OUT, SENTINELS } from "../../model/timing.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
 import { MIN_REPLICAS, minReplicasOfMaster, standingMinReplicas } from "./replica-count.ts";
@@ -82,6 +83,8 @@ function wantedParameters(one: RedisMember, minReplicas: number): Readonly<Recor
     [MIN_REPLICAS]: String(minReplicas),
     "min-replicas-max-lag": String(settings.minReplicasMaxLagS),
     ...(settings.tlsSecret === undefined ? {} : { [TLS_REPLICATION]: "yes" }),
+    // Only a new mark shows the next stop.
+    ...(one.redis.stopping?.isCalledOff === true && !one.member.pod.terminating && { [STOP_PARAMETER]: STOP_MARK.none }),
   };
 }
 

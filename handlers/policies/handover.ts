@@ -1,7 +1,8 @@
 /**
- * Replaces the master without losing a write: if its pod is being deleted, its node is cordoned, it cannot save, or a
- * user requests it (docs/architecture.md, "A planned change of master").
+ * Replaces the master without losing a write: if its pod is being deleted, its container is being stopped, its node is
+ * cordoned, it cannot save, or a user requests it (docs/architecture.md, "A planned change of master").
  */
+
 import { hasCaughtUp } from "../../model/caught-up.ts";
 import { dataState, hasCopy } from "../../model/data-state.ts";
 import type { Address, GroupFacts } from "../../model/facts.ts";
@@ -25,6 +26,7 @@ import type { WantedChange } from "../../model/memory.ts";
 import { ANNOTATION, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
+import { isEnding } from "../../model/stopping.ts";
 import { LAG } from "../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { pendingHandover, proxiesAreReady } from "./proxies.ts";
@@ -50,6 +52,7 @@ function cause(context: Context): string | undefined {
   const { pod } = found.member;
   if (pod.orphan) return `pod ${pod.name} was deleted by force while its redis still runs`;
   if (pod.terminating) return `pod ${pod.name} is being deleted`;
+  if (isEnding(found.member)) return `the kubelet is stopping the Redis container of ${pod.name}`;
   if (request(context) !== undefined) return "a user requested a hand-over";
   if (found.redis.cannotSave) return `${pod.name} can't save to its disk and refuses writes`;
   if (pod.nodeGoing) return `node ${pod.node ?? "?"} is cordoned or deleted`;
@@ -147,15 +150,15 @@ export const handover: Policy = (context): Step => {
   if (sentinelElecting(facts)) return { actions: [], state: "handover", stop: true };
   if (facts.at < memory.handoverNotBefore) return { actions: [], state: "handover" };
   const all = handoverCandidates(facts, found.address);
-  const candidates = found.member.pod.terminating || found.member.pod.orphan ? all : askedFor(context, all);
+  const candidates = isEnding(found.member) ? all : askedFor(context, all);
   // After a cordon or a failed save, the hand-over is optional. It only helps if the new master has neither problem.
-  const masterMayStay = asked === undefined && !found.member.pod.terminating && !found.member.pod.orphan;
+  const masterMayStay = asked === undefined && !isEnding(found.member);
   if (typeof candidates === "string") return impossible(context, candidates, asked !== undefined);
   const fit = masterMayStay ? candidates.filter(({ member, redis }) => !member.pod.nodeGoing && !redis.cannotSave) : candidates;
   if (fit.length === 0) {
     // A group that is scaled to zero or deleted needs no successor.
-    const isEnding = facts.outsiders.length === 0 && redisMembers(facts).every(({ pod }) => pod.terminating);
-    if (isEnding && asked === undefined) return { actions: [], state: "handover" };
+    const allEnd = facts.outsiders.length === 0 && redisMembers(facts).every(isEnding);
+    if (allEnd && asked === undefined) return { actions: [], state: "handover" };
     return masterMayStay
       ? NOTHING
       : impossible(context, `${why}, but no replica that may take over is in sync with the master`, asked !== undefined);
@@ -171,7 +174,7 @@ export const handover: Policy = (context): Step => {
       asked !== undefined,
     );
   }
-  if (!proxiesAreReady(context, found.member.pod, handoverWanted))
+  if (!proxiesAreReady(context, found.member.pod, handoverWanted, isEnding(found.member)))
     return { actions: [], state: "handover", memory: { handoverWanted } };
   if (bySentinel && typeof asked === "string" && facts.members.some(({ pod }) => pod.name === asked)) {
     return impossible(

@@ -18,17 +18,20 @@ export function pendingHandover(memory: Pick<Memory, "handoverWanted">, cause: s
 /**
  * Whether a planned change of master may begin. A delay is safe, because the old master still serves clients.
  * @param leaving the old master's pod; undefined in an adoption, where the old master is not a member of the group
+ * @param isStopping whether the kubelet stops the old master's container
  */
 export function proxiesAreReady(
   { facts }: Pick<Context, "facts">,
   leaving: Pick<PodFact, "orphan" | "graceMs" | "terminating" | "nodeGoing"> | undefined,
   { since, dismissedAt }: WantedChange,
+  isStopping = false,
 ): boolean {
   if (dismissedAt !== undefined) return true;
-  const going = leaving?.terminating === true || leaving?.orphan === true;
+  const going = leaving !== undefined && (leaving.terminating || leaving.orphan || isStopping);
   if (going && (leaving.orphan || leaving.graceMs < PROXIES.shortGraceMs)) return true;
   const waited = facts.at - since;
-  if (waited >= PROXIES.waitMs) return true;
+  const longestMs = going && !leaving.terminating ? PROXIES.stopWaitMs : PROXIES.waitMs;
+  if (waited >= longestMs) return true;
   if (waited < (going ? PROXIES.deletionMs : leaving?.nodeGoing === true ? PROXIES.evictionMs : 0)) return false;
   return facts.proxiesFreeInMs <= 0;
 }

@@ -2,6 +2,7 @@
  * Finds and sorts the replicas that may become the next master, for failover and hand-over. Pure. A failover reads the
  * offsets again before the promotion, and takes the replica with the highest offset (`freshest` in act/promote.ts).
  */
+
 import { dataState, hasCopy } from "../../model/data-state.ts";
 import type { Address, GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
 import {
@@ -18,6 +19,7 @@ import {
 } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import { canFollow } from "../../model/rdb-format.ts";
+import { isEnding } from "../../model/stopping.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { isAheadOf } from "./rank-for-recovery.ts";
 
@@ -126,7 +128,7 @@ export function priorityOf(member: MemberFact): number {
 
 /** Whether this pod will probably still run in a minute. */
 export function willStay(member: MemberFact): boolean {
-  return !member.pod.terminating && !member.pod.orphan && !member.pod.nodeGoing;
+  return !isEnding(member) && !member.pod.nodeGoing;
 }
 
 /** The hash of the newest Redis pod's template. During a roll-out, this is the revision that is being rolled out. */
@@ -192,14 +194,13 @@ export function handoverCandidates(facts: GroupFacts, master: Address): RedisMem
   const able = redisUp(facts).filter(
     (one) =>
       hasCopy(one.redis, master) &&
-      !one.member.pod.terminating &&
-      !one.member.pod.orphan &&
+      !isEnding(one.member) &&
       !one.member.pod.ended &&
       priorityOf(one.member) !== 0 &&
       !lacksData(facts, one, master),
   );
   const onDisk = able.filter(({ redis }) => dataState(redis) === "on-disk");
-  const masterPod = memberAt(facts, master)?.pod;
-  const masterEnds = masterPod !== undefined && (masterPod.terminating || masterPod.orphan);
+  const masterMember = memberAt(facts, master);
+  const masterEnds = masterMember !== undefined && isEnding(masterMember);
   return rank(facts, onDisk.length === 0 && masterEnds ? able : onDisk, false);
 }

@@ -16,6 +16,7 @@ import {
 } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
 import { isClaim } from "../../model/reasons.ts";
+import { isEnding } from "../../model/stopping.ts";
 import { LEADERSHIP } from "../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
@@ -39,9 +40,9 @@ export const unfinished: Policy = (context): Step => {
 };
 
 function unpauseMember({ facts, found }: Context, { member, redis }: RedisMember): Action[] {
-  const { uid, ip = "", port, terminating } = member.pod;
-  // The preStop hook or a former leader may be replacing a deleted master, unless the pause is this leader's own.
-  const isLeaving = terminating && facts.pauses?.get(uid) !== "abandoned";
+  const { uid, ip = "", port } = member.pod;
+  // The preStop hook or a former leader may be replacing an ending master, unless the pause is this leader's own.
+  const isLeaving = isEnding(member) && facts.pauses?.get(uid) !== "abandoned";
   const why = whyPauseStays({
     isOwner: facts.leading,
     address: { ip, port },

@@ -13,6 +13,8 @@ export const PROXIES = {
   lagMs: 30,
   /** The longest wait for a moment at which kube-proxy is idle. In a busy cluster that moment never comes. */
   waitMs: 5000,
+  /** The longest wait if the master is stopped without a deletion. A node's shutdown can cut the grace period short. */
+  stopWaitMs: 1500,
   /** If a terminating master has a shorter grace period than this, the hand-over does not wait for kube-proxy. */
   shortGraceMs: 10_000,
   /**

@@ -57,6 +57,8 @@ export const TRANSFER = {
     /** The time limit of one request. Each try makes two requests. */
     request: 1500,
   },
+  /** A server that still runs this long after its grace period is not being stopped any more, as after a kubelet's restart. */
+  stopCalledOffMs: 30_000,
   /** The delay before a failed hand-over is tried again. */
   nextTryMs: 1000,
   /**

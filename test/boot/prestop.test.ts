@@ -248,7 +248,8 @@ test.for([
   expect(await master.config("min-replicas-max-lag")).toEqual({ "min-replicas-max-lag": hasHandlers ? "0" : "10" });
   // While the check of the replicas is off, only the pause protects the data. So it must not expire.
   const commands = await master.call("slowlog", "get", "10000");
-  expect(new Set(commands.filter((_, at) => commands[at - 1] === "pause"))).toEqual(new Set([String(TRANSFER.holdMs)]));
+  const newestPause = commands.find((_, at) => commands[at - 1] === "pause");
+  expect(newestPause).toBe(String(TRANSFER.holdMs));
 });
 
 test("preStop follows a replica that is promoted while the hold of its failed hand-over stays", async () => {

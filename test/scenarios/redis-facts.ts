@@ -86,6 +86,7 @@ export function redisOf(
     ...(words.has("patterns") ? { hasPatterns: true } : {}),
     ...(kind === "master" ? {} : { priority: words.has("withdrawn") ? 0 : 100 }),
     ...guardOf(words),
+    ...(words.has("stopping") && { stopping: { since: 0, isCalledOff: words.has("called-off") } }),
     runId: `run-${pod.name}`,
     replicas: kind === "master" ? replicasOf(pod, group, pods) : [],
     report: words.has("no-report")

@@ -4,12 +4,11 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { REDIS_PORT } from "../../../model/names.ts";
+import { isStopMark, STOP_MARK, STOP_PARAMETER } from "../../../model/stopping.ts";
 import { call, info, infoValue } from "./answers.ts";
 import type { Pod } from "./boot.ts";
 import { hold, own } from "./hold.ts";
 
-const ENDING_MARK = "cluster-announce-bus-port";
-const MARK = { ending: "1", saveNow: "2" } as const;
 const SAVE_BYTES_PER_S = 50_000_000;
 
 export type Successor = "ready" | "unfinished" | "nobody";
@@ -27,20 +26,28 @@ async function settingOf(pod: Pod, name: string, ip: string): Promise<string | u
 }
 
 export const announceEnding = async (pod: Pod): Promise<boolean> =>
-  (await own(pod, "CONFIG", "SET", ENDING_MARK, MARK.ending)) === "OK";
+  (await own(pod, "CONFIG", "SET", STOP_PARAMETER, STOP_MARK.ending)) === "OK";
 
-export const isToldToSave = async (pod: Pod): Promise<boolean> => (await settingOf(pod, ENDING_MARK, pod.ip)) === MARK.saveNow;
+export const announceHandOver = async (pod: Pod): Promise<boolean> =>
+  (await own(pod, "CONFIG", "SET", STOP_PARAMETER, STOP_MARK.handingOver)) === "OK";
+
+export const isToldToSave = async (pod: Pod): Promise<boolean> =>
+  (await settingOf(pod, STOP_PARAMETER, pod.ip)) === STOP_MARK.saveNow;
 
 async function fateOf(pod: Pod, ip: string): Promise<Listed["fate"]> {
-  const mark = await settingOf(pod, ENDING_MARK, ip);
-  return mark === undefined ? "silent" : mark === MARK.ending || mark === MARK.saveNow ? "ends" : "stays";
+  const mark = await settingOf(pod, STOP_PARAMETER, ip);
+  return mark === undefined ? "silent" : isStopMark(mark) ? "ends" : "stays";
 }
 
-async function listedReplicas(pod: Pod): Promise<Listed[]> {
-  const listed = [...(await info(pod, pod.ip)).values()].flatMap((line) => {
-    const [, ip, state, offset, lag] = /^ip=([^,]*),.*state=([^,]*),offset=(\d+),lag=(\d+)/.exec(line) ?? [];
+/** Reads the fields of a master's INFO. */
+export const parseListed = (fields: ReadonlyMap<string, string>): Omit<Listed, "fate">[] =>
+  [...fields.values()].flatMap((line) => {
+    const [, ip, state, offset, lag] = /^ip=([^,]*),port=\d+,state=([^,]*),offset=(\d+),lag=(\d+)/.exec(line) ?? [];
     return ip === undefined ? [] : [{ ip, hasCopy: state === "online" && Number(offset) > 0 && Number(lag) <= 6 }];
   });
+
+async function listedReplicas(pod: Pod): Promise<Listed[]> {
+  const listed = parseListed(await info(pod, pod.ip));
   return Promise.all(listed.map(async (one) => ({ ...one, fate: await fateOf(pod, one.ip) })));
 }
 
@@ -81,6 +88,6 @@ export async function prepareFinalSave(pod: Pod): Promise<void> {
   );
   await own(pod, "CONFIG", "SET", "shutdown-timeout", "0");
   if (ending.length === 0) return;
-  await Promise.all(ending.map(({ ip }) => call(pod, ip, REDIS_PORT, [["CONFIG", "SET", ENDING_MARK, MARK.saveNow]])));
+  await Promise.all(ending.map(({ ip }) => call(pod, ip, REDIS_PORT, [["CONFIG", "SET", STOP_PARAMETER, STOP_MARK.saveNow]])));
   await sleep(500);
 }

@@ -15,9 +15,10 @@ export const own = async (pod: HeldPod, ...command: string[]): Promise<unknown> 
   (await call(pod, pod.ip, REDIS_PORT, [command]))?.[0];
 
 export async function hold(pod: HeldPod): Promise<boolean> {
-  if ((await own(pod, "CLIENT", "PAUSE", String(TRANSFER.holdMs), "WRITE")) !== "OK") return false;
+  const pauseWrites = async (ms: number): Promise<boolean> => (await own(pod, "CLIENT", "PAUSE", String(ms), "WRITE")) === "OK";
+  if (!(await pauseWrites(TRANSFER.pauseMs))) return false;
   await own(pod, "CONFIG", "SET", MAX_LAG, HELD);
-  return true;
+  return (await pauseWrites(TRANSFER.holdMs)) || pauseWrites(TRANSFER.holdMs);
 }
 
 export async function disconnectClients(pod: HeldPod): Promise<void> {

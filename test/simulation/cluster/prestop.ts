@@ -3,10 +3,19 @@
  * the master. If the handlers do not move the master role in time, the hook asks Sentinel for a failover.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { hasEveryByte } from "../../../handlers/act/offsets.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
-import { askSentinels, bestAnswer, call, hasResigned, info, infoValue, replicasOf, roleOf } from "./answers.ts";
+import { askEach, askSentinels, bestAnswer, call, hasResigned, info, infoValue, replicasOf, roleOf } from "./answers.ts";
 import type { Pod } from "./boot.ts";
-import { announceEnding, isSaveDue, isToldToSave, prepareFinalSave, type Successor, successorState } from "./final-save.ts";
+import {
+  announceEnding,
+  announceHandOver,
+  isSaveDue,
+  isToldToSave,
+  prepareFinalSave,
+  type Successor,
+  successorState,
+} from "./final-save.ts";
 import { disconnectClients, endHold, goodReplicas, hold, own } from "./hold.ts";
 
 /**
@@ -20,7 +29,9 @@ const ROUTED_MS = 3000;
 const RETIRE_MS = 3500;
 
 /** The variables of the script that outlast a try. */
-interface Hook {
+export interface Hook {
+  /** the sentinel that was asked for a failover, until it has said that it runs none */
+  askedSentinel?: string | undefined;
   keptAt: number | undefined;
   replicas: readonly string[];
   unfinishedSince: number | undefined;
@@ -31,31 +42,38 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
   const elapsed = (): number => Date.now() - started;
   const bound = Math.max(1000, graceMs - 5000);
   const mayGoOn = (): boolean => elapsed() < bound;
-  const handlersThere = await handlersAreThere(pod);
-  const handlersWaitMs = handlersThere ? Math.min(5 * HANDLERS_MS, bound / 2) : HANDLERS_MS;
-  const noReplicaWaitMs = handlersThere ? Math.min(5000, handlersWaitMs) : 2000;
+  let waits = await chooseWaits(pod, bound);
   const hook: Hook = { keptAt: undefined, replicas: [], unfinishedSince: undefined };
   // Only a master with lasting files reads the marks of the other pods, so the model saves these commands elsewhere.
   const keepsFiles = pod.lastingFiles !== "none";
   const savesFirst = (successor: Successor): Promise<boolean> =>
     endIfSaveComesFirst(pod, successor, hook, { elapsedMs: elapsed(), graceMs, mayGoOn });
-  let isAnnounced = !keepsFiles;
-  let silentTries = 0;
+  let isAnnounced = false;
+  let areHandlersTold = false;
+  let wasBusy = false;
+  let busyMs = 0;
   let aloneSince: number | undefined;
   let attemptedAt: number | undefined;
   let followingSince: number | undefined;
   while (elapsed() < bound) {
+    const askedAt = Date.now();
     if (!isAnnounced) isAnnounced = await announceEnding(pod);
     const [role] = await roleOf(pod, pod.ip);
     if (role === "slave") {
-      silentTries = 0;
       const isResigned = await hasResigned(pod);
       if (keepsFiles && (await (isResigned ? savesFirst("unfinished") : isToldToSave(pod)))) return;
       followingSince = isResigned ? Date.now() : (followingSince ?? Date.now());
       if (Date.now() - followingSince >= ROUTED_MS) return;
     } else if (role === "master") {
-      silentTries = 0;
       followingSince = undefined;
+      if (isAnnounced && !areHandlersTold) {
+        areHandlersTold = true;
+        await tellHandlers(pod);
+      }
+      if (wasBusy && elapsed() - busyMs >= HANDLERS_MS) {
+        wasBusy = false;
+        waits = await chooseWaits(pod, bound - busyMs);
+      }
       if (hook.keptAt !== undefined && Date.now() - hook.keptAt >= 500) {
         const retired = (await followPromoted(pod, mayGoOn, hook)) || (await resumeWrites(pod, hook));
         if (retired === "by the hook") return;
@@ -64,7 +82,7 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
       if (keepsFiles && (await savesFirst(await successorState(pod)))) return;
       if ((await infoValue(pod, pod.ip, "connected_slaves")) === "0") {
         aloneSince ??= Date.now();
-        if (Date.now() - aloneSince < noReplicaWaitMs) {
+        if (Date.now() - aloneSince < waits.noReplicaMs) {
           await sleep(100);
           continue;
         }
@@ -80,17 +98,20 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
       }
       aloneSince = undefined;
       const again = attemptedAt === undefined || (Date.now() - attemptedAt >= 2000 && elapsed() <= bound - 4000);
-      if (elapsed() >= handlersWaitMs && again) {
-        if ((await goodReplicas(pod, 2)).length > 0) {
+      if (!wasBusy && elapsed() - busyMs >= waits.handlersMs && again) {
+        if (hook.askedSentinel === undefined && (await goodReplicas(pod, 2)).length > 0) {
           const retired = await handOver(pod, mayGoOn, hook);
           if (retired === "by the hook") return;
           if (retired !== false) continue;
           attemptedAt = Date.now();
         }
       }
+    } else if ((await own(pod, "PING")) instanceof Error) {
+      if (elapsed() - busyMs >= 5 * HANDLERS_MS || elapsed() * 3 >= graceMs) return;
     } else {
-      silentTries += 1;
-      if (silentTries >= 3) return;
+      // The hook of a server that has ended is killed with its container.
+      wasBusy = true;
+      busyMs += Date.now() - askedAt;
     }
     await sleep(100);
   }
@@ -119,6 +140,22 @@ async function endIfSaveComesFirst(
 
 async function handlersAreThere(pod: Pod): Promise<boolean> {
   return / name=redis-ha/.test(String((await call(pod, pod.ip, REDIS_PORT, [["CLIENT", "LIST"]]))?.[0] ?? ""));
+}
+
+async function chooseWaits(pod: Pod, usableMs: number): Promise<{ handlersMs: number; noReplicaMs: number }> {
+  if (!(await handlersAreThere(pod))) return { handlersMs: HANDLERS_MS, noReplicaMs: 2000 };
+  const handlersMs = Math.min(5 * HANDLERS_MS, usableMs / 2);
+  return { handlersMs, noReplicaMs: Math.min(5000, handlersMs) };
+}
+
+async function tellHandlers(pod: Pod): Promise<void> {
+  for (const ip of pod.sentinels().slice(0, 2)) {
+    const [answer] = await askSentinels(pod, [ip]);
+    const syncs = answer?.fields.get("parallel-syncs");
+    if (syncs === undefined) continue;
+    await call(pod, ip, SENTINEL_PORT, [["SENTINEL", "SET", pod.group, "parallel-syncs", syncs]]);
+    return;
+  }
 }
 
 async function eligibleReplicas(pod: Pod, sentinel: string): Promise<string[]> {
@@ -183,15 +220,12 @@ async function retire(pod: Pod, ip: string, mayGoOn: () => boolean): Promise<Ret
 async function caughtUp(pod: Pod, sentinel: string, hook: Hook): Promise<boolean> {
   const master = await info(pod, pod.ip);
   if (master.get("role") !== "master") return false;
-  const hasEveryByte = (replica: ReadonlyMap<string, string>): boolean =>
-    replica.get("master_replid") === master.get("master_replid") &&
-    Number(replica.get("slave_repl_offset")) >= Number(master.get("master_repl_offset"));
   const from = Date.now();
   while (Date.now() - from <= 1000) {
     const replicas = await eligibleReplicas(pod, sentinel);
     hook.replicas = replicas;
     let behind = replicas.length === 0;
-    for (const ip of replicas) if (!hasEveryByte(await info(pod, ip))) behind = true;
+    for (const ip of replicas) if (!hasEveryByte(await info(pod, ip), master)) behind = true;
     if (!behind) return true;
     await sleep(100);
   }
@@ -206,17 +240,21 @@ async function failoverIsOn(pod: Pod): Promise<boolean> {
   return JSON.stringify(replies).includes("failover_in_progress");
 }
 
-async function handOver(pod: Pod, mayGoOn: () => boolean, hook: Hook): Promise<Retired> {
+export async function handOver(pod: Pod, mayGoOn: () => boolean, hook: Hook): Promise<Retired> {
   const followed = await followMovedRole(pod, mayGoOn);
   if (followed !== false) return followed;
   const { ip, sentinel, byMajority } = await named(pod);
   if (ip !== pod.ip || sentinel === undefined || !byMajority) return false;
   if (!(await caughtUp(pod, sentinel, hook))) return false;
-  if ((await own(pod, "PUBLISH", "redis-ha:prestop", "look")) === undefined) return false;
+  if (!(await announceHandOver(pod)) || (await own(pod, "PUBLISH", "redis-ha:prestop", "look")) === undefined) {
+    await announceEnding(pod);
+    return false;
+  }
   pod.log(`prestop: handing over by the sentinel ${sentinel}`);
   if (!(await hold(pod)) || !(await caughtUp(pod, sentinel, hook))) return resumeWrites(pod, hook);
   const reply = String((await call(pod, sentinel, SENTINEL_PORT, [["SENTINEL", "FAILOVER", pod.group]], 2000))?.[0] ?? "");
-  if (reply !== "OK" && !/INPROG/.test(reply)) return resumeWrites(pod, hook);
+  if (!/^(OK)?$|INPROG/.test(reply)) return resumeWrites(pod, hook);
+  hook.askedSentinel = sentinel;
   await hold(pod);
   const waited = Date.now();
   while (Date.now() - waited <= 4000) {
@@ -240,7 +278,19 @@ async function followPromoted(pod: Pod, mayGoOn: () => boolean, { replicas }: Ho
   return to !== undefined && (await retire(pod, to, mayGoOn));
 }
 
+async function mayStillPromote(pod: Pod, { askedSentinel }: Hook): Promise<boolean> {
+  if (askedSentinel === undefined) return false;
+  const [answer] = await askEach(pod, [askedSentinel]);
+  return answer === undefined || (answer !== "none" && answer.fields.get("flags")?.includes("failover_in_progress") === true);
+}
+
 async function resumeWrites(pod: Pod, hook: Hook): Promise<false> {
+  if (await mayStillPromote(pod, hook)) {
+    hook.keptAt = Date.now();
+    return false;
+  }
+  hook.askedSentinel = undefined;
+  await announceEnding(pod);
   hook.keptAt = (await endHold(pod)) ? undefined : Date.now();
   return false;
 }
