@@ -35,6 +35,10 @@ export interface BootReport {
   readonly backlog?: number;
   /** a repair has cut off a part of the data files, and the server has not had a master since */
   readonly repaired?: true;
+  /** the server has started empty, because a full copy was to replace the data of its files (model/deferred-load.ts) */
+  readonly deferred?: true;
+  /** the boot script has switched replica-lazy-flush on, because the user has not set it */
+  readonly lazyFlush?: true;
 }
 
 /**
@@ -47,8 +51,8 @@ export type DefaultUser = "requirepass" | "aclfile" | "config";
 
 /**
  * Reads `redis-ha uid=… boot=… rdb=MTIME:BYTES aof=MTIME:BYTES stale=yes|no aof-on=yes|no
- * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER [repaired=yes]`, with times in ms.
- * Missing fields get defaults.
+ * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER [repaired=yes] [deferred=yes]`,
+ * with times in ms. Missing fields get defaults.
  * Returns undefined if `redis-ha` or the uid is missing: the boot script did not start that process.
  */
 export function parseBootReport(text: string): BootReport | undefined {
@@ -83,6 +87,8 @@ export function parseBootReport(text: string): BootReport | undefined {
     ...(field.has("min-replicas") ? { minReplicas: numbers(field.get("min-replicas"))[0] } : {}),
     ...(field.has("backlog") ? { backlog: numbers(field.get("backlog"))[0] } : {}),
     ...(field.get("repaired") === "yes" && { repaired: true }),
+    ...(field.get("deferred") === "yes" && { deferred: true }),
+    ...(field.get("lazy-flush") === "yes" && { lazyFlush: true }),
   };
 }
 

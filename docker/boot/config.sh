@@ -127,6 +127,8 @@ boot_report() {
   setting min-replicas-to-write "$value"
   [ -z "$value" ] || printf ' min-replicas=%s' "$value"
   [ -z "${own_backlog:-}" ] || printf ' backlog=%s' "$own_backlog"
+  setting replica-lazy-flush
+  [ -n "$value" ] || printf ' lazy-flush=yes'
   [ ! -e "$folder/repaired" ] || printf ' repaired=yes'
   configuration_fields
 }
@@ -247,6 +249,9 @@ our_lines() {
   # same time, so 1 s is enough.
   setting repl-diskless-sync-delay
   [ -n "$value" ] || echo "repl-diskless-sync-delay 1"
+  # Otherwise a replica answers nothing, not even a probe, while it frees its old data for a full copy.
+  setting replica-lazy-flush
+  [ -n "$value" ] || echo "replica-lazy-flush yes"
   copy_lines
   [ "${aof_ends:-no}" = no ] || echo "appendonly yes"
   line "syslog-ident $(quote "$report")"

@@ -20,9 +20,10 @@ data_files() {
 #   keys: the snapshot has keys
 #   nothing: the snapshot is empty
 #   other: the file may have data (Redis functions, AOF commands, an unknown format, or a header longer than 8 KiB)
+# snapshot FILE position: prints the replication ID and offset instead: `none 0` without them, nothing if it cannot tell.
 snapshot() {
   size=$(stat -Lc %s "$1") && header=$(LC_ALL=C od -An -v -tu1 -N 8192 "$1") || return 1
-  line "$header" | awk -v size="$size" '
+  line "$header" | awk -v size="$size" -v wanted="${2:-}" '
     function number(bytes,   n) { n = 0; while (bytes-- > 0) n = n * 256 + byte[at++]; return n }
     function backwards(bytes,   n, i) { n = 0; for (i = bytes; i > 0; i--) n = n * 256 + byte[at + i - 1]; at += bytes; return n }
     # reads a length; for an encoded string (integer or LZF), returns 0 and sets `special` to the encoding plus 1
@@ -62,7 +63,7 @@ snapshot() {
       at = 9
       while ((magic == "REDIS" || magic == "VALKE") && at < total) {
         code = byte[at++]
-        if (code == 250) { name = text(); field = text(); if (name == "ctime") began = field }
+        if (code == 250) { name = text(); aux[name] = text() }
         else if (code == 247) module_data()
         else if (code == 245) { text(); functions = 1 }
         else {
@@ -71,7 +72,9 @@ snapshot() {
           break
         }
       }
-      printf "%.0f %s", began, content
+      if (wanted != "position") printf "%.0f %s", aux["ctime"], content
+      else if (!("repl-id" in aux)) { if (content == "keys") printf "none 0" }
+      else if (aux["repl-id"] ~ /^[0-9a-f]+$/) printf "%s %.0f", aux["repl-id"], aux["repl-offset"]
     }'
 }
 
@@ -214,10 +217,7 @@ choose_data() {
   setting appendonly no
   appendonly=$(yes_or_no "$value") snapshot_first=no aof_ends=no
   case $newest:$appendonly in
-  rdb:yes)
-    log "loading the snapshot $rdb, which has newer data than the append-only file; the new append-only file begins with this snapshot"
-    snapshot_first=yes
-    ;;
+  rdb:yes) snapshot_first=yes ;;
   aof:no)
     log "loading the append-only file $aof, which has newer data than the snapshot; 'appendonly no' is in force after that"
     appendonly=yes aof_ends=yes
@@ -319,5 +319,6 @@ use_spare_folder() {
   line "dir $(quote "$spare")" >>"$draft"
   user_settings=$(settings "$draft")
   data_files
+  restore_deferred_files
   remove_temporary_files
 }

@@ -24,6 +24,12 @@
 . "$HA_BIN/repair.sh"
 # shellcheck source=copy-file.sh
 . "$HA_BIN/copy-file.sh"
+# shellcheck source=choose-master.sh
+. "$HA_BIN/choose-master.sh"
+# shellcheck source=deferred-files.sh
+. "$HA_BIN/deferred-files.sh"
+# shellcheck source=deferred-load.sh
+. "$HA_BIN/deferred-load.sh"
 # shellcheck source=acl.sh
 . "$HA_BIN/acl.sh"
 # shellcheck source=users.sh
@@ -115,19 +121,20 @@ backlog_line >>"$draft"
 refuse_settings
 data_files
 lock_data_folder
+restore_deferred_files
 check_data_folder
 check_separate_users
 check_default_user
 check_more_users
 remove_interrupted_copy
 keep_writes_after_copy
+if [ -e "$folder/unsettled" ]; then last_start_failed=yes; else last_start_failed=no; fi
 handle_damaged_files
 : >"$folder/unsettled"
 choose_data
 choose_copy_handling
 report=$(boot_report)
 explain_overrides
-[ "$snapshot_first" = no ] || snapshot_to_aof
 setting replica-serve-stale-data yes
 stale=$(yes_or_no "$value")
 setting replica-priority 100
@@ -136,26 +143,19 @@ priority=${REDIS_HA_PRIORITY:-$value}
 # valkey-cli for that. Without these tools, clear $priority, so that the server keeps the user's setting.
 [ -n "$HA_CLI" ] || priority=
 
-answers=$(ask_sentinels)
-best=$(printf '%s\n' "$answers" | best_answer)
-master_ip=$HA_PLACEHOLDER_HOST master_port=$HA_PLACEHOLDER_PORT
-# shellcheck disable=SC2086 # five words
-set -- $best
-if [ -z "$best" ]; then
-  log "starting as a waiting replica: no sentinel names a master for $HA_NAME yet"
-elif [ "$1 $2" = "$HA_POD_IP $HA_PORT" ]; then
-  log "starting as a waiting replica: the sentinels name this pod ($1:$2) as the master of $HA_NAME, but a restarted server may have lost data"
-elif [ "$(role_of "$1" "$2")" != master ]; then
-  # The named server is down, is a replica, or now belongs to a group with another password. Do not copy from it.
-  log "starting as a waiting replica: the sentinels name $1:$2 as the master of $HA_NAME, but it does not report the role master"
-elif ! printf '%s\n' "$answers" | is_reached "$1" "$2"; then
-  # Do not attach to a master that may be cut off. A new replica could satisfy its min-replicas-to-write, so the master
-  # would accept writes again. A failover would then discard those writes (docs/design/partitions.md).
-  log "starting as a waiting replica: too few sentinels confirm that they reach $1:$2, the master of $HA_NAME"
+if should_defer_load && hide_files; then
+  defers_load=yes report="$report deferred=yes"
+  log "not loading the data files, because a full copy will replace their data. They stay until that copy is complete"
 else
-  master_ip=$1 master_port=$2
-  log "starting as a replica of $1:$2, the master of $HA_NAME (config-epoch $3)"
+  defers_load=no
+  restore_deferred_files
+  if [ "$snapshot_first" = yes ]; then
+    log "loading the snapshot $rdb, which has newer data than the append-only file; the new append-only file begins with this snapshot"
+    snapshot_to_aof
+  fi
+  choose_master
 fi
+log "$start_line"
 
 if [ "$master_port" = "$HA_PLACEHOLDER_PORT" ] && placeholder_answers; then
   die "refused: another server listens on $HA_PLACEHOLDER_HOST:$HA_PLACEHOLDER_PORT, and a waiting replica would copy its data. Use another port for that server"
@@ -178,6 +178,7 @@ fi
   # Only the server keeps the lock of the data folder.
   exec 9<&-
   note_end_of_load $$ &
+  if [ $defers_load = yes ]; then watch_deferred_load $$ & fi
   watch_server $$
 } </dev/null &
 # Wait up to 1 s for the watcher to start the placeholder: a dummy master for a server that has no real master yet.

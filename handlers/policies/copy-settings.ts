@@ -22,7 +22,9 @@ export const copySettings: Policy = ({ facts, found }) => {
     .filter(({ redis }) => redis.linkUp && !redis.loading && sameAddress(redis.master, found.address))
     .filter(({ redis }) => startedAlike(redis, found.redis));
   const actions = replicas.flatMap(({ member, redis }): Action[] => {
-    const changed = differences(withoutHold(found.redis.settings), redis.settings).slice(0, MAX.settings);
+    const changed = differences(withoutHold(found.redis.settings), redis.settings)
+      .filter(([name]) => !hasOtherDefault(name, redis, found.redis))
+      .slice(0, MAX.settings);
     return changed.length === 0 ? [] : [{ kind: "copy-settings", from, member, settings: Object.fromEntries(changed) }];
   });
   const passwords = HIDDEN_SETTINGS.filter(
@@ -47,6 +49,10 @@ function startedAlike(one: RedisUp, other: RedisUp): boolean {
   const configuration = one.report?.configuration;
   return configuration !== undefined && configuration === other.report?.configuration && one.version === other.version;
 }
+
+/** A pod that an earlier release injected does not flush lazily. That is no user's choice either. */
+const hasOtherDefault = (name: string, one: RedisUp, other: RedisUp): boolean =>
+  /^(replica|slave)-lazy-flush$/.test(name) && one.report?.lazyFlush !== other.report?.lazyFlush;
 
 type Settings = RedisUp["settings"];
 

@@ -1,5 +1,6 @@
 /** Runs the policies in order and returns the plan. No I/O, no clock, no randomness (law 3 in docs/principles.md). */
 import { rememberOffsets } from "../../model/caught-up.ts";
+import { withDeferredAsLoading } from "../../model/deferred-load.ts";
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { majorityAnswers, redisUp, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
@@ -59,10 +60,17 @@ function byName(a: MemberFact, b: MemberFact): number {
   return a.pod.uid < b.pod.uid ? -1 : 1;
 }
 
+/** Returns the facts as all policies see them, and the master in them. */
+function prepare(observed: GroupFacts): Pick<Context, "facts" | "found"> {
+  const sorted: GroupFacts = { ...observed, members: [...observed.members].sort(byName) };
+  const found = findMaster(sorted);
+  const facts = found.kind === "confirmed" ? sorted : withDeferredAsLoading(sorted);
+  return { facts, found: facts === sorted ? found : findMaster(facts) };
+}
+
 /** Returns the plan for one group: actions, notices and the new memory. */
 export function decide(observed: GroupFacts, before: Memory): Plan {
-  const facts: GroupFacts = { ...observed, members: [...observed.members].sort(byName) };
-  const found = findMaster(facts);
+  const { facts, found } = prepare(observed);
   let memory = remember(facts, found, { ...before, offsets: rememberOffsets(facts, before.offsets) });
   const actions: Action[] = [];
   const notices: Notice[] = [];

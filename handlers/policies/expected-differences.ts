@@ -29,10 +29,14 @@ interface Values {
 
 const isRedis6 = (version: string): boolean => version.startsWith("redis 6.");
 
+const isSwitchedOn = ({ plain, group }: Values): boolean => plain === "no" && group === "yes";
+
 /** For the settings to which redis-ha gives another default: whether that explains the difference. */
 const GROUP_DEFAULTS: ReadonlyMap<string, (values: Values) => boolean> = new Map([
   ["repl-diskless-sync-delay", ({ plain, group }: Values) => plain === "5" && group === "1"],
   ["repl-diskless-sync", ({ plain, plainVersion }: Values) => plain === "no" && isRedis6(plainVersion)],
+  ["replica-lazy-flush", isSwitchedOn],
+  ["slave-lazy-flush", isSwitchedOn],
   // A group gets a larger backlog, unless the plain server has a larger one still, or little memory.
   [
     "repl-backlog-size",

@@ -3,6 +3,7 @@
  * freshest data, or waits and reports what is missing (law 5 in docs/principles.md).
  */
 
+import { isRestartingToLoad } from "../../model/deferred-load.ts";
 import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
 import {
   couldChooseForMs,
@@ -91,7 +92,7 @@ export const recover: Policy = (context): Step => {
       REASON.WaitingForPods,
       `fewer than ${livingMajority(facts)} of ${livingSentinels(facts).length} sentinels answer. redis-ha chooses a master when ${livingMajority(facts)} answer`,
     );
-  return waitForClaim(context, up) ?? choose(context, up, record);
+  return waitForClaim(context, up) ?? waitForRestart(context, up, record) ?? choose(context, up, record);
 };
 
 /**
@@ -112,6 +113,16 @@ function waitForClaim({ facts, memory }: Context, up: readonly RedisMember[]): S
   if (facts.pool === "unread" || plainPodIsCurrent(facts)) return waiting(REASON.WaitingForPods, message);
   if (couldChooseForMs(facts, memory) >= facts.settings.recoveryWaitMs) return halted(facts, REASON.HaltedDataMissing, message);
   return waiting(REASON.WaitingForLastMaster, message, up.flatMap(readyWhileWaiting));
+}
+
+/** A server that restarts to load its files counts like one that loads them: they may be newer than the last master's snapshot. */
+function waitForRestart({ facts, memory }: Context, up: readonly RedisMember[], record: MasterRecord): Step | undefined {
+  const restarting = redisMembers(facts).filter(isRestartingToLoad);
+  if (restarting.length === 0 || couldChooseForMs(facts, memory) >= facts.settings.recoveryWaitMs) return undefined;
+  const winsAnyway = (one: RedisMember): boolean =>
+    one.redis.keys > 0 && one.redis.report?.appendonly === true && hasLastMastersFiles(one, unlessReplaced(facts, record));
+  if (up.some(winsAnyway)) return undefined;
+  return waiting(REASON.WaitingForPods, `${listed(restarting.map(nameOf))} restarts to load its data`);
 }
 
 /** Halts if the workload was scaled so far down that no pod will start on the last master's volume. No wait would help. */

@@ -2,6 +2,7 @@
 import type { ContainerStatus, Pod } from "../../kube/types.ts";
 import type { Kill, Obstacle } from "../../model/causes.ts";
 import type { ServerMemory } from "../../model/copies.ts";
+import { RESTARTS_TO_LOAD } from "../../model/deferred-load.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { lastError } from "../../model/last-error.ts";
 import { IN_SYNC_GATE, INJECTED } from "../../model/names.ts";
@@ -86,6 +87,7 @@ function killOf(pod: Pod, server: string | undefined): Kill | undefined {
   const kills = all.flatMap(({ name, state, lastState }): Kill[] => {
     const end = state?.terminated ?? lastState?.terminated;
     if (end === undefined || (name !== server && name !== INJECTED.sentinelContainer)) return [];
+    if (end.exitCode === 0 && end.message?.includes(RESTARTS_TO_LOAD) === true) return [];
     // After a failed liveness probe, Redis ends with exit code 0. A sentinel does so when redis-ha restarts it.
     const isKill = end.exitCode >= 128 || (end.exitCode === 0 && name !== INJECTED.sentinelContainer);
     const isUnplanned = end.reason === "OOMKilled" || (isKill && !isStopping(pod));

@@ -110,7 +110,7 @@ export class Ledger {
         continues: this.#promotions.find(({ replid }) => replid === server.replid2),
         bySentinel: by === "sentinel",
         entry,
-        others: others.map((one) => ({ server: one, head: one.head, healthy: this.#isHealthy(one, world.now) })),
+        others: others.map((one) => ({ server: one, head: dataOf(one), healthy: this.#isHealthy(one, world.now) })),
       });
     };
   }
@@ -278,6 +278,9 @@ export class Ledger {
     return undefined;
   }
 }
+
+/** A deferred load is no excuse for a loss, so such a server counts with the data of its files. */
+const dataOf = ({ files, disk, head }: RedisServer): Entry => (files.isDeferred ? disk.head : head);
 
 /** Whether the dataset that ends with `head` contains `entry`. Always true if `entry` is undefined (no data). */
 function has(head: Entry, entry: Entry | undefined): boolean {

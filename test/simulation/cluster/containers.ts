@@ -12,6 +12,7 @@ import { Proc } from "../world/world.ts";
 import { chooseMaster, makeSentinelFile, type Pod, Watcher } from "./boot.ts";
 import { NAMESPACE } from "./controllers.ts";
 import { chooseData, describeFiles } from "./data-files.ts";
+import { masterToCopy, watchDeferredLoad } from "./deferred-load.ts";
 import { Guard } from "./guard.ts";
 import type { PodState, PodWorld } from "./pod-world.ts";
 
@@ -21,6 +22,8 @@ interface ContainerEvents {
   running(): void;
   /** called when the sentinel gets the command SHUTDOWN */
   sentinelShutdown(): void;
+  /** called when the boot script ends the server, so that it loads its files */
+  redisShutdown(): void;
   outOfMemory(server: RedisServer): void;
 }
 
@@ -85,6 +88,7 @@ export class Containers {
     proc: Proc,
     parameters: Readonly<Record<string, string>>,
     replicaof: { ip: string; port: number } | undefined,
+    defersLoad = false,
   ): RedisServer {
     const { network, settings } = this.#shared;
     const { name, disk } = this.#pod;
@@ -97,6 +101,7 @@ export class Containers {
       port: REDIS_PORT,
       password: this.#env.redis,
       disk,
+      defersLoad,
       diskMs,
       size: this.#shared.size,
       parameters: settings.limitMiB === undefined ? parameters : { [SYNC_DELAY]: "1", ...parameters },
@@ -125,17 +130,25 @@ export class Containers {
     const checksum = this.#shared.settings.limitMiB === undefined ? "" : " conf=1";
     const report = `redis-ha uid=${this.#pod.uid} boot=${Math.floor(script.wallMs)} ${describeFiles(this.#pod.disk)} stale=yes${checksum}`;
     const start = async (): Promise<void> => {
-      const replicaof = await chooseMaster(pod);
+      const { disk } = this.#pod;
+      const source = this.#mayDeferLoad() ? await masterToCopy(pod, disk) : undefined;
+      const defersLoad = source !== undefined;
+      const replicaof = source ?? (await chooseMaster(pod));
       const proc = new Proc(world, this.#pod.name, this.#pod.host);
       proc.onKill(() => script.kill());
       const parameters = {
         "replica-serve-stale-data": "no",
-        "syslog-ident": report,
+        "replica-lazy-flush": "yes",
+        "syslog-ident": defersLoad ? `${report} deferred=yes` : report,
         "min-replicas-to-write": String(pod.leastReplicas ?? 0),
         "min-replicas-max-lag": String(pod.maxLagS),
         "replica-priority": "0",
       };
-      const server = this.#run(site, proc, parameters, replicaof);
+      const server = this.#run(site, proc, parameters, replicaof, defersLoad);
+      if (defersLoad) {
+        pod.log("does not load its files");
+        void watchDeferredLoad(pod, server, () => this.#events.redisShutdown());
+      }
       world.log(this.#pod.name, `starts at ${site.ip} with ${server.head.keys} keys, as a replica of ${replicaof.ip}`);
       this.#events.running();
       const isGuarded = this.#pod.part.sentinel && this.#shared.settings.annotations[ANNOTATION.guard] === "enabled";
@@ -143,6 +156,13 @@ export class Containers {
       await new Watcher(pod).run();
     };
     script.after(50 + world.random.next() * 100, () => void start());
+  }
+
+  /** Models may_defer_load in deferred-load.sh. */
+  #mayDeferLoad(): boolean {
+    const { kind, head } = this.#pod.disk;
+    const hasLastStartFailed = this.redis?.loading === true;
+    return kind !== "none" && head.keys > 0 && this.#shared.size() !== undefined && !hasLastStartFailed;
   }
 
   /** Does nothing in a group without an archive. */

@@ -53,6 +53,7 @@ export class SimPod implements PodState {
     this.#containers = new Containers(shared, this, {
       running: () => this.#reporter.report(true, this.#restarts),
       sentinelShutdown: () => this.killSentinel(),
+      redisShutdown: () => this.killRedis(),
       outOfMemory: (server) => {
         shared.world.log(name, "is killed for lack of memory");
         shared.outOfMemory(server, this);

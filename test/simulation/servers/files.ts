@@ -29,11 +29,14 @@ export class Files {
   rewrites = 0;
   /** the number of keys at the last save, or at the start */
   savedKeys: number;
+  /** The server has started without the data of its files. It leaves them alone until it has received a copy. */
+  isDeferred: boolean;
 
-  constructor(server: FileOwner) {
+  constructor(server: FileOwner, isDeferred: boolean) {
+    this.isDeferred = isDeferred;
     this.#server = server;
     this.aof = server.disk.kind === "aof" ? "on" : "off";
-    this.savedKeys = server.disk.head.keys;
+    this.savedKeys = isDeferred ? 0 : server.disk.head.keys;
   }
 
   /** Writes the snapshot of a SAVE or of a normal shutdown. The caller has let the time pass. */
@@ -80,6 +83,7 @@ export class Files {
 
   /** Writes the data of a full copy that takes no time. */
   keepCopy(): void {
+    this.isDeferred = false;
     if (this.#server.disk.kind !== "none") this.#write();
   }
 
@@ -90,6 +94,7 @@ export class Files {
   storeCopy(head: Entry, replid: string, beganAt: number): void {
     const { disk, children } = this.#server;
     this.append();
+    this.isDeferred = false;
     this.aof = "off";
     children.cancel("rewrite");
     children.cancel("save");
@@ -115,6 +120,7 @@ export class Files {
   }
 
   #write(modifiedAt = this.#server.proc.wallMs, head = this.#server.head, replid = this.#server.replid): void {
+    if (this.isDeferred) return;
     Object.assign(this.#server.disk, { head, replid, modifiedAt });
     this.savedKeys = head.keys;
   }

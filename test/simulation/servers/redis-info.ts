@@ -90,6 +90,11 @@ export function info(server: RedisProcess, loadedPartOfFiles: () => number): str
     `master_repl_offset:${reported.offset}`,
     `second_repl_offset:${reported.secondOffset}`,
   );
+  if (server.hasLargeData)
+    lines.push(
+      `repl_backlog_active:${server.backlogFrom === undefined ? 0 : 1}`,
+      `repl_backlog_first_byte_offset:${(server.backlogFrom ?? -1) + 1}`,
+    );
   if (server.hasWorkers) lines.push("pubsub_patterns:1", "cmdstat_brpop:calls=1");
   if (reported.keys > 0) lines.push(`db0:keys=${reported.keys},expires=0,avg_ttl=0`);
   return lines.join("\r\n");

@@ -22,6 +22,8 @@ export interface RedisOptions {
   readonly password: string | undefined;
   /** the data on its disk */
   readonly disk: Disk;
+  /** true: the boot script hides the data files while the server starts */
+  readonly defersLoad?: boolean;
   /** the extra loading time that a slow disk causes, in ms */
   readonly diskMs: number;
   /** returns the size of a dataset that has keys; undefined: it is too small to take time or memory */
@@ -86,13 +88,13 @@ export abstract class RedisProcess extends Server {
     this.runId = random.hex(40);
     this.disk = options.disk;
     this.#size = options.size ?? (() => undefined);
-    this.files = new Files(this);
+    this.files = new Files(this, options.defersLoad === true);
     this.parameters = new Map(Object.entries({ masterauth: options.password ?? "", aclfile: "", ...options.parameters }));
     const { disk } = options;
     // An RDB file contains replication ID and offset, an append-only file does not (server.c, loadDataFromDisk).
-    const hasHistory = disk.kind === "rdb" && disk.replid !== "";
+    const hasHistory = !this.files.isDeferred && disk.kind === "rdb" && disk.replid !== "";
     this.replid = hasHistory ? disk.replid : random.hex(40);
-    this.head = disk.kind === "none" ? EMPTY : hasHistory ? disk.head : recounted(disk.head, 0);
+    this.head = disk.kind === "none" || this.files.isDeferred ? EMPTY : hasHistory ? disk.head : recounted(disk.head, 0);
     this.following = new Following(this, hasHistory);
     this.followers = new Followers(this);
     this.following.start(options.replicaof);

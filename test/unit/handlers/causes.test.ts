@@ -12,6 +12,7 @@ import { groupStatus } from "../../../handlers/status/group-status.ts";
 import { kubeletWords } from "../../../handlers/watch/kubelet-words.ts";
 import { usedOfPod } from "../../../handlers/watch/used-fields.ts";
 import type { Pod } from "../../../kube/types.ts";
+import { RESTARTS_TO_LOAD } from "../../../model/deferred-load.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { freshMemory, type Memory } from "../../../model/memory.ts";
 import type { Plan } from "../../../model/plan.ts";
@@ -150,6 +151,13 @@ describe("a kill", () => {
     [evicted("The node was low on resource: pids."), /podPidsLimit/],
   ])("is shown for 15 minutes, even if its pod is replaced: %#", (status, words) => {
     expect(warningsOf({ status }, { at: "14m" }, { at: "16m", status })).toEqual([one(words), one(words), []]);
+  });
+
+  test("a server that restarts to load its files was not killed", () => {
+    const terminated = { reason: "Completed", exitCode: 0, finishedAt: new Date(START).toISOString() };
+    const ended = (message: string): Pod["status"] => container({ state: { terminated: { ...terminated, message } } });
+    expect(warningsOf({ ...UNSTARTED, status: ended("") })).toEqual([one(/ServerKilled/)]);
+    expect(warningsOf({ ...UNSTARTED, status: ended(`redis-ha: ${RESTARTS_TO_LOAD}`) })).toEqual([[]]);
   });
 
   test("a crash loop after a failed probe gives one Warning, even when the kubelet's Events stop", () => {
