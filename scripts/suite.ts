@@ -67,7 +67,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     variables: { REDIS_HA_FILES: "all" },
   },
   "file-mutants": {
-    what: "break one rule for data files at a time, until its test fails",
+    what: "break one rule of the real scripts or the guard at a time, until its test fails",
     command: ["test/boot/try-mutants.ts"],
   },
 };

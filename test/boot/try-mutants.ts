@@ -1,6 +1,6 @@
 /**
  * Breaks one rule at a time in a copy of docker/ (mutants.ts), and expects its test to fail. The same tests must pass
- * without a change: `npm run suite -- files`.
+ * without a change: `npm run suite -- files`, and contract.test.ts.
  * Usage: `npm run suite -- file-mutants [--only PATTERN_OF_RULE]`
  */
 import { spawnSync } from "node:child_process";
@@ -10,6 +10,7 @@ import { parseArgs } from "node:util";
 import { PROJECT } from "../../scripts/cluster/paths.ts";
 import { inTemporaryFolder } from "../../scripts/release/archive.ts";
 import { MUTANTS, type Mutant } from "./mutants.ts";
+import { MUTANTS_OF_ELECTIONS } from "./mutants-of-elections.ts";
 
 /** The part of vitest's JSON report that is needed here. */
 interface Report {
@@ -21,7 +22,7 @@ async function failureWith({ rule, file, change: [from, to], foundBy: [tests, pa
   return await inTemporaryFolder(async (folder) => {
     await cp(join(PROJECT, "docker"), folder, { recursive: true });
     const parts = (await readFile(join(folder, file), "utf8")).split(from);
-    if (parts.length !== 2) throw new Error(`docker/${file} has changed: update the mutant "${rule}" in test/boot/mutants.ts`);
+    if (parts.length !== 2) throw new Error(`docker/${file} has changed: update the mutant "${rule}" in test/boot/mutants*.ts`);
     await writeFile(join(folder, file), parts.join(to));
     const reportFile = join(folder, "report.json");
     const words = ["run", "--project=boot", "--reporter=json", `--outputFile=${reportFile}`, `${tests}.test.ts`, "-t", pattern];
@@ -37,8 +38,8 @@ async function failureWith({ rule, file, change: [from, to], foundBy: [tests, pa
 }
 
 const { values } = parseArgs({ options: { only: { type: "string", default: "" } } });
-const tried = MUTANTS.filter(({ rule }) => new RegExp(values.only).test(rule));
-if (tried.length === 0) throw new Error(`no rule in test/boot/mutants.ts matches ${values.only}`);
+const tried = [...MUTANTS, ...MUTANTS_OF_ELECTIONS].filter(({ rule }) => new RegExp(values.only).test(rule));
+if (tried.length === 0) throw new Error(`no rule in test/boot/mutants*.ts matches ${values.only}`);
 console.log("| rule | broken in | found as |\n|---|---|---|");
 for (const mutant of tried) {
   const failure = await failureWith(mutant);

@@ -31,6 +31,8 @@ export interface Pod extends HeldPod {
   readonly downAfterMs: number;
   /** REDIS_HA_MIN_REPLICAS_TO_WRITE, which `durability: replicated` sets */
   readonly leastReplicas: number | undefined;
+  /** true: an annotation fixes the number at `leastReplicas` (min_replicas_may_rise in standing.sh) */
+  readonly hasFixedMinimum?: boolean;
   /** the files that outlast the pod (lasting_files in final-save.sh) */
   readonly lastingFiles: "none" | "rdb" | "aof";
   /** whether the preStop hook has begun */
@@ -89,7 +91,7 @@ export class Watcher {
   async run(): Promise<void> {
     for (;;) {
       this.#restMs = 10_000;
-      await this.#actOnRole();
+      await this.actOnRole();
       await sleep(this.#settled ? this.#restMs : 1000);
     }
   }
@@ -112,7 +114,7 @@ export class Watcher {
     return this.#best !== undefined && this.#best.agreeing * 2 > this.#best.voters;
   }
 
-  async #actOnRole(): Promise<void> {
+  async actOnRole(): Promise<void> {
     const pod = this.#pod;
     const [role, ip = "", port, state] = await roleOf(pod, pod.ip);
     if (role === undefined) return;
@@ -159,6 +161,7 @@ export class Watcher {
 
   async #raiseMinReplicas(role: string, value: number): Promise<void> {
     const pod = this.#pod;
+    if (pod.hasFixedMinimum) return;
     this.#highest = Math.max(this.#highest, value);
     if (this.#highest === 0 && this.#quickRounds > 0) {
       this.#quickRounds -= 1;

@@ -25,8 +25,10 @@ export function peers(
   if (sentinel?.proc.alive !== true || sentinel.proc.frozen || server.proc.frozen) return undefined;
   const ips = sentinel.master?.sentinels.map(({ ip }) => ip) ?? [];
   const quorum = sentinel.master?.settings.quorum ?? 0;
-  const most = pod.leastReplicas ?? Number.POSITIVE_INFINITY;
-  const needed = Math.max(Math.min(minReplicasOf(server), most), Math.floor(ips.length / 2));
+  const half = Math.floor(ips.length / 2);
+  const least = pod.hasFixedMinimum ? 0 : half;
+  const most = Math.max(pod.leastReplicas ?? Number.POSITIVE_INFINITY, half);
+  const needed = Math.min(Math.max(minReplicasOf(server), least), most);
   const knowsEnough = ips.length >= Math.max(2, quorum, needed);
   return { needed: knowsEnough && quorum >= 2 && ips.length - quorum < needed ? needed : 0, ips };
 }

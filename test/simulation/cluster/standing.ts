@@ -26,7 +26,9 @@ interface Seen {
   readonly isMaster: boolean;
   readonly isLinked: boolean;
   readonly master: string | undefined;
+  /** the replicas that have their copy, and those of them that have acknowledged it */
   readonly online: number;
+  readonly acknowledging: number;
 }
 
 interface Out {
@@ -47,7 +49,7 @@ type Verdict = "copying" | "unchanged" | "replaced" | "caught-up" | undefined;
 export class Standing {
   readonly #pod: Pod;
   readonly #server: RedisServer;
-  #seen: Seen = { isMaster: false, isLinked: false, master: PLACEHOLDER.host, online: 0 };
+  #seen: Seen = { isMaster: false, isLinked: false, master: PLACEHOLDER.host, online: 0, acknowledging: 0 };
   #out: Out = {};
   #target: Target = {};
   #savedPriority: string | undefined;
@@ -114,7 +116,7 @@ export class Standing {
   #noteReplication(needed: number): void {
     const { isMaster, following, followers } = this.#server;
     const before = this.#seen;
-    const seen = { isMaster, isLinked: following.up, master: following.master?.ip, online: followers.online };
+    const seen = { isMaster, isLinked: following.up, master: following.master?.ip, ...countReplicas(followers.infoLines()) };
     this.#seen = seen;
     this.#readAt = this.#now;
     if (isMaster && !before.isMaster) {
@@ -127,7 +129,7 @@ export class Standing {
       this.#target = {};
       this.#noteChange();
     }
-    const hasGained = seen.online > before.online && before.online < needed;
+    const hasGained = seen.online + seen.acknowledging > before.online + before.acknowledging && before.acknowledging < needed;
     if (isMaster && hasGained && this.#now - this.#masterSince >= GUARD.settledMs) this.#checkMinimum(needed);
   }
 
@@ -243,6 +245,12 @@ export class Standing {
     if (state !== "connected" || (await roleOf(pod, master))[0] !== "master") return undefined;
     return (await hasCaughtUp(pod, master, this.#target)) ? "caught-up" : undefined;
   }
+}
+
+/** An archiver has a negative port, and is not counted. */
+function countReplicas(infoLines: readonly string[]): Pick<Seen, "online" | "acknowledging"> {
+  const offsets = infoLines.flatMap((line) => /,port=\d+,state=online,offset=(\d+)/.exec(line)?.[1] ?? []);
+  return { online: offsets.length, acknowledging: offsets.filter((offset) => offset !== "0").length };
 }
 
 async function isCopying(pod: Pod, master: string, state: string | undefined): Promise<boolean> {
